@@ -71,7 +71,7 @@ def test_a_broken_record_is_a_warning_so_that_it_can_be_taken_down(tmp_path: Pat
     (tmp_path / "there/warren/network.json").write_text("{")
     found, warnings = listed(tmp_path)
     assert found["generators"]["hosts"] == ["localhost"]
-    assert "is broken: take the hosts down (hosts-down)" in " ".join(warnings.split())
+    assert "is broken: run hosts-down" in " ".join(warnings.split())
 
 
 @pytest.mark.parametrize(("name", "ours"), [("netns.yml", True), ("blue.netns.yaml", True), ("hosts.yml", False)])

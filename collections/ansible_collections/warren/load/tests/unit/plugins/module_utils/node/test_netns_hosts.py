@@ -139,7 +139,7 @@ def test_what_is_recorded_is_read_again(tmp_path: Path) -> None:
 def test_a_broken_record_is_a_sentence(tmp_path: Path, content: str) -> None:
     (tmp_path / "blue").mkdir()
     (tmp_path / "blue/network.json").write_text(content)
-    with pytest.raises(NetnsError, match=r"network\.json, which records the hosts, is broken: take the hosts down"):
+    with pytest.raises(NetnsError, match=r"network\.json, which records the hosts, is broken: run hosts-down"):
         netns_hosts.read(str(tmp_path), "blue")
     assert netns_hosts.listed(str(tmp_path)) == {}
 
