@@ -19,6 +19,7 @@ nox.options.sessions = ["ruff", "yamllint", "mypy", "unit"]
 ROOT = Path(__file__).parent
 COLLECTION = "collections/ansible_collections/warren/load"
 TESTS = f"{COLLECTION}/tests"
+HUNG = 900  # seconds after which a test fails with its stack, and does not hold up the run for ever
 NOT_AT_HAND = 77  # exit code of scripts/second-leg
 # A sitecustomize.py in scripts/ holds for all Python processes that a test starts.
 TEST_ENVIRONMENT = {"PYTHONPATH": str(ROOT / "scripts")} if (ROOT / "scripts/sitecustomize.py").exists() else {}
@@ -29,7 +30,8 @@ def pytest(session: nox.Session, *arguments: str) -> None:
     name = os.environ.get("JUNIT_NAME", session.name)
     junit = [f"--junitxml={ROOT}/.cache/logs/{name}.xml", "-ojunit_family=xunit1", "-ojunit_logging=all"]
     quiet = ["-q", "--tb=short", "--show-capture=no", "-ojunit_log_passing_tests=false"]
-    session.run("python", "-m", "pytest", *junit, *quiet, *arguments, *session.posargs, env=TEST_ENVIRONMENT)
+    hung = [] if session.name == "long" else [f"-ofaulthandler_timeout={HUNG}", "-ofaulthandler_exit_on_timeout=true"]
+    session.run("python", "-m", "pytest", *junit, *quiet, *hung, *arguments, *session.posargs, env=TEST_ENVIRONMENT)
 
 
 @nox.session(python=False, tags=["test"])

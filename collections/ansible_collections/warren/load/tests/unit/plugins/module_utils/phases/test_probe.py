@@ -87,13 +87,15 @@ async def heard(trio, tmp_path, names, count=1):
     wanted |= {(trio.leader, probe.WRITE)} if trio.leader else set()
     samples = tmp_path / "probe-samples.csv"
     answered: collections.Counter[tuple[str, str]] = collections.Counter()
+    # Only new rows are read: the probes share this loop, and would time out behind a file that grows.
+    known = samples.stat().st_size if samples.exists() else 0
     while any(answered[each] < count for each in wanted):
         await asyncio.sleep(0.05)
-        if samples.exists():
-            with samples.open(newline="") as file:
-                rows = [row for row in csv.DictReader(file) if row["method"] and not row["error"]]
-            sent = [(float(row["origin_unix_s"]) + float(row["sent_s"]), row) for row in rows]
-            answered = collections.Counter((row["manager"], row["method"]) for moment, row in sent if moment > since)
+        new = samples.read_bytes()[known:] if samples.exists() else b""
+        known += len(new)
+        for row in csv.DictReader(new.decode().splitlines(), probe.COLUMNS):
+            if not row["error"] and float(row["origin_unix_s"]) + float(row["sent_s"]) > since:
+                answered[row["manager"], row["method"]] += 1
 
 
 def at(row, moment):
@@ -129,7 +131,8 @@ def probed(tmp_path, story, **more):
             telling = asyncio.create_task(tell())
             with Reporter(tmp_path, "probe", 60.0, stop) as reporter:
                 measured = await probe.run(trio, options, reporter)
-            return measured, await telling, reporter
+            assert telling.done(), "the probes ended before the story did"
+            return measured, telling.result(), reporter
 
     return loop.run(main)
 
