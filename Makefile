@@ -17,6 +17,8 @@ PYTHON ?=
 export CALLERS_PATH := $(PATH)
 export PATH := $(CURDIR)/$(BIN):$(PATH)
 unexport ANSIBLE_INVENTORY ANSIBLE_COLLECTIONS_PATH PYTHONPATH PYTHONHOME
+# Images for containers often set it. Nothing in .venv is compiled yet, so every start would compile Ansible again.
+unexport PYTHONDONTWRITEBYTECODE
 # Ansible ignores the ansible.cfg of a folder that everybody can write to, as CI runners make them, unless it is named.
 export ANSIBLE_CONFIG := $(CURDIR)/ansible.cfg
 # It starts in no locale without UTF-8, nor in one that this machine lacks. macOS has no C.UTF-8.
