@@ -18,8 +18,9 @@ from __future__ import annotations
 import math
 import statistics
 import typing as t
-from itertools import pairwise
+from itertools import chain, pairwise
 
+from ansible_collections.warren.load.plugins.module_utils.objectives.units import many
 from ansible_collections.warren.load.plugins.module_utils.stats.slopes import quantile, slope
 
 Row = dict[str, t.Any]
@@ -61,6 +62,7 @@ JUDGED = {
 }
 ALARM = 0.01  # the chance that anything of one kind that does not grow is named
 LATE = 0.6  # of the slope of the first half of the rounds that the second half has at least, where it is a leak
+FILLING = (1, 1.5, 2, 3, 4, 6, 10)  # time constants of a cache that may fit into all rounds
 WARM = 4  # rounds from which on the first is left out, in which caches fill
 
 
@@ -104,8 +106,11 @@ def leaks(
         else:
             processes[key] = seen
     found["held"] = list(_held(processes))
+    expected = _expected(footprints, moments)
     for name, things in JUDGED.items():
-        found[name] = _worst([row for row in found["held"] if row["what"] in things])
+        rows = [row for row in found["held"] if row["what"] in things]
+        worst = _worst(rows)
+        found[name] = worst and worst | _gaps(rows, expected, len(churned), of_managers=things != COUNTED)
     found["unavailable"] = list(dict.fromkeys(found["unavailable"]))
     return found
 
@@ -125,6 +130,31 @@ def _by_process(results: t.Iterable[t.Mapping[str, t.Any]], notes: list[str]) ->
         rows |= {(host, row["name"]): row for row in result["rows"]}
         notes += result.get("unavailable") or []
     return rows
+
+
+def _expected(
+    footprints: t.Sequence[t.Sequence[t.Mapping[str, t.Any]]], moments: list[dict[tuple[str, str], Row]]
+) -> dict[tuple[str, str], str]:
+    """The kind of each process that should have been seen, by host and name."""
+    kinds = {key: row["kind"] for moment in moments for key, row in moment.items()}
+    for result in chain.from_iterable(footprints):
+        item = result.get("item") or {}
+        # A worker that never shows beside a manager is a part of it (Warren's hybrid mode).
+        hybrid = any(row["kind"] == "manager" for row in result.get("rows", []))
+        for process in item.get("processes", []):
+            if process["kind"] == "manager" or (process["kind"] == "worker" and not hybrid):
+                kinds[item["host"], process["name"]] = process["kind"]
+    return kinds
+
+
+def _gaps(rows: list[Row], expected: dict[tuple[str, str], str], looks: int, *, of_managers: bool) -> Row:
+    """``{coverage, complete}`` where a process is missing from a look; workers count if any of them has the figure."""
+    kinds = {row["kind"] for row in rows} | ({"manager"} if of_managers else set())
+    wanted = sum(kind in kinds for kind in expected.values())
+    seen = len({(row["host"], row["process"]) for row in rows if len(row["points"]) == looks})
+    return (
+        {} if seen >= wanted else {"coverage": f"{seen} of {many(wanted, 'process', 'processes')}", "complete": False}
+    )
 
 
 def _held(processes: t.Mapping[tuple[str, str], list[tuple[int, Row]]]) -> t.Iterator[Row]:
@@ -174,11 +204,26 @@ def _course(points: Points, thing: Thing, series: int) -> str:
         return ""
     sure = 1 - 2 * ALARM / series
     low = _slope(points, sure, thing.grain)[1]
-    if low is None or low <= 0 or not _drifts(points, sure, thing.grain):
-        return ""
+    rises = low is not None and low > 0 and _drifts(points, sure, thing.grain)
     middle = (len(points) + 1) // 2
     early, late = _slope(points[:middle])[0], _slope(points[-middle:])[0]
-    return "grows" if late >= LATE * early else "fills up"
+    if late >= LATE * early:
+        return "grows" if rises else ""
+    return "fills up" if rises or (early > 0 and not thing.grain and _levels_off(points)) else ""
+
+
+def _levels_off(points: Points) -> bool:
+    """Whether the curve of a cache that fills fits better than a line, by more than chance (an F test)."""
+    freedom = len(points) - 3
+    sizes = [size for _services, size in points]
+
+    def unexplained(curve: list[float]) -> float:
+        return 1 - statistics.correlation(curve, sizes) ** 2
+
+    first, span = points[0][0], points[-1][0] - points[0][0]
+    shares = [(services - first) / span for services, _size in points]
+    best = min(unexplained([math.exp(-speed * share) for share in shares]) for speed in FILLING)
+    return freedom > 0 and (unexplained(shares) - best) * freedom > quantile(1 - ALARM, freedom) ** 2 * best
 
 
 def _drifts(points: Points, confidence: float, grain: float) -> bool:
@@ -198,7 +243,8 @@ def _drifts(points: Points, confidence: float, grain: float) -> bool:
 def _worst(rows: list[Row]) -> Row | None:
     """The growth of the process that grew most, and how far that of any may go.
 
-    ``low`` is above 0 only where a leak is named. None where no process has an interval, as after one round.
+    ``low`` is above 0 only where a leak is named. None where no process has an interval, as after one round. What fills
+    up counts in ``high`` alone: it is no leak, but it can hide one.
     """
     figures = [row["per_service"] for row in rows]
     lows = [
@@ -209,8 +255,10 @@ def _worst(rows: list[Row]) -> Row | None:
     if not lows:
         return None
     highs = [figure["high"] for figure in figures]
+    filling = [row["process"] for row in rows if row["fills"]]
     return {
-        "value": max(figure["value"] for figure in figures),
+        **({"coverage": f"{filling[0]} fills up"} if filling else {}),
+        "value": max(0.0 if row["fills"] else row["per_service"]["value"] for row in rows),
         "unit": figures[0]["unit"],
         "low": max(lows),
         "high": None if None in highs else max(highs),

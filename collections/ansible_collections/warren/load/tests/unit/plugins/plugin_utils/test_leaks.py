@@ -228,3 +228,25 @@ def test_goroutines_by_stack_are_told_beside():
 def test_where_nothing_was_deleted_nothing_is_said():
     assert leaks([], [moment(process())]) == {}
     assert leaks([settled(deleted=0, records=0)], []) == {}
+
+
+@pytest.mark.parametrize("gap", ["unreachable", "restarted", "silent", "last look"])
+def test_a_figure_is_incomplete_without_all_processes_and_rounds(gap):
+    def manager(look):
+        item = {"host": "node-2", "processes": [{"name": "manager-1", "kind": "manager"}]}
+        if gap == "unreachable" or (gap == "last look" and look == 3):
+            return {"item": item, "unreachable": True}
+        row = process(heap=None if gap == "silent" else 1024, pid=look if gap == "restarted" else 7)
+        return {"item": item, "rows": [row]}
+
+    worker = moment(process("worker-1", kind="worker", heap=1024))
+    heap = leaks(rounds(), [[*worker, manager(look)] for look in range(4)])["heap"]
+    assert (heap["complete"], heap["coverage"]) == (False, "1 of 2 processes")
+
+
+@pytest.mark.parametrize("rounds_to_fill", [1, 2, 4])
+def test_what_fills_a_cache_is_not_counted_as_leaked(rounds_to_fill):
+    sizes = [12e6 * (1 - math.exp(-look / rounds_to_fill)) + 5e4 * (look % 2) for look in range(7)]
+    heap = leaks(rounds(6), [moment(process(heap=size)) for size in sizes])["heap"]
+    assert (heap["value"], heap["coverage"]) == (0, "manager-1 fills up")
+    assert heap["high"] > 5  # a leak may hide behind it
