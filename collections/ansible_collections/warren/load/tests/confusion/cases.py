@@ -14,6 +14,7 @@ from .worlds import World
 SCALES = ("small", "medium")
 PASS, FAIL, OPEN, VOID, UNKNOWN = "pass", "fail", "inconclusive", "invalid", "not judged"
 NOT_FAILED = (PASS, OPEN, VOID)
+GREEN = {"exit code": ("0",)}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -39,13 +40,11 @@ P99 = "api-latency-p99"
 BY_SCHEDULER, BY_METRICS, BY_HEALTH = "5 s tick of the scheduler", "15 s metrics tick", "30 s health check"
 PERIODIC = "periodic-stall"
 CASES = (
-    Case("nothing", World(), {P99: (PASS,), "api-latency-p50": (PASS,)}),
+    Case("nothing", World(), {P99: (PASS,), "api-latency-p50": (PASS,), **GREEN}),
     Case("stalls at random moments", World(freeze=0.1, irregular=4.0), {P99: (PASS, OPEN)}),
     Case("1 s freeze every 5 s", World(freeze=1.0, every=5.0), {P99: (FAIL,)}, BY_SCHEDULER),
     Case("1 s freeze every 15 s", World(freeze=1.0, every=15.0), {P99: (FAIL,)}, BY_METRICS),
-    Case("1.5 s freeze every 30 s", World(freeze=1.5, every=30.0), {P99: (FAIL,)}, BY_HEALTH, ("medium",)),
-    # Its window sees two of them: that is too little to say that it fails, and enough not to say that it holds.
-    Case("1.5 s freeze every 30 s, seen twice", World(freeze=1.5, every=30.0), {P99: (FAIL, OPEN)}, "", ("small",)),
+    Case("1.5 s freeze every 30 s", World(freeze=1.5, every=30.0), {P99: (FAIL,)}, BY_HEALTH),
     Case("0.3 s freeze every 3 s", World(freeze=0.3, every=3.0), {P99: (PASS,)}, "3 s poll of the workers"),
     Case("0.5 s freeze every 5 s", World(freeze=0.5, every=5.0), {P99: (PASS,)}, BY_SCHEDULER),
     Case("0.5 s freeze every 10 s", World(freeze=0.5, every=10.0), {P99: (PASS,)}, "10 s reconciler tick"),
@@ -56,10 +55,7 @@ CASES = (
         {P99: (PASS,)},
         BY_METRICS,
     ),
-    Case("0.5 s freeze every 30 s", World(freeze=0.5, every=30.0), {P99: (PASS,)}, BY_HEALTH, ("medium",)),
-    Case(
-        "0.5 s freeze every 30 s, seen twice", World(freeze=0.5, every=30.0), {P99: (PASS, OPEN)}, BY_HEALTH, ("small",)
-    ),
+    Case("0.5 s freeze every 30 s", World(freeze=0.5, every=30.0), {P99: (PASS,)}, BY_HEALTH),
     Case("0.5 s freeze every 60 s", World(freeze=0.5, every=60.0), {P99: (PASS, OPEN)}, "Every 60 s", ("medium",)),
     # At small its 150 commits take about as long as the limit allows.
     Case("commits take 20 times as long", World(commit=0.08), {"scheduler-latency": (FAIL,)}, "", ("medium",)),
@@ -68,7 +64,7 @@ CASES = (
     Case("cleanup that left a record", World(left=1), {"no-leftover": (FAIL,)}),
     Case("dropped heartbeats", World(silent=0.1), {"containers-running": (FAIL,)}),
     Case("a manager crashed and was started again", World(restarts=1), {"process-stability": (FAIL,)}),
-    Case("no leak", World("leak-detection"), {"leaked-heap": (PASS,)}),
+    Case("no leak", World("leak-detection"), {"leaked-heap": (PASS,), **GREEN}),
     Case("a leak of 10 KB a service", World("leak-detection", leak=10.0), {"leaked-heap": (FAIL,)}),
     # Warren's own heap varies by 0.4 MB: that hides such a leak from six rounds, and nobody may say that there is none.
     Case(
@@ -76,7 +72,7 @@ CASES = (
         World("leak-detection", leak=10.0, varies=130.0),
         {"leaked-heap": (FAIL, OPEN)},
     ),
-    Case("a cache of 12 MB that fills", World("leak-detection", cache=12.0), {"leaked-heap": (PASS, OPEN)}),
+    Case("a cache of 12 MB that fills", World("leak-detection", cache=12.0), {"leaked-heap": (PASS, OPEN), **GREEN}),
     Case("5 % of the calls time out", World(timed_out=0.05), {P99: (FAIL,), "calls-answered": (FAIL,)}),
     Case(
         "the generator is saturated",
@@ -109,7 +105,7 @@ def wrong(case: Case, verdicts: t.Mapping[str, str], findings: t.Collection[str]
         if verdicts.get(name) not in right:
             return f"{name}: {verdicts.get(name)}"
     for name, verdict in verdicts.items():
-        if name not in case.right and verdict == FAIL:
+        if name not in case.right and (verdict == FAIL or (case.clean and verdict == VOID)):
             return f"{name}: {verdict}"
     if case.clean and any(PERIODIC in finding for finding in findings):
         return f"finding {PERIODIC}"

@@ -98,7 +98,8 @@ def run(world: World, scale: str, seed: int) -> tuple[dict[str, str], list[str]]
     judged = judge(measurements, audit, rows(), scale=scale, scenario=world.scenario)
     document = {"measurements": measurements, "audit": audit, "run": {"scenario": world.scenario}}
     findings = [f"{finding.id}: {finding.sentence}" for finding in find(document)]
-    return {row["id"]: row["verdict"] for row in judged["judgements"]}, findings
+    verdicts = {row["id"]: row["verdict"] for row in judged["judgements"]}
+    return verdicts | {"exit code": "0" if judged["green"] else "2"}, findings
 
 
 class _Pauses:

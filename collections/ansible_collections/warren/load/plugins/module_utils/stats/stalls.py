@@ -56,8 +56,8 @@ class Cycle(t.NamedTuple):
 
     @property
     def steady(self) -> bool:
-        """Whether (nearly) every cycle has one, and enough cycles were seen to count on that."""
-        return self.seen >= max(CYCLES - 1, EVERY * self.cycles)
+        """Whether (nearly) every cycle has one. cycle() has ruled out chance, for a known timer by as few as two."""
+        return self.seen >= EVERY * self.cycles
 
 
 def stalls(starts: Sequence[float], ends: Sequence[float]) -> list[Stall]:

@@ -52,7 +52,7 @@ def test_a_known_timer_is_told_by_two_cycles(period, count, seconds):
     window = {"count": count, "seconds": float(seconds)}
     found = [cycle(stalls(*calls(seed, 0.4, period, **window)), seconds, periods()) for seed in range(TRIES)]
     assert sum(one is not None and one.period == period for one in found) >= TRIES - 1
-    assert all(one.steady == (one.seen > 2) for one in found if one is not None)
+    assert all(one.steady for one in found if one is not None)
 
 
 def test_when_a_cycle_stalled_first():
