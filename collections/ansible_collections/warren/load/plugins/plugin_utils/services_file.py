@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import difflib
 import os
+import re
 import typing as t
 
 import yaml
@@ -114,12 +115,15 @@ def _kind(entry: t.Any, image: str, replicas: int, whole_names: bool) -> Kind:
         raise ValueError(wrong)
     env, command = entry.get("env", {}), entry.get("command", [])
     if not isinstance(env, dict):
-        raise ValueError(f"env is {_shown(env)}: give a mapping of names to values, such as {{LOG_LEVEL: info}}.")
+        raise ValueError(
+            f"env is {_shown(env, secret=True)}: give a mapping of names to values, such as {{LOG_LEVEL: info}}."
+        )
     for name in env:
         if not name or "=" in name or not name.isprintable():
-            raise ValueError(f"env has the name {_shown(name)}: no variable can have it; correct it.")
+            shown = _shown(re.sub(r"(?s)=.+", "=…", name))
+            raise ValueError(f"env has the name {shown}: no variable can have it; correct it.")
     if not isinstance(command, list):
-        raise ValueError(f"command is {_shown(command)}: give a list of words, such as [sleep, 1h].")
+        raise ValueError(f"command is {_shown(command, secret=True)}: give a list of words, such as [sleep, 1h].")
     return Kind(
         image=named,
         replicas=_whole(entry.get("replicas", str(replicas)), "replicas"),
@@ -130,7 +134,7 @@ def _kind(entry: t.Any, image: str, replicas: int, whole_names: bool) -> Kind:
 
 
 def _whole(value: t.Any, name: str) -> int:
-    if isinstance(value, str) and value.isascii() and value.isdigit() and 1 <= int(value[:9]) <= MOST[name]:
+    if isinstance(value, str) and re.fullmatch(r"[0-9]{1,9}", value) and 1 <= int(value) <= MOST[name]:
         return int(value)
     raise ValueError(f"{name} is {_shown(value)}: give a whole number from 1 to {MOST[name]}.")
 
@@ -146,7 +150,9 @@ def _text(value: t.Any, name: str, *, secret: bool = False) -> str:
     return value
 
 
-def _shown(value: t.Any) -> str:
+def _shown(value: t.Any, *, secret: bool = False) -> str:
     if isinstance(value, (dict, list)):
         return "a mapping" if isinstance(value, dict) else "a list"
+    if secret:
+        return "a text"
     return repr(value if len(value) <= 60 else f"{value[:59]}…")

@@ -57,11 +57,11 @@ def test_values_are_taken_as_they_are_written():
         ("- {image: a b}", "image is 'a b': give the full name"),
         ("- {image: {a: b}}", "image is a mapping: give a text."),
         ("- {env: [A=b]}", "env is a list: give a mapping"),
-        ("- {env: {A=B: c}}", "env has the name 'A=B'"),
+        ("- {env: {A=B: c}}", "env has the name 'A=…'"),
         ("- {env: {A: [c]}}", "env.A is no text"),
         ('- {env: {A: "\\ud800"}}', "env.A has a character"),
         ("- {env: {A: !vault $ANSIBLE_VAULT;1.1}}", "env.A is encrypted by itself"),
-        ("- {command: sleep 1h}", "command is 'sleep 1h': give a list of words"),
+        ("- {command: sleep 1h}", "command is a text: give a list of words"),
         ("- &a [*a]", "correct its YAML"),
     ],
 )
@@ -110,3 +110,15 @@ def test_a_module_without_kinds_creates_services_that_are_alike():
 def test_the_example_is_right():
     found = kinds(EXAMPLE.read_text(encoding="utf-8"))
     assert [(kind.image, kind.replicas, kind.weight) for kind in found] == [(NGINX, 3, 3), (PAUSE, 1, 2)]
+
+
+@pytest.mark.parametrize("text", ["- {env: DB=hunter2}", "- {command: run -p hunter2}", "- {env: {DB=hunter2}}"])
+def test_a_refusal_shows_no_value_that_may_be_secret(text):
+    with pytest.raises(ServicesFileError) as refused:
+        kinds(text)
+    assert "hunter2" not in str(refused.value)
+
+
+def test_leading_zeros_do_not_lift_a_limit():
+    with pytest.raises(ServicesFileError, match="from 1 to 10000"):
+        kinds("- {replicas: 000000001000000}")
