@@ -26,6 +26,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ansible.module_utils.compat.version import LooseVersion
+from ansible.utils.display import Display
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
@@ -173,6 +174,11 @@ class Source:
         for what in attempts:
             said = self._install(kind, folder, what)
             if not said:
+                if what is not attempts[0]:
+                    Display().warning(
+                        f"The package index lacks the tested libraries for {kind}, so hosts get the newest ones, which "
+                        "are not checked by hash. To choose them yourself, set warren_load_wheels."
+                    )
                 return
             if SILENT.search(said) or OTHER_FILE.search(said):
                 break

@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible.utils.display import Display
 
 from ansible_collections.warren.load.plugins.lookup.cluster import requirements
 from ansible_collections.warren.load.plugins.plugin_utils import wheels
@@ -154,7 +155,10 @@ def test_an_index_gives_the_tested_libraries_or_none(
             version()
 
         wheel.unlink()
+        warnings: list[str] = []
+        monkeypatch.setattr(Display(), "warning", warnings.append)
         assert version() == "pure-2.0.dist-info/METADATA"
+        assert "not checked by hash" in warnings[0]
 
 
 def test_the_tested_libraries_are_what_hosts_need() -> None:
