@@ -65,6 +65,12 @@ options:
     description: After how many seconds a call is given up.
     type: float
     default: 10.0
+  give_up:
+    description:
+      - Whether to send no more planned calls once a fifth of them failed or had no answer. Whatever the others did, the
+        slowest percentiles would stay as they are.
+    type: bool
+    default: true
   manager:
     description: The name of the manager to ask. By default the leader.
     type: str

@@ -79,9 +79,10 @@ RETURN = r"""
 measurements:
   description: >-
     What was measured. C(rate) is created services over the time from the first send to the last acknowledgement of this
-    phase alone. C(service_time) is over acknowledged creates, and so are C(response_time) and C(send_lag) where a
+    phase alone. C(service_time) is over successful creates, and so are C(response_time) and C(send_lag) where a
     O(rate) was planned. C(causes) counts the creates that failed or are ambiguous by the text of their error.
-    C(first_sent) and C(last_acknowledged) are Unix times, or null where nothing was.
+    C(server_rate) is the rate without the C(stalled) seconds in which the generator stood still. C(workload) is a
+    digest of O(kinds). C(first_sent) and C(last_acknowledged) are Unix times, or null where nothing was.
   returned: always
   type: dict
   sample:

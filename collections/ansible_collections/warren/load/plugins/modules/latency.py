@@ -45,12 +45,6 @@ options:
         much a server can do.
     type: int
     default: 0
-  give_up:
-    description:
-      - Whether to send no more planned calls once a fifth of them failed or had no answer. Whatever the others did, the
-        slowest percentiles would stay as they are.
-    type: bool
-    default: true
 """
 
 EXAMPLES = r"""
@@ -155,7 +149,6 @@ ARGUMENTS: Arguments = {
     "calls": {"type": "int", "default": 1000},
     "rate": {"type": "float", "default": 16.7},
     "concurrency": {"type": "int", "default": 0},
-    "give_up": {"type": "bool", "default": True},
 }
 
 

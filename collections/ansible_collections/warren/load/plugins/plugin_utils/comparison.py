@@ -47,6 +47,7 @@ _SETTINGS = (
     ("number of services", "run.services"),
     ("number of replicas", "run.replicas"),
     ("image", "run.image"),
+    ("services file", "measurements.create.workload"),
     ("dialect", "run.dialect"),
     ("number of ready workers", "environment.workers_ready"),
     ("number of hollow workers", "environment.hollow_workers"),

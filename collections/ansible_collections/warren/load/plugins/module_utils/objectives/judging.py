@@ -324,8 +324,8 @@ class _Side:
         by = "point"
         if _is_sampled(row, measured):
             best, worst = (measured.low, measured.high) if row.direction == "below" else (measured.high, measured.low)
+            by = "point" if best is None and self.fails(measured.value) else "interval"
             best = measured.value if best is None else best
-            by = "interval"
         if measured.at_least and row.direction == "below":
             worst = None
         if not self.fails(worst):
@@ -352,6 +352,8 @@ def _void(row: Row, measurements: dict[str, t.Any], audit: t.Any, side: _Side, m
     if not (row.timed or row.best):
         return ""
     best = _measured(search(row.best, measurements), row) if row.best else ""
+    if row.best.startswith("create."):
+        audit = {}  # it is about the planned calls, which came later
     if verdict == "pass":
         less = shortfalls(audit) if row.best else []
         return f"less was offered than planned: {'; '.join(less)}" if less else ""
@@ -378,7 +380,8 @@ def _undisturbed(row: Row, measured: Measured, waited: float) -> Measured:
     left = max(1e-6, 1 - waited)
     factor = left if row.direction == "below" else 1 / left
     names = ("value", "low", "high", "largest")
-    scaled = {name: getattr(measured, name) and getattr(measured, name) * factor for name in names}
+    known = {name: value for name in names if (value := getattr(measured, name)) is not None}
+    scaled = {name: min(value, row.timers) + max(0.0, value - row.timers) * factor for name, value in known.items()}
     return dataclasses.replace(measured, **scaled)
 
 

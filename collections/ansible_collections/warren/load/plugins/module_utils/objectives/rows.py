@@ -22,6 +22,7 @@ A row (keys with a * are required)::
     timed       the value went through the generator's clock, whose delay can only make it worse (default yes)
     best        JMESPath to the same value without what the generator can have done to it: what misses its limit there
                 too fails, however busy the generator was. Without it a timed value cannot fail over an invalid audit.
+    timers      how much of a time is spent waiting for Warren's timers, which a busy host does not lengthen (default 0)
     exact       the value counts everything there was; its interval, if it has one, says nothing (default no)
     size        the value is a size that the run held: judged last, and only if nothing else was missed (default no)
     each        read | write: the row is judged apart for each RPC of that kind that was measured; its expressions see
@@ -75,7 +76,7 @@ _TEXTS = (
     "if_missing",
 )
 _FLAGS = ("inclusive", "timed", "exact", "size", "disabled")
-_OTHERS = ("scales", "advice", "marks", "not_judged_with", "scenarios")
+_OTHERS = ("scales", "advice", "marks", "not_judged_with", "scenarios", "timers")
 _KEYS = (*REQUIRED, *(key for key in (*_TEXTS, *_FLAGS, *_OTHERS) if key not in REQUIRED))
 _LIMITS = ("target", "acceptable", "critical")
 
@@ -107,6 +108,7 @@ class Row:
     scales: dict[str, dict[str, Limit]]
     advice: tuple[str, ...]
     timed: bool
+    timers: float
     exact: bool
     size: bool
     disabled: bool
@@ -211,6 +213,9 @@ def _row(entry: t.Any, position: int) -> Row:
     if not isinstance(advice, (str, list)):
         raise ObjectiveError(f"{name}: 'advice' must be a text or a list of texts, not {advice!r}.")
     marks = _words(name, "marks", entry.get("marks"), MARKS)
+    timers = _number(entry.get("timers", 0))
+    if not 0 <= timers < math.inf:
+        raise ObjectiveError(f"{name}: 'timers' must be a number of 0 or more, not {reprlib.repr(entry['timers'])}.")
     return Row(
         **{key: str(entry[key]) for key in REQUIRED if key != "limits"},
         label=label,
@@ -219,6 +224,7 @@ def _row(entry: t.Any, position: int) -> Row:
         scales=scales,
         advice=tuple(str(line) for line in ([advice] if isinstance(advice, str) else advice)),
         timed=entry.get("timed", True),
+        timers=timers,
         exact=entry.get("exact", False),
         size=entry.get("size", False),
         disabled=entry.get("disabled", False),

@@ -56,6 +56,7 @@ def _spread(unit: str) -> Fields:
 
 
 _COUNTS = Each(Leaf("1"))
+_PEAKS = Each(Fields({"phase": Leaf(), "after": Leaf("s")}))
 _PROCESS = Fields(
     {
         "name": Leaf(),
@@ -69,6 +70,9 @@ _PROCESS = Fields(
         "cpu": Leaf("s"),
         "cpu_share": Leaf("%"),
         "cpu_share_peak": Leaf("%"),
+        "cpu_share_peak_at": Leaf(),
+        "goroutines_peak_at": Leaf(),
+        "peaks": _PEAKS,
         "open_files": Leaf("files"),
         "open_files_peak": Leaf("files"),
         "threads": Leaf("threads"),
@@ -106,6 +110,7 @@ _SAMPLER = Fields(
         "samples": Leaf("1"),
         "began": Leaf(),
         "ended": Leaf(),
+        "missed": Leaf("s"),
         "interval": Leaf("s"),
         "duration": Leaf("s"),
         "cpu_share": Leaf("%"),
@@ -330,6 +335,8 @@ MEASUREMENTS = Fields(
             {
                 "seconds": Leaf("s"),
                 "duration": Leaf("s"),
+                "started": Leaf(),
+                "round_times": Items(Each(Leaf())),
                 "deleted": Leaf("services"),
                 "services_left": Leaf("services"),
                 "records_left": Leaf("records"),
@@ -361,6 +368,10 @@ MEASUREMENTS = Fields(
                 "send_lag": _spread("ms"),
                 "first_sent": Leaf(),
                 "last_acknowledged": Leaf(),
+                "round_times": Items(Each(Leaf())),
+                "workload": Leaf(),
+                "stalled": Leaf("s"),
+                "server_rate": Leaf("1/s"),
                 "duration": Leaf("s"),
                 "rate": Leaf("1/s"),
                 "service_time": _spread("ms"),
@@ -474,7 +485,7 @@ MEASUREMENTS = Fields(
                 "managers": Items(_PROCESS),
                 "workers": Items(_PROCESS),
                 "others": Items(_PROCESS),
-                "peaks": Each(Fields({"phase": Leaf(), "after": Leaf("s")})),
+                "peaks": _PEAKS,
                 "manager_rss_max": Leaf("MB"),
                 "worker_rss_max": Leaf("MB"),
                 "container_memory": Leaf("MB"),

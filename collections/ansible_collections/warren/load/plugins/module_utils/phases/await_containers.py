@@ -13,9 +13,9 @@ from collections import Counter, defaultdict
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
-from ansible_collections.warren.load.plugins.module_utils.engine import journal
+from ansible_collections.warren.load.plugins.module_utils.engine import journal, samples
 from ansible_collections.warren.load.plugins.module_utils.objectives.units import many
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, number, summary
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, censored, number, summary
 
 from .await_report import by_looks, by_ticks, missing, scheduler_ticks, ticks
 from .observing import Observer, check_positive, check_run_id, is_running, nanoseconds, ready_workers
@@ -94,19 +94,21 @@ class _Sightings:
         self._known: set[str] = set()
         self._looked_at: float | None = None
 
-    def take(self, containers: list[t.Any]) -> None:
+    def take(self, containers: list[t.Any]) -> list[t.Any]:
+        """Add a look; returns the records that it is the first to see running."""
         now = time.time()
         self.records_read += len(containers)
         self.records = {one.id: one for one in containers if self._options.owns(one.service_name)}
         if self.records.keys() - self._known:
             self.grew_at = time.monotonic()
             self._known |= self.records.keys()
-        for one in self.records.values():
-            if is_running(one) and one.id not in self.running_at:
-                self.running_at[one.id] = now
-                if self._looked_at is not None:
-                    self.not_running_at[one.id] = self._looked_at
+        begun = [one for one in self.records.values() if is_running(one) and one.id not in self.running_at]
+        for one in begun:
+            self.running_at[one.id] = now
+            if self._looked_at is not None:
+                self.not_running_at[one.id] = self._looked_at
         self._looked_at = now
+        return begun
 
     @property
     def running(self) -> int:
@@ -182,27 +184,30 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     started = time.monotonic()
     settled = False
     slowest = options.interval
-    while True:
-        looked = time.monotonic()
-        try:
-            sightings.take(await polls.containers())
-            retries.answered()
-            changes.take(sightings.records.values(), time.time())
-        except WarrenError as error:
-            retries.failed(error)
-        running = sightings.running
-        settled = running >= expected and (options.expected is not None or sightings.complete(wanted))
-        hopeless = await workers.look() or retries.gone() or (None if settled else sightings.lost(wanted))
-        text = f"{running} of {expected} containers running, {sightings.placed} placed on nodes{workers.text}"
-        reporter.progress(running, expected, "containers", text, now=settled or hopeless is not None)
-        if settled:
-            break
-        if reporter.stopped() or hopeless:
-            reporter.end_early(hopeless or "it was ended")
-            break
-        interval = max(options.interval, LOOK_SHARE * polls.last_time)
-        slowest = max(slowest, interval)
-        await reporter.pause(interval - (time.monotonic() - looked))
+    # These rows are for a run that is killed. One that ends replaces them by the last state of every container.
+    with reporter.table(COLUMNS) as table:
+        while True:
+            looked = time.monotonic()
+            try:
+                begun = sightings.take(await polls.containers())
+                table.append(samples.lines(_sample(one, wanted, stamps, sightings) for one in begun))
+                retries.answered()
+                changes.take(sightings.records.values(), time.time())
+            except WarrenError as error:
+                retries.failed(error)
+            running = sightings.running
+            settled = running >= expected and (options.expected is not None or sightings.complete(wanted))
+            hopeless = await workers.look() or retries.gone() or (None if settled else sightings.lost(wanted))
+            text = f"{running} of {expected} containers running, {sightings.placed} placed on nodes{workers.text}"
+            reporter.progress(running, expected, "containers", text, now=settled or hopeless is not None)
+            if settled:
+                break
+            if reporter.stopped() or hopeless:
+                reporter.end_early(hopeless or "it was ended")
+                break
+            interval = max(options.interval, LOOK_SHARE * polls.last_time)
+            slowest = max(slowest, interval)
+            await reporter.pause(interval - (time.monotonic() - looked))
     duration = time.monotonic() - started
     nodes: list[t.Any] | None = None
     try:
@@ -232,8 +237,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "not_running": times.not_running,
         "duration": duration,
         "states": dict(Counter(one.actual_state for one in sightings.records.values()).most_common()),
-        "scheduling_latency": by_ticks(summary(times.scheduling, "s"), scheduler["ticks"]),
-        "create_to_running": by_looks(summary(times.to_running, "s"), _resolution(wanted, sightings)["value"]),
+        "scheduling_latency": censored(
+            by_ticks(summary(times.scheduling, "s"), scheduler["ticks"]), times.unscheduled_for
+        ),
+        "create_to_running": by_looks(
+            censored(summary(times.to_running, "s"), times.not_running_for), _resolution(wanted, sightings)["value"]
+        ),
         "placement": dict(
             sorted(Counter(one.node_id for one in sightings.records.values() if one.desired_state == "running").items())
         ),
@@ -261,6 +270,8 @@ def _by_clocks(found: dict[str, t.Any], impossible: int) -> dict[str, t.Any]:
         known = {"complete": False, "coverage": f"the times of {many(impossible, 'container')} cannot be"}
         for name in ("scheduling_latency", "create_to_running"):
             told[name] = {key: {**one, **known} for key, one in found[name].items()}
+        rate = {**found["scheduler"]["rate"], "unjudged": known["coverage"]}  # one wrong stamp decides it
+        told["scheduler"] = {**found["scheduler"], "rate": rate}
     return told
 
 
@@ -324,6 +335,8 @@ class _Times:
     to_running: list[float] = dataclasses.field(default_factory=list)
     unscheduled: int = 0
     not_running: int = 0
+    unscheduled_for: float | None = None  # the shortest wait for a container that never came,
+    not_running_for: float | None = None  # and for one that never ran
     impossible: int = 0  # times that are less than nothing, or longer than was waited
     rows: list[tuple[t.Any, ...]] = dataclasses.field(default_factory=list)
 
@@ -333,6 +346,17 @@ class _Times:
             times.append(taken)
         else:
             self.impossible += 1
+
+
+def _sample(
+    record: t.Any, wanted: dict[str, _Wanted], stamps: dict[str, int], sightings: _Sightings
+) -> tuple[t.Any, ...]:
+    """A container's row in COLUMNS."""
+    name = record.service_name
+    seen, sent = sightings.running_at.get(record.id), wanted[name].sent if name in wanted else None
+    latency = (nanoseconds(record.created_at) - stamps[name]) / 1e9 if name in stamps else ""
+    taken = "" if seen is None or sent is None else seen - sent
+    return record.id, name, record.node_id, latency, taken, record.actual_state
 
 
 def _times(wanted: dict[str, _Wanted], stamps: dict[str, int], sightings: _Sightings) -> _Times:
@@ -346,11 +370,7 @@ def _times(wanted: dict[str, _Wanted], stamps: dict[str, int], sightings: _Sight
     for name, service in sorted(wanted.items()):
         first = records[name][: service.replicas]
         stamp = stamps.get(name)
-        for one in records[name]:
-            seen = sightings.running_at.get(one.id)
-            latency = "" if stamp is None else (nanoseconds(one.created_at) - stamp) / 1e9
-            taken = "" if seen is None or service.sent is None else seen - service.sent
-            times.rows.append((one.id, name, one.node_id, latency, taken, one.actual_state))
+        times.rows += [_sample(one, wanted, stamps, sightings) for one in records[name]]
         waited = now - service.sent if service.sent is not None else float("inf")
         if stamp is not None:
             for one in first:
@@ -365,6 +385,8 @@ def _times(wanted: dict[str, _Wanted], stamps: dict[str, int], sightings: _Sight
                 times.keep(times.to_running, at - service.sent, waited)
             for _one in range(missing):
                 times.keep(times.scheduling, waited, waited)
+                times.unscheduled_for = min(waited, times.unscheduled_for or waited)
             for _one in range(service.replicas - len(ran)):
                 times.keep(times.to_running, waited, waited)
+                times.not_running_for = min(waited, times.not_running_for or waited)
     return times

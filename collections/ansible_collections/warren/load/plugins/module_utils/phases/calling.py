@@ -26,7 +26,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine import calls as
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, lasting, parts
 from ansible_collections.warren.load.plugins.module_utils.engine.audit import Stalls
 from ansible_collections.warren.load.plugins.module_utils.stats import stalls as server_stalls
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import censored, number, summary
 
 from .methods import DEFAULT, WRITES, Mix, interleaved, joined, parse_mix, requests
 from .observing import check_positive, check_run_id, most_frequent
@@ -38,7 +38,6 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-    from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number
 
     from .retries import Retries
 
@@ -49,6 +48,7 @@ TOLERANCE = 0.98  # of the window that is needed: rates are rounded
 COLUMNS = (*engine.COLUMNS, "method")
 _OF_A_PART = ("calls", "ok", "errors", "error_count", "service_time", "response_time", "server_time")
 SLOWEST = 10  # calls whose moments are in the results
+GAVE_UP = "the outcome was certain (warren_load_give_up=false sends them all)"
 TRIES = 3  # of the call that warms a connection
 
 
@@ -58,7 +58,7 @@ class CallOptions:
 
     Less than ``window`` seconds do not see all that the server does regularly; ``clock_factor`` is that of its timers.
     Before them come ``calibration`` seconds of calls to a server that does nothing, and ``warm_up`` seconds of calls
-    that do not count.
+    that do not count. ``give_up``: planned calls stop once so many have failed that the outcome is certain.
     """
 
     run_id: str
@@ -69,6 +69,7 @@ class CallOptions:
     clock_factor: float = 1.0
     calibration: float = 0.0
     warm_up: float = 0.0
+    give_up: bool = True
     outstanding: int = 1000
     timeout: float = 10.0
     manager: str | None = None
@@ -311,20 +312,6 @@ def totals(
         "server_time": censored(summary(server_time, "ms", regular=regular), least),
         "duration": recording.duration,
     }
-
-
-def censored(spread: dict[str, Number], least: float | None) -> dict[str, Number]:
-    """A spread of times of which those from ``least`` on are only known to be at least so long; None: none are."""
-    if least is None:
-        return spread
-    for name, one in spread.items():
-        ends = (one["value"], one["high"], one.get("largest"))
-        if name == "mean" or any(end is not None and end >= least for end in ends):
-            one["high"] = None
-            one.pop("largest", None)
-        if one["value"] is not None and (name == "mean" or one["value"] >= least):
-            one["at_least"] = True
-    return spread
 
 
 def hopeless(calls: int) -> Callable[[Recording], bool]:

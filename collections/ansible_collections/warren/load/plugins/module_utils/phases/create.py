@@ -14,13 +14,15 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import service_name
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
+from ansible_collections.warren.load.plugins.module_utils.engine.audit import Audit
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import (
     CUT_OFF,
     closed_loop,
     describe_by_type,
     open_loop,
 )
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import rate_number, summary
+from ansible_collections.warren.load.plugins.module_utils.engine.samples import lines
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, rate_number, summary
 
 from .observing import check_positive, check_run_id, most_frequent
 from .retries import Retries
@@ -119,9 +121,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         error = str(created.error) if created.error is not None else ""
         reporter.event(created.status, service=name, id=service_id, attempts=created.attempts, error=error)
         counts[created.status] += 1
-        if created.status == "created":
+        if created.status in ("created", "found"):
             acknowledged.add(index)
         rows.append(_Row(name, sent, done, created.status, created.attempts, service_id, error))
+        table.append(lines(rows[-1:]))
 
     def progress(_done: int) -> None:
         elapsed = max(time.monotonic() - start, 1e-6)
@@ -130,33 +133,36 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         text = f"{there} of {options.services} services created, {there / elapsed:.1f}/s, {bad} failed"
         reporter.progress(len(rows), options.services, "services", text, now=len(rows) == options.services)
 
-    if options.rate:
-        recording = await open_loop(
-            create,
-            schedule("constant", options.rate, options.services, 0),
-            outstanding=options.concurrency,
-            patient=True,
-            drain=DRAIN,
-            ended=reporter.stopped,
-            progress=progress,
-        )
-    else:
-        recording = await closed_loop(
-            create, options.services, options.concurrency, drain=DRAIN, ended=reporter.stopped, progress=progress
-        )
+    with reporter.table(COLUMNS) as table, Audit() as audit:
+        if options.rate:
+            recording = await open_loop(
+                create,
+                schedule("constant", options.rate, options.services, 0),
+                outstanding=options.concurrency,
+                patient=True,
+                drain=DRAIN,
+                ended=reporter.stopped,
+                progress=progress,
+            )
+        else:
+            recording = await closed_loop(
+                create, options.services, options.concurrency, drain=DRAIN, ended=reporter.stopped, progress=progress
+            )
     if recording.unsent or len(rows) < options.services:
         reporter.end_early()
     unfollowed = recording.errors()
     for failure, times in unfollowed.items():  # each was under way, so what became of it nobody knows
         counts["ambiguous"] += times
         reporter.problems.append(f"{times} creates were not followed to their end ({failure})")
-    reporter.samples(COLUMNS, rows)
     there = [row for row in rows if row.status in ("created", "found")]
     duration = max(row.done for row in there) - min(row.sent for row in rows) if there else None
     answered = recording.only(acknowledged.__contains__)
     causes = Counter(row.error for row in rows if row.status in ("failed", "ambiguous")) + Counter(unfollowed)
+    since = min((row.sent for row in rows), default=0.0)
+    stalled = [audit.stalls.within(start + since, start + row.done) for row in there]
     return {
         "services": options.services,
+        "workload": work.digest() if options.kinds else "none",
         "replicas": options.replicas,
         **{status: counts[status] for status in STATUSES},
         "left_out": recording.unsent,
@@ -167,9 +173,20 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "rate_planned": options.rate or None,
         "send_lag": summary(recording.send_lag() if options.rate else [], "ms"),
         "duration": duration,
-        "rate": rate_number([row.done for row in there], min((row.sent for row in rows), default=0.0), "1/s"),
-        "service_time": summary(answered.service_time(), "ms"),
-        "response_time": summary(answered.response_time() if options.rate else [], "ms"),
+        "rate": rate_number([row.done for row in there], since, "1/s"),
+        "stalled": max(stalled, default=0.0),
+        "server_rate": rate_number([row.done - lost for row, lost in zip(there, stalled, strict=True)], since, "1/s"),
+        "service_time": _spread(answered.service_time(), len(recording)),
+        "response_time": _spread(answered.response_time() if options.rate else [], len(recording)),
         "first_sent": start_wall + min(row.sent for row in rows) if rows else None,
         "last_acknowledged": start_wall + max(row.done for row in there) if there else None,
     }
+
+
+def _spread(times: list[float], sent: int) -> dict[str, Number]:
+    """Times in ms of the creates that succeeded. Unless all ``sent`` did, they can fail a limit but not pass it."""
+    spread = summary(times, "ms")
+    if 0 < len(times) < sent:
+        for one in spread.values():
+            one |= {"complete": False, "coverage": f"{len(times)} of {sent} creates"}
+    return spread

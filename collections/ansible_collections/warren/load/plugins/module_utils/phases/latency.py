@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.samples import 
 from .calibration import calibrate
 from .calling import (
     COLUMNS,
+    GAVE_UP,
     CallOptions,
     Calls,
     describe,
@@ -47,14 +48,12 @@ if t.TYPE_CHECKING:
 class Options(CallOptions):
     """``calls`` of ``methods`` at ``rate``/s, or by ``concurrency`` callers in a closed loop; ``timeout`` in s.
 
-    Where the rate rises, ``rate`` is the highest. ``give_up``: planned calls are not sent any more once so many of them
-    failed that the outcome is certain.
+    Where the rate rises, ``rate`` is the highest.
     """
 
     calls: int = 1000
     rate: float = 16.7
     concurrency: int = 0
-    give_up: bool = True
 
     def __post_init__(self) -> None:
         super().__post_init__()
@@ -90,7 +89,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             warmed = await warm_up.recording()
     short = shortfall(recording, offsets) if planned else ""
     if recording.gave_up:
-        reporter.problems.append(f"{short}: the outcome was certain (warren_load_give_up=false sends them all)")
+        reporter.problems.append(f"{short}: {GAVE_UP}")
     elif recording.left_out:
         reporter.end_early()
     reporter.problems += calls.closings()

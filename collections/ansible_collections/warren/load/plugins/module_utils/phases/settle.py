@@ -45,7 +45,7 @@ class Options:
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
     """Delete, wait and count; measurements as M(settle) documents them."""
-    started = time.monotonic()
+    started, began = time.monotonic(), time.time()
     cleanup = Cleanup(cluster, options, reporter, silent=True)
     await cleanup.first_look()
     while cleanup.services_left and not (reporter.stopped() or cleanup.retries.gone()):
@@ -80,6 +80,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     reporter.progress(int(options.seconds), int(options.seconds), "s", text, now=True)
     return {
         "seconds": options.seconds,
+        "started": began,
         "deleted": deleted,
         "services_left": left,
         "records_left": len(records),

@@ -32,11 +32,13 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 from .calibration import calibrate
 from .calling import (
     COLUMNS,
+    GAVE_UP,
     CallOptions,
     Calls,
     describe,
     encoded_requests,
     find_manager,
+    hopeless,
     mix_facts,
     of_plan,
     shortfall,
@@ -288,13 +290,16 @@ class _Test:
                     outstanding=options.outstanding,
                     drain=options.timeout,
                     ended=reporter.stopped,
+                    hopeless=hopeless(len(offsets)) if options.give_up else None,
                     progress=self._teller(f"planned at {rate:.0f}/s"),
                     keep=calls_into(self._table, calls.plan.__getitem__, "planned"),
                     describe=describe,
                 )
             warmed = await warm_up.recording()
-        self._add(recording)
+        self._add(recording, whole=not recording.gave_up)
         less = shortfall(recording, offsets)
+        if recording.gave_up:
+            reporter.problems.append(f"{less}: {GAVE_UP}")
         reporter.audit = {"generator": audit.report(recording.own_lag(), options.shares_host_with, less)}
         reporter.problems += calls.closings()
         await calls.settle(reporter, warmed, recording)

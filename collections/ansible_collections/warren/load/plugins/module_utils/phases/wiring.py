@@ -82,6 +82,7 @@ CALLS: Arguments = {
     "clock_factor": {"type": "float", "default": 1.0},
     "calibration": {"type": "float", "default": 0.0},
     "warm_up": {"type": "float", "default": 0.0},
+    "give_up": {"type": "bool", "default": True},
     "outstanding": {"type": "int", "default": 1000},
     "timeout": {"type": "float", "default": 10.0},
     "manager": {"type": "str"},

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import hashlib
 import json
 import typing as t
 from collections import Counter
@@ -56,6 +57,10 @@ class Workload:
     def of(self, number: int) -> Kind:
         """The kind of a run's service ``number`` (from 1)."""
         return self.kinds[self._turns[(number - 1) % len(self._turns)]]
+
+    def digest(self) -> str:
+        """Tells workloads apart. It leaves out values of the environment: a short secret can be guessed from a hash."""
+        return hashlib.sha256(json.dumps([kind.journaled() for kind in self.kinds]).encode()).hexdigest()[:8]
 
     def shares(self, services: int) -> list[int]:
         """How many of the first ``services`` are of each kind."""

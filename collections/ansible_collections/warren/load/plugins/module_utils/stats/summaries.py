@@ -112,3 +112,18 @@ def summary(
     if mean:
         result["mean"] = mean_number(measured, unit)
     return result
+
+
+def censored(spread: dict[str, Number], least: float | None) -> dict[str, Number]:
+    """A spread of times of which those from ``least`` on are only known to be at least so long; None: none are."""
+    least = _rounded(least)  # as the values are
+    if least is None:
+        return spread
+    for name, one in spread.items():
+        ends = (one["value"], one["high"], one.get("largest"))
+        if name == "mean" or any(end is not None and end >= least for end in ends):
+            one["high"] = None
+            one.pop("largest", None)
+        if one["value"] is not None and (name == "mean" or one["value"] >= least):
+            one["at_least"] = True
+    return spread

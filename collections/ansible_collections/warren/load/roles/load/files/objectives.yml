@@ -117,6 +117,7 @@
   source: "load testing guide, Performance Targets: Service Creation; Key Metrics: > 1/s small, > 0.5/s large"
   statistic: rate
   path: create.rate
+  best: create.server_rate
   unit: 1/s
   direction: above
   scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
@@ -785,6 +786,7 @@
   source: "Warren's reconciler: no heartbeat for 30 s, looked at every 10 s, so 30 to 40 s"
   statistic: max
   path: loss.detection
+  timers: 30
   unit: s
   direction: below
   inclusive: true
@@ -806,6 +808,7 @@
   source: "Warren's timers: 30 to 53 s after the loss; more for what the scheduler takes at this scale"
   statistic: max
   path: loss.restored
+  timers: 30
   unit: s
   direction: below
   inclusive: true

@@ -11,6 +11,7 @@
     calibration: "{{ load_cluster.latency_calibration }}"
     warm_up: "{{ load_cluster.latency_warm_up }}"
     seed: "{{ load_cluster.seed if load_cluster.seed is not none else omit }}"
+    give_up: "{{ load_cluster.give_up }}"
     window: "{{ load_cluster.latency_window }}"
     clock_factor: "{{ load_cluster.clock_factor if load_cluster.simulated else 1 }}"
     watch_containers: "{{ load_containers_real }}"

@@ -171,3 +171,9 @@ def test_markdown_says_the_same(runs):
     assert CHANCE in text
     rows = [line for line in text.splitlines() if line.startswith("|")]
     assert len({len(re.findall(r"(?<!\\)\|", line)) for line in rows}) == 1
+
+
+def test_runs_of_different_services_files_differ(runs):
+    for run, digest in zip(runs, "ab", strict=True):
+        run["measurements"]["create"]["workload"] = digest
+    assert compare(*runs).differences == ["Not the same services file: a, now b."]

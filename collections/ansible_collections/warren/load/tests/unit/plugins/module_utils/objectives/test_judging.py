@@ -764,3 +764,26 @@ def test_a_number_that_no_limit_is_for_is_not_judged():
     measured = {"latency": {"response_time": {"p99": {"value": 1.0, "unit": "ms", "unjudged": "the rate rose"}}}}
     (found,) = judge(measured, {}, load_rows([LATENCY]), scale="small")["judgements"]
     assert (found["verdict"], found["note"]) == ("not judged", "the rate rose")
+
+
+def built_in(name, measurements, audit, scenario="load"):
+    rows = load_rows(yaml.safe_load((Path(__file__).parents[5] / "roles/load/files/objectives.yml").read_text()))
+    found = judge(measurements, audit, rows, scale="small", scenario=scenario)["judgements"]
+    return next(entry["verdict"] for entry in found if entry["id"] == name)
+
+
+@pytest.mark.parametrize(("rate", "server", "verdict"), [(0.05, 0.06, "fail"), (0.4, 3, "invalid"), (9, 9, "pass")])
+def test_the_audit_of_later_calls_says_nothing_about_creates(rate, server, verdict):
+    audit = {"generator": {"valid": False, "offered": False}}
+    assert built_in("service-creation", {"create": {"rate": rate, "server_rate": server}}, audit) == verdict
+
+
+@pytest.mark.parametrize(("seconds", "verdict"), [(75, "fail"), (62, "invalid")])
+def test_a_busy_host_does_not_lengthen_timers(seconds, verdict):
+    audit = {"managers": {"disturbed": 0.21, "disturbance": "manager-1 waited"}}
+    assert built_in("worker-detection", {"loss": {"detection": seconds}}, audit, "worker-loss") == verdict
+
+
+def test_a_value_without_an_interval_fails_by_its_point():
+    judgement = one(latency(600, n=2))
+    assert (judgement["verdict"], judgement["by"]) == ("fail", "point")

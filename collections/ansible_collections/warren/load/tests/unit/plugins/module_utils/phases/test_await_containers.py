@@ -79,7 +79,7 @@ def test_times_that_cannot_be_pass_nothing(run_phase, cluster, delay):
     assert measured["impossible"] == 1
     worst = measured["scheduling_latency"]["p99"]
     assert (worst["value"], worst["n"], worst["complete"]) == (pytest.approx(0.2), 2, False)
-    assert "complete" not in measured["scheduler"]["rate"]
+    assert measured["scheduler"]["rate"]["unjudged"] == "the times of 1 container cannot be"
     assert find({"measurements": {"await": measured}})[0].id == "impossible-times"
 
 
@@ -255,3 +255,24 @@ def test_refusals():
         await_containers.Options(RUN_ID, expected=0)
     with pytest.raises(ValueError, match="run_id"):
         await_containers.Options("")
+
+
+def test_the_time_of_a_container_that_never_came_is_a_lower_bound(run_phase, cluster):
+    create_services(run_phase, services=1, replicas=1)
+    measured = run_phase(await_containers, OPTIONS, deadline=0.05).measurements
+    for name in ("scheduling_latency", "create_to_running"):
+        assert (measured[name]["p99"]["at_least"], measured[name]["p99"]["high"]) == (True, None)
+
+
+def test_samples_are_on_disk_before_the_next_look(run_phase, cluster, tmp_path):
+    create_services(run_phase, services=1, replicas=3)
+    (service,) = cluster.services.values()
+    written = []
+
+    def on_look(_looks):
+        written.extend(len(path.read_text().splitlines()) - 1 for path in tmp_path.glob("await*-samples.csv"))
+        cluster.add_container(service, delay=0.001)
+
+    cluster.on_look = on_look
+    run_phase(await_containers, OPTIONS)
+    assert written == [0, 1, 2]

@@ -7,6 +7,7 @@ from __future__ import annotations
 import asyncio
 import csv
 import gzip
+import time
 
 import pytest
 
@@ -45,7 +46,8 @@ def test_failures_are_counted_by_cause_and_are_in_no_time(run_phase, cluster):
     assert (measured["created"], measured["failed"]) == (3, 2)
     assert measured["causes"] == {"disk full (UNKNOWN)": 2}
     assert measured["retries"] == 2
-    assert measured["service_time"]["max"]["n"] == 3
+    slowest = measured["service_time"]["max"]
+    assert (slowest["n"], slowest["complete"], slowest["coverage"]) == (3, False, "3 of 5 creates")
 
 
 def test_nothing_created_has_no_rate(run_phase, cluster):
@@ -134,3 +136,36 @@ def test_a_run_id_that_is_none_is_refused():
         create.Options("yesterday", 1, 1, "image")
     with pytest.raises(ValueError, match="image"):
         create.Options(RUN_ID, 1, 1, "")
+
+
+def test_samples_are_on_disk_before_the_next_create(run_phase, cluster, monkeypatch, tmp_path):
+    create_service, written = cluster.create_service, []
+
+    async def counting(request, deadline_s=30.0):
+        written.append(len((tmp_path / "create-samples.csv").read_text().splitlines()) - 1)
+        return await create_service(request, deadline_s)
+
+    monkeypatch.setattr(cluster, "create_service", counting)
+    run_phase(create, options())
+    assert written == [0, 1, 2, 3, 4]
+
+
+def test_the_rate_is_also_known_without_the_stalls_of_the_generator(run_phase, cluster, monkeypatch):
+    create_service = cluster.create_service
+
+    async def stalling(request, deadline_s=30.0):
+        time.sleep(0.05)  # noqa: ASYNC251 - the generator stands still
+        return await create_service(request, deadline_s)
+
+    monkeypatch.setattr(cluster, "create_service", stalling)
+    measured = run_phase(create, options()).measurements
+    assert measured["stalled"] > 0.1
+    assert measured["server_rate"]["value"] > measured["rate"]["value"]
+
+
+def test_workloads_are_told_apart_without_their_secrets():
+    def digest(more):
+        return options(kinds=f'[{{"image": "a", "replicas": 1, {more}}}]').workload().digest()
+
+    assert digest('"command": ["a"]') != digest('"command": ["b"]')
+    assert digest('"env": {"A": "1"}') == digest('"env": {"A": "2"}') != digest('"env": {"B": "1"}')
