@@ -497,7 +497,16 @@ def _used(row: dict[str, t.Any]) -> str:
     parts = [f"{end:.0f}MB at the end"] if end is not None else []
     if mean is not None:
         parts.append(f"CPU {number(mean)}%" + (f", peak {number(peak)}%" if peak is not None else "") + " of a core")
+        parts[-1] += _peak_place(row, "cpu_share")
+    if place := _peak_place(row, "goroutines"):
+        parts.append(f"peak of {row['goroutines_peak']} goroutines{place}")
     return f"; {', '.join(parts)}" if parts else ""
+
+
+def _peak_place(row: dict[str, t.Any], name: str) -> str:
+    """When a peak came: `` (12s into latency)``; nothing where that was before the load."""
+    place = lookup(row, f"peaks.{name}")
+    return f" ({place['after']:.0f}s into {place['phase']})" if place else ""
 
 
 def _objectives(document: dict[str, t.Any]) -> Iterator[Line]:

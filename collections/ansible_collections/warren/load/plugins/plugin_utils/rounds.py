@@ -17,12 +17,13 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 Row = dict[str, t.Any]
 
 ADDED = (
-    *("services", "created", "found", "failed", "ambiguous", "left_out", "attempts", "retries", "duration"),
+    *("services", "created", "found", "failed", "ambiguous", "left_out", "attempts", "retries", "duration", "stalled"),
     *("expected", "records", "running", "unscheduled", "not_running", "impossible"),
     *("polls", "poll_time", "poll_bytes", "poll_cpu_estimate"),
 )
 COUNTS = ("causes", "states", "placement")
 SPREADS = ("send_lag", "service_time", "response_time", "scheduling_latency", "create_to_running")
+MOMENTS = ("first_sent", "last_acknowledged", "started")  # kept of each round, in round_times
 MOST_SENTENCES = 20
 
 
@@ -52,6 +53,8 @@ def _told(sentences: list[list[str]]) -> list[str]:
 
 def _measurements(rounds: list[Row]) -> Row:
     found = dict(rounds[-1])
+    if moments := [name for name in MOMENTS if name in found]:
+        found["round_times"] = [{name: one[name] for name in moments} for one in rounds]
     if "orphans" in found:  # phase settle counts what is left of all rounds
         return found | {name: sum(one[name] for one in rounds) for name in ("deleted", "duration")}
     for name in found:
@@ -61,7 +64,7 @@ def _measurements(rounds: list[Row]) -> Row:
         elif name in COUNTS:
             found[name] = dict(sum(map(Counter, values), Counter()).most_common())
         elif name in SPREADS and values:
-            found[name] = max(values, key=_slowest)
+            found[name] = _worst(values)
     if "settled" in found:
         found["settled"] = all(one["settled"] for one in rounds)
         found["missing"] = _told([one["missing"] for one in rounds])
@@ -71,7 +74,19 @@ def _measurements(rounds: list[Row]) -> Row:
         found["first_sent"] = min((one["first_sent"] for one in rounds if one["first_sent"] is not None), default=None)
         there, spent = found["created"] + found["found"], found["duration"]
         found["rate"] = number(there / spent if spent else None, "1/s", there)
+        found["server_rate"] = number(there / max(spent - found["stalled"], 1e-6) if spent else None, "1/s", there)
     return found
+
+
+def _worst(spreads: list[Row]) -> Row:
+    """The slowest spread. It is incomplete if that of any round is, and a lower bound if that of any round is."""
+    worst = {name: dict(one) for name, one in max(spreads, key=_slowest).items()}
+    for name, one in (item for spread in spreads for item in spread.items()):
+        if one.get("complete") is False:
+            worst[name] |= {"complete": False, "coverage": one["coverage"]}
+        if one.get("at_least"):
+            worst[name] |= {"at_least": True, "high": None}
+    return worst
 
 
 def _slowest(spread: Row) -> list[float]:

@@ -16,11 +16,14 @@ SLACK = 3.0  # seconds between two samples, or two hosts' clocks, that make no d
 BEGINS = {
     "create": ("create", "first_sent"),
     "await": ("create", "last_acknowledged"),
+    "hold": ("hold", "started"),
+    "settle": ("settle", "started"),
     "latency": ("latency", "started"),
     "throughput": ("throughput", "started"),
     "cleanup": ("cleanup", "first_delete"),
 }
 """Phase -> where the measurements say when it began."""
+PEAKS = ("rss", "cpu_share", "goroutines")  # what a process's row has the moment of, in <name>_peak_at
 
 DISTURBED_LIMIT = 200.0  # ms of each second that a manager may wait for a CPU because of other programs
 
@@ -90,6 +93,8 @@ def merged(
             )
     for name, each in rates.items():
         told[f"{name}_growth"] = growth = _growth(each)
+        if growth and share is not None and share < 1:
+            growth.update(_coverage(len(own), sum(expected.values()), "process", share))
         if growth and growth["high"] is None:
             told["unavailable"].append(_unbounded(name, each))
     told["unavailable"] = list(dict.fromkeys(told["unavailable"]))
@@ -140,7 +145,9 @@ def _watched(samplers: list[Row], load: t.Sequence[float | None]) -> float | Non
     spans = [(row["began"], row["ended"]) for row in samplers if row.get("began") is not None]
     if begin is None or not spans:
         return None
-    until = end if end is not None else begin
+    # A load that is kept has no end. Then a sampler should have run until it was collected.
+    collected = [row["ended"] + row["missed"] for row in samplers if row.get("missed")]
+    until = end if end is not None else max([begin, *collected])
     first, last = max(span[0] for span in spans), min(span[1] for span in spans)
     if first <= begin + SLACK and last >= until - SLACK:
         return 1.0
@@ -188,7 +195,7 @@ def _words(name: str) -> str:
 
 
 def located(resources: t.Mapping[str, t.Any], measurements: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """``resources``, with the phase of each peak of memory in ``peaks``; ``measurements`` has those of the phases."""
+    """``resources``, with the phase of each peak: in ``peaks`` that of the most memory, and in each process its own."""
     found: dict[str, t.Any] = {**resources, "peaks": {}}
     for kind in ("manager", "worker"):
         peak = dict(found.get(f"{kind}_rss_max") or {})
@@ -197,14 +204,23 @@ def located(resources: t.Mapping[str, t.Any], measurements: t.Mapping[str, t.Any
             found["peaks"][kind] = place
             peak["coverage"] = f"{peak['coverage']}, most in {place['phase']} after {place['after']:.0f} s"
         found[f"{kind}_rss_max"] = peak or None
+        if rows := found.get(f"{kind}s"):
+            found[f"{kind}s"] = [{**row, "peaks": _peaks(row, measurements)} for row in rows]
     return found
+
+
+def _peaks(row: Row, measurements: t.Mapping[str, t.Any]) -> dict[str, Row]:
+    return {name: place for name in PEAKS if (place := _phase_at(row.get(f"{name}_peak_at"), measurements))}
 
 
 def _phase_at(moment: float | None, measurements: t.Mapping[str, t.Any]) -> dict[str, t.Any] | None:
     """``{phase, after}`` of a moment in Unix s: the phase that had begun last, and how many s before."""
     if moment is None:
         return None
-    begins = [((measurements.get(phase) or {}).get(name), told) for told, (phase, name) in BEGINS.items()]
+    begins = [(fault["start"], "faults") for fault in (measurements.get("faults") or {}).get("faults") or []]
+    for told, (phase, name) in BEGINS.items():
+        measured = measurements.get(phase) or {}
+        begins += [(one.get(name), told) for one in measured.get("round_times") or [measured]]
     before = [(begun, told) for begun, told in begins if begun is not None and begun <= moment]
     if not before:
         return None

@@ -201,6 +201,8 @@ def collect(
             f"{platform.node()} has no /proc: its processes were asked for with ps, without open files and threads."
         )
     told["sampler"] = sampler_row(own, metrics.get(sampling.OWN, {}), settings["interval"])
+    if told["sampler"]:
+        told["sampler"]["missed"] = 0.0 if ran else round(now - own.times[-1], 1)
     told["files"] = [_packed(folder, name) for name in FILES.values()]
     if settings["images"]:
         seen = containerd.lives(_lines(os.path.join(folder, "containers.csv")))
@@ -277,7 +279,7 @@ def row_of(
     shortest: float = SHORTEST,
 ) -> dict[str, Any]:
     """A process's row, from its series; ``alive``: its goroutines whenever their number had changed."""
-    cpu, peak = cpu_use(series)
+    cpu, peak, peak_at = cpu_use(series)
     span = series.times[-1] - series.times[0]
     count = len(series.times)
     lives = len(dict.fromkeys(series.identities))
@@ -293,10 +295,12 @@ def row_of(
         "cpu": _number(cpu, "s", count, 2),
         "cpu_share": _number(100 * cpu / span if cpu is not None and span else None, "%", count, 2),
         "cpu_share_peak": _number(peak, "%", count, 1),
+        "cpu_share_peak_at": peak_at,
         **_ends("open_files", series.open_files),
         **_ends("threads", series.threads),
         "goroutines": int(goroutines["end"]) if goroutines else None,
         "goroutines_peak": int(goroutines["max"]) if goroutines else None,
+        "goroutines_peak_at": max(alive.items(), key=lambda seen: seen[1] or 0)[0] if alive and goroutines else None,
         "restarts": 0 if target.transient else lives - 1,
         "ended": series.absent and not target.transient,
         "growth": None if target.kind == "other" else growth(series, window, shortest),
@@ -361,15 +365,16 @@ def row_of_page(target: sampling.Target, pages: dict[str, dict[str, float]]) -> 
     }
 
 
-def cpu_use(series: Series) -> tuple[float | None, float | None]:
-    """CPU seconds while the sampler looked, over every life of the process, and the largest share of a core in %."""
-    total, peak = 0.0, None
+def cpu_use(series: Series) -> tuple[float | None, float | None, float | None]:
+    """CPU seconds over every life of the process, the largest share of a core in %, and when that was (Unix s)."""
+    total = 0.0
+    shares: list[tuple[float, float]] = []
     before: tuple[float, float] | None = None
     if series.began_absent and series.cpu:
         total = series.cpu[0] or 0.0
     for index, spent in enumerate(series.cpu):
         if spent is None:
-            return None, None
+            return None, None, None
         now = series.times[index]
         if index and series.identities[index] != series.identities[index - 1]:
             # Whatever a process that began meanwhile has used, it used meanwhile.
@@ -378,9 +383,9 @@ def cpu_use(series: Series) -> tuple[float | None, float | None]:
         if before is not None:
             total += spent - before[1]
             if now > before[0]:
-                peak = max(peak or 0.0, 100 * (spent - before[1]) / (now - before[0]))
+                shares.append((100 * (spent - before[1]) / (now - before[0]), now))
         before = (now, spent)
-    return total, peak
+    return (total, *max(shares)) if shares else (total, None, None)
 
 
 def _add_disturbance(
@@ -502,7 +507,7 @@ def sampler_row(own: Series, pages: dict[str, dict[str, float]], interval: float
     """What the sampler itself cost; None where it wrote nothing."""
     if not own.times:
         return None
-    cpu, _peak = cpu_use(own)
+    cpu = cpu_use(own)[0]
     span = own.times[-1] - own.times[0]
     scrapes, spent, failed, work = (
         pages.get(name, {}).get("end", 0.0) for name in ("scrapes", "scrape_s", "scrapes_failed", "work_s")

@@ -32,6 +32,7 @@ def created(first_sent: float, **more: Any) -> dict[str, Any]:
         "rate_planned": None,
         "send_lag": summary([], "ms"),
         "duration": 2.0,
+        "stalled": 0.0,
         "rate": number(25, "1/s", 50),
         "service_time": summary([2.0] * 50, "ms"),
         "response_time": summary([], "ms"),
@@ -151,3 +152,17 @@ def test_the_role_remembers_each_round() -> None:
     for name, phase in (("load_creates", "create"), ("load_awaits", "await"), ("load_settles", "settle")):
         assert f"{name} + [load_{phase}]" in tasks
         assert f"{name} | warren.load.over_rounds" in defaults
+
+
+def test_a_round_that_was_not_seen_whole_is_not_hidden_by_a_slower_one():
+    quick = awaited(1.0)
+    quick["scheduling_latency"]["p99"] |= {"complete": False, "coverage": "a clock was set"}
+    p99 = over_rounds([result(quick), result(awaited(3.0))])["measurements"]["scheduling_latency"]["p99"]
+    assert (p99["value"], p99["complete"], p99["coverage"]) == (3.0, False, "a clock was set")
+
+
+def test_a_peak_names_the_phase_of_its_round():
+    creates = over_rounds([result(created(moment)) for moment in (1000.0, 1100.0, 1200.0)])
+    resources = {"manager_rss_max": {"at": 1105.0, "coverage": "1 of 1 manager"}}
+    found = outcome({"create": creates}, resources=resources)["measurements"]["resources"]
+    assert found["peaks"]["manager"] == {"phase": "await", "after": 3.0}

@@ -217,3 +217,21 @@ def test_the_input_is_left_as_it_was():
     before = copy.deepcopy(results)
     merged(results)
     assert results == before
+
+
+def test_a_dead_sampler_shows_in_a_load_that_is_kept():
+    told = answer(process("manager-1"))
+    told["sampler"] |= {"began": 990.0, "ended": 1005.0, "missed": 95.0}
+    found = merged([told], 1, (1000.0, None))
+    assert found["manager_rss_max"]["coverage"] == "1 of 1 manager, 5 % of the load"
+    assert not any(found[name]["complete"] for name in ("manager_rss_max", "ended", "memory_growth"))
+
+
+def test_peaks_of_cpu_and_goroutines_name_their_phase():
+    row = process("manager-1", rss_peak_at=1030.0, cpu_share_peak_at=1002.0, goroutines_peak_at=1105.0)
+    phases = {"create": {"first_sent": 1000.0}, "hold": {"started": 1020.0}, "faults": {"faults": [{"start": 1100.0}]}}
+    assert located(merged([answer(row)]), phases)["managers"][0]["peaks"] == {
+        "rss": {"phase": "hold", "after": 10.0},
+        "cpu_share": {"phase": "create", "after": 2.0},
+        "goroutines": {"phase": "faults", "after": 5.0},
+    }
