@@ -267,7 +267,7 @@ def test_the_time_of_a_container_that_never_came_is_a_lower_bound(run_phase, clu
 def test_samples_are_on_disk_before_the_next_look(run_phase, cluster, tmp_path):
     create_services(run_phase, services=1, replicas=3)
     (service,) = cluster.services.values()
-    written = []
+    written: list[int] = []
 
     def on_look(_looks):
         written.extend(len(path.read_text().splitlines()) - 1 for path in tmp_path.glob("await*-samples.csv"))

@@ -12,7 +12,8 @@ from collections import Counter
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable
-from ansible_collections.warren.load.plugins.module_utils.phases import calling, throughput
+from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
+from ansible_collections.warren.load.plugins.module_utils.phases import throughput
 
 from .conftest import RUN_ID
 
@@ -175,7 +176,7 @@ def test_refusals(more, message):
 
 
 def test_planned_calls_stop_once_the_outcome_is_certain(run_phase, monkeypatch):
-    monkeypatch.setattr(calling.engine.Recording, "unserved", 10**9)
+    monkeypatch.setattr(Recording, "unserved", 10**9)
     ran = run_phase(throughput, options(seconds=5))
     assert ran.measurements["planned"]["unsent"] > 0
     assert "warren_load_give_up=false sends them all" in ran.reporter.problems[0]
