@@ -88,9 +88,9 @@ def anatomy(measurements: t.Mapping[str, t.Any], run: t.Mapping[str, t.Any], env
 
 
 def _apart(environment: Row) -> float:
-    """By how many s the clocks of hosts and generator may differ."""
+    """By how many s the clocks of hosts and generator may still differ: their offset is already taken out."""
     known = offsets(environment.get("hosts") or [], str(environment.get("generator")))
-    return max((abs(ahead) + within for ahead, within in known.values()), default=0.0)
+    return max((within for _ahead, within in known.values()), default=0.0)
 
 
 def _shared(total: Span, most: t.Mapping[str, float]) -> dict[str, Span]:

@@ -45,11 +45,12 @@ def test_what_was_measured_is_a_value_and_the_rest_has_bounds():
     assert found["look"] == (0.0, 1.0)
 
 
-def test_containerd_tells_when_a_process_began():
+@pytest.mark.parametrize("ahead", [0.0, 30.0])
+def test_containerd_tells_when_a_process_began(ahead):
     found = steps(measured(process=6.5, total=9.0))
     assert found["start"] == pytest.approx((0.996, 4.0))
     assert found["heartbeat"] == pytest.approx((1.5, 2.5))
-    offset = {"value": 0.0, "low": -0.2, "high": 0.2}
+    offset = {"value": ahead, "low": ahead - 0.2, "high": ahead + 0.2}
     hosts = [{"name": "worker-1", "clock_offset": offset}, {"name": "me", "clock_offset": {"value": 0.0}}]
     assert steps(measured(process=6.5, total=9.0), hosts=hosts, generator="me")["heartbeat"] == pytest.approx(
         (1.3, 2.7)
