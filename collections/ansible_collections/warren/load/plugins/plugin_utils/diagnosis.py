@@ -89,6 +89,12 @@ def _last_words(row: dict[str, t.Any]) -> str:
     return f"Its last words: {words}" if words else f"{row.get('why') or 'no such process runs there'}.".capitalize()
 
 
+def _quoted(sign: dict[str, t.Any]) -> str:
+    """The last line that shows a sign, with its age."""
+    age = "age unknown" if sign.get("age") is None else f"at least {sign['age']:.0f} s ago"
+    return f"{sign['last']} ({age})"
+
+
 def _is_are(names: t.Sequence[str]) -> str:
     return "is" if len(set(names)) == 1 else "are"
 
@@ -200,7 +206,7 @@ def leader_there(picture: Picture) -> t.Iterator[Finding]:
     yield from _alike(
         "leader",
         {
-            name: f"{sign['count']} times, its log says: {sign['last']}"
+            name: f"{sign['count']} times, its log says: {_quoted(sign)}"
             for name, sign in picture.signs("leader_changes", "manager")
             if sign["count"] > FEW
         },
@@ -234,7 +240,7 @@ def managers_keep_up(picture: Picture) -> t.Iterator[Finding]:
     )
     yield from _alike(
         "disk",
-        {name: f"Its log: {sign['last']}" for name, sign in picture.signs("disk")},
+        {name: f"Its log: {_quoted(sign)}" for name, sign in picture.signs("disk")},
         "The disk of {who} was full.",
         "The disks of {count} processes were full: {who}.",
         "Make room there.",
@@ -341,7 +347,7 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
         yield Finding(
             "workers",
             f"Heartbeats of {_names(name for name, _sign in beats)} failed.",
-            f"{beats[0][0]}, {beats[0][1]['count']} times: {beats[0][1]['last']}",
+            f"{beats[0][0]}, {beats[0][1]['count']} times: {_quoted(beats[0][1])}",
             "If the leader has changed, restart the workers (cluster-down, cluster-up); otherwise the leader is slow.",
         )
 
@@ -376,13 +382,21 @@ def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
         "running. Playbook cleanup removes those of load tests.",
     )
     unknown, missing = {}, {}
-    for host in told.keys() & nodes.keys():
-        runs, records = told[host]["running"], nodes[host]["containers"]
-        how = f"containerd runs {runs} containers, and Warren reports {records.get('running', 0)}."
-        if runs > records.get("running", 0) + records.get("pending", 0):
-            unknown[host] = how
-        elif nodes[host]["held"] and runs < records.get("running", 0):
-            missing[host] = how
+    groups = [([host], [nodes[host]]) for host in sorted(told.keys() & nodes.keys())]
+    # Nodes can have other names than their hosts. Then only the sums can be compared.
+    if "node_list" in picture.cluster and (others := sorted(told.keys() - nodes.keys())):
+        groups.append((others, [node for name, node in nodes.items() if name not in seen]))
+    for hosts, theirs in groups:
+        runs = sum(told[host]["running"] for host in hosts)
+        reported, pending = (
+            sum(node["containers"].get(state, 0) for node in theirs) for state in ("running", "pending")
+        )
+        who = hosts[0] if len(hosts) == 1 else f"The group of {_names(hosts)}"
+        how = f"containerd runs {runs} containers, and Warren reports {reported}."
+        if runs > reported + pending:
+            unknown[who] = how
+        elif len(theirs) <= len(hosts) and any(node["held"] for node in theirs) and runs < reported:
+            missing[who] = how
     yield from _alike(
         "orphans",
         unknown,
@@ -434,7 +448,7 @@ def pages_there(picture: Picture) -> t.Iterator[Finding]:
             yield Finding(
                 "containerd",
                 f"{_names(bare)} {_is_are(bare)} without containerd.",
-                "There is no /run/containerd/containerd.sock.",
+                "There is no containerd.sock in /run/containerd or /run/warren-containerd.",
                 "Install and start containerd and runc, or take hollow workers (warren_load_worker_kind=hollow).",
             )
 

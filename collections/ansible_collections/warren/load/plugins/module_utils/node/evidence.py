@@ -15,6 +15,7 @@ import re
 import socket
 import tarfile
 import time
+from datetime import datetime
 from typing import Any
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
@@ -34,6 +35,9 @@ PATIENCE = 3.0  # seconds for a process's own page
 LARGEST_LOG = 8 << 20  # bytes of a log's end that the archive keeps
 # What Warren's ports are for on a host; only 8080 and 7946 can be set.
 PORTS = {"9090": "metrics and profiles", "8000": "the ingress", "6060": "a worker's profiles"}
+STAMP = re.compile(rb"(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d:\d\d:\d\d)(?:\.\d+)?(Z|[-+]\d\d:?\d\d)?")
+STARTED = re.compile(rb"(?:Manager|Worker) is running\.")
+ROUNDING = 2.0  # seconds by which a line can seem older than it is
 SIGNS = {
     "pull": rb"failed to pull image",
     "start": rb"failed to start container|failed to create container",
@@ -67,7 +71,7 @@ def look(processes: list[dict[str, Any]], path: str) -> dict[str, Any]:
         "disk_free": disk.f_bavail * disk.f_frsize,
         "disk_used": round(100 * (1 - disk.f_bavail / max(1, disk.f_blocks)), 1),
         "memory_free": host.memory()[1],
-        "containerd": os.path.exists("/run/containerd/containerd.sock"),
+        "containerd": os.path.exists(containerd.socket()),
         "containers": _containers() if any(row["kind"] == "worker" for row in rows) else None,
         "time": time.time(),
     }
@@ -94,7 +98,7 @@ def _process(asked: dict[str, Any]) -> dict[str, Any]:
         "why": why,
         "rss": usage.rss if usage else None,
         "log_file": log,
-        "signs": _signs(log) if log else {},
+        "signs": _signs(log, pid) if log else {},
         "last_words": _last_words(log) if log and not pid else [],
         "goroutines": None,
         "metrics": {},
@@ -135,19 +139,47 @@ def _tail(path: str) -> bytes:
     return log_lines.tail(path, LARGEST_LOG)
 
 
-def _signs(path: str) -> dict[str, dict[str, Any]]:
-    """By sign, how many lines of the log show it, and the last of them."""
-    content = _tail(path)
+def _signs(path: str, pid: int | None) -> dict[str, dict[str, Any]]:
+    """By sign, how many lines of the log show it, the last of them, and its least ``age`` in s (None: unknown)."""
+    lines = _recent(path, pid)
     found = {}
     for name, pattern in SIGNS.items():
-        lines = (
-            [line for line in content.splitlines() if re.search(pattern, line)]
-            if re.search(pattern, content, re.MULTILINE)
-            else []
-        )
-        if lines:
-            found[name] = {"count": len(lines), "last": log_lines.shown(lines[-1].decode("utf-8", "replace"))}
+        shows = re.compile(pattern).search
+        if showing := [(line, age) for line, age in lines if shows(line)]:
+            last, age = showing[0]
+            found[name] = {"count": len(showing), "last": log_lines.shown(last.decode("utf-8", "replace")), "age": age}
     return found
+
+
+def _recent(path: str, pid: int | None) -> list[tuple[bytes, float | None]]:
+    """The lines of a log with their ages, the newest first; if the process runs, only those since it started.
+
+    A line without a time is at least as old as the next one, and as the last change of the file.
+    """
+    now = time.time()
+    oldest = process_table.age(pid) if pid else None
+    written = os.path.getmtime(path) if os.path.isfile(path) else None
+    found = []
+    for line in reversed(_tail(path).splitlines()):
+        written = _stamp(line) or written
+        age = None if written is None else max(0.0, round(now - written, 1))
+        if (pid and STARTED.match(line)) or (age and oldest is not None and age > oldest + ROUNDING):
+            break
+        found.append((line, age))
+    return found
+
+
+def _stamp(line: bytes) -> float | None:
+    """When a line was logged, in Unix s: by the time at its beginning, or in its field `time`."""
+    found = STAMP.search(line, 0, 48) or STAMP.match(line.partition(b'"time":"')[2])
+    if found is None:
+        return None
+    year, month, day, clock, zone = (part.decode() for part in found.groups(b""))
+    zone = "+00:00" if zone == "Z" else zone and f"{zone[:3]}:{zone[-2:]}"
+    try:
+        return datetime.fromisoformat(f"{year}-{month}-{day}T{clock}{zone}").timestamp()
+    except (ValueError, OverflowError):
+        return None
 
 
 def _last_words(path: str) -> list[str]:

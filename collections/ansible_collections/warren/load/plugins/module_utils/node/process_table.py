@@ -73,6 +73,13 @@ def start_time(pid: int) -> str | None:
     return " ".join(row.split()[1:]) or None
 
 
+def age(pid: int) -> float | None:
+    """Seconds since the process started; None if it is gone, or where there is no /proc."""
+    start = start_time(pid) if has_proc() else None
+    uptime = read_text(os.path.join(PROC, "uptime")).split()
+    return float(uptime[0]) - int(start) / TICKS if start and uptime else None
+
+
 def boot_id() -> str:
     """Names this run of the system; empty where it has no name."""
     if has_proc():

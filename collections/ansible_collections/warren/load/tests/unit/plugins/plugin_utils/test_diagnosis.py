@@ -19,7 +19,7 @@ def process(name: str, kind: str, **values: Any) -> dict[str, Any]:
 
 
 def sign(**lines: str) -> dict[str, dict[str, Any]]:
-    return {name: {"count": 9, "last": line} for name, line in lines.items()}
+    return {name: {"count": 9, "last": line, "age": 42.0} for name, line in lines.items()}
 
 
 HEALTHY: dict[str, Any] = {
@@ -227,3 +227,18 @@ def test_what_is_wrong_is_said_with_how_it_is_known_and_what_to_do(case: str) ->
     assert one.how
     assert remedy in one.remedy
     assert all(sentence.endswith(".") for sentence in (one.what, one.remedy))
+
+
+@pytest.mark.parametrize(("running", "checks"), [(2, []), (7, ["orphans"]), (0, ["containers"])])
+def test_hosts_are_compared_with_nodes_of_other_names(running: int, checks: list[str]) -> None:
+    def change(picture: dict[str, Any]) -> None:
+        for node, count in zip(picture["cluster"]["node_list"], (2, running), strict=True):
+            picture["hosts"][node["name"]]["containers"] = {"running": count, "stopped": 0}
+            node["name"] += "-node"
+
+    assert [one.check for one in found(change)] == checks
+
+
+@pytest.mark.parametrize("name", ["disk", "leader_changes", "heartbeat"])
+def test_a_line_of_a_log_shows_its_age(name: str) -> None:
+    assert "line (at least 42 s ago)" in said(lambda p: row(p, "m1").update(signs=sign(**{name: "line"})))

@@ -5,10 +5,13 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 import sys
 import tarfile
 from pathlib import Path
+
+import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import evidence
 
@@ -71,3 +74,28 @@ def test_of_others_only_the_port_is_told() -> None:
     assert "127.0.0.1:9090 0.0.0.0:* another process" in told
     assert "prometheus" not in told
     assert "5432" not in told
+
+
+def test_embedded_containerd_counts(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(evidence.containerd, "SOCKETS", (str(tmp_path / "embedded"), str(tmp_path / "external")))
+    assert not evidence.look([], str(tmp_path))["containerd"]
+    (tmp_path / "embedded").touch()
+    assert evidence.look([], str(tmp_path))["containerd"]
+
+
+@pytest.mark.parametrize(
+    "border", ["2026-12-18T04:00:00Z INF stopping", '{"time":"2026-12-18T05:00:00+01:00"}', "Worker is running."]
+)
+def test_signs_are_younger_than_the_process(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, border: str) -> None:
+    now = 1797569621.0  # 04:53:41 UTC
+    monkeypatch.setattr(evidence.time, "time", lambda: now)
+    monkeypatch.setattr(evidence.process_table, "age", lambda _pid: 600.0)
+    log = tmp_path / "log"
+    log.write_text(
+        f"no space left on device\nHeartbeat error: old\n{border}\n"
+        "2026-12-18T05:52:41.000+0100 [INFO]  raft: entering leader state\nHeartbeat error: new\n"
+    )
+    os.utime(log, (now - 5, now - 5))
+    found = {name: (sign["count"], sign["age"]) for name, sign in evidence._signs(str(log), 7).items()}
+    assert found == {"leader_changes": (1, 60.0), "heartbeat": (1, 5.0)}
+    assert "disk" in evidence._signs(str(log), None)
