@@ -67,7 +67,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 runs:
-  description: The containers of each run that has a journal, by its id.
+  description: The containers of each run that has a journal, by its id; under C(cleanup), those that cleanup.yml saw.
   returned: with O(runs_dir)
   type: dict
   sample: {20261122-101010-00aa: [0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e]}
@@ -135,7 +135,7 @@ def clean(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
     found = containerd.left_of(address, ids, params["patience"])
     orphans = {}
     if params["known"] is not None:
-        there = containerd.look(address, containerd.ENDING)
+        there = containerd.present(address)
         known = ids | set(params["known"])
         orphans = {container: state for container, state in there.items() if container not in known}
     spared = set() if params["orphans"] else set(orphans)

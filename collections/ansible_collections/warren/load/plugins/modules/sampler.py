@@ -195,9 +195,15 @@ containerd:
     What containerd ran for Warren; null without O(images). C(lives) has container, start, end, exit code and whether it
     ran out of memory, null where that was not seen; C(silent) has when containerd did not answer (from, to, reason);
     C(image_at_hand) says whether all images were there at the start. Times are Unix times of the host.
+    C(since) is when the watch began, and C(until) when it ended early; null if it did not.
   returned: with O(state=stopped) and O(run_id)
   type: dict
-  sample: {since: 1795430400.1, silent: [], image_at_hand: true, lives: [[4f1a, 1795430462.1, null, null, false]]}
+  sample:
+    since: 1795430400.1
+    until: null
+    silent: []
+    image_at_hand: true
+    lives: [[4f1a, 1795430462.1, null, null, false]]
 sampler:
   description: >-
     What the sampler itself cost, with C(samples), C(interval), C(cpu_share), C(rss), C(scrapes), C(scrape_time) and

@@ -12,7 +12,8 @@ from __future__ import annotations
 import calendar
 import json
 import os
-import signal
+import select
+import socket as sockets
 import subprocess
 import sys
 import threading
@@ -37,6 +38,8 @@ SIDE_BY_SIDE = 16  # such calls at the same time: most of the time each waits fo
 EVENTS = 'namespace==warren,topic~="^/tasks/(start|exit|oom)$"'
 RETRY = 2.0  # seconds until a containerd that did not answer is asked again
 SETTLED = 2.0  # seconds after which ctr has subscribed to events, and a list shows what it missed
+PULSE = 5.0  # seconds between two checks that containerd does not hang
+GREETING = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0"  # HTTP/2's preface, and empty settings
 MOST = 200_000  # lines that a watch writes: a crash loop must not fill the disk
 UNPACKED = "extract-"  # what the name of a snapshot begins with until its layer is in it
 RUNNING, STOPPED = "running", "stopped"
@@ -88,6 +91,25 @@ def look(address: str, patience: float = PATIENCE) -> dict[str, str]:
     return found
 
 
+def present(address: str) -> dict[str, str]:
+    """As look(), with the containers that containerd has forgotten and that still have a shim."""
+    known = look(address, ENDING)
+    return {one: RUNNING if runs else STOPPED for one, runs in containers.started_by(address).items()} | known
+
+
+def hangs(address: str) -> bool:
+    """Whether containerd leaves a new connection unanswered for PATIENCE seconds. Raises OSError.
+
+    The answer needs no lock, disk or shim, so a busy containerd gives it, too; and no process has to be started.
+    """
+    with sockets.socket(sockets.AF_UNIX) as connection:
+        connection.settimeout(PATIENCE)
+        connection.connect(address)
+        connection.sendall(GREETING)
+        # In steps, so that a pause of the whole host uses up only one of them.
+        return not any(select.select([connection], [], [], PATIENCE / 10)[0] for _step in range(10))
+
+
 def doing(address: str) -> str:
     """How far Warren's containers are, in counts: ``1 download, 150 being unpacked, 12 created``.
 
@@ -127,7 +149,7 @@ def pull(address: str, image: str, patience: float) -> None:
 
 
 def left_of(address: str, ids: Iterable[str], patience: float) -> dict[str, str]:
-    """Those of the containers that Warren leaves, as look() tells them: it gets ``patience`` s to end those that run.
+    """Those of the containers that Warren leaves, as in present(): it gets ``patience`` s to end those that run.
 
     Raises ContainerdError.
     """
@@ -137,7 +159,7 @@ def left_of(address: str, ids: Iterable[str], patience: float) -> dict[str, str]
     end = time.monotonic() + patience
     before: dict[str, str] = {}
     while True:
-        found = {container: state for container, state in look(address, ENDING).items() if container in wanted}
+        found = {container: state for container, state in present(address).items() if container in wanted}
         # One that has just ended may be about to be deleted.
         at_rest = RUNNING not in found.values() and found == before
         if not found or at_rest or time.monotonic() > end:
@@ -182,12 +204,16 @@ def remove(address: str, ids: Iterable[str]) -> set[str]:
         left = before & look(address, ENDING).keys()
     if left and failure:
         raise failure
-    for pid in containers.shims(wanted - left).values():
-        try:
-            os.kill(pid, signal.SIGKILL)  # containerd has forgotten it
-        except OSError:
-            pass
-    return left
+    return left | _kill_shims(wanted - left)
+
+
+def _kill_shims(ids: set[str]) -> set[str]:
+    """End what still runs of containers that containerd has forgotten; those that are left."""
+    end = time.monotonic() + PATIENCE
+    while (shims := containers.shims(ids)) and time.monotonic() < end:
+        containers.kill(list(shims.values()))
+        time.sleep(PAUSE / 10)
+    return set(shims)
 
 
 def _remove(address: str, wanted: list[str]) -> None:
@@ -211,7 +237,8 @@ class Watch(threading.Thread):
     """Hands ``write`` a line for all that begins or ends in Warren's namespace, until close().
 
     A line is COLUMNS: ``start`` and ``exit`` (with the exit code), ``oom``, ``seen`` (in the list after the first
-    seconds, with its state), ``answers`` and ``silent`` (with the reason) of containerd itself.
+    seconds, with its state), ``answers`` and ``silent`` (with the reason) of containerd itself, and ``full`` after
+    MOST lines.
     """
 
     COLUMNS = "time,what,container,value"
@@ -263,42 +290,64 @@ class Watch(threading.Thread):
             text=True,
             errors="replace",
         )
+        over = threading.Event()
         timer = threading.Timer(SETTLED, self._list, [address])
         timer.daemon = True
         timer.start()
+        threading.Thread(target=self._check, args=(address, over), daemon=True).start()
         try:
             for line in self._process.stdout or ():
                 self._line(*event(line))
         finally:
+            over.set()
             timer.cancel()
-            self._process.wait()
+            self._process.communicate()
+
+    def _check(self, address: str, over: threading.Event) -> None:
+        """Notice a containerd that hangs: its events just stop, as if nothing happened."""
+        while not over.wait(PULSE):
+            asked = time.time()
+            try:
+                hung = hangs(address)
+            except OSError:
+                continue  # the events end, too
+            if over.is_set():
+                return
+            if hung:
+                self._say(False, "it hangs", asked)
+            else:
+                self._say(True, "")
 
     def _list(self, address: str) -> None:
         """What began before the events did."""
+        asked = time.time()
         try:
             for container, state in look(address).items():
-                self._line(time.time(), "seen", container, state)
+                self._line(asked, "seen", container, state)
         except ContainerdError:
             pass  # the events end, too
 
-    def _say(self, answers: bool, why: str) -> None:
+    def _say(self, answers: bool, why: str, since: float | None = None) -> None:
         if answers != self._answers:
             self._answers = answers
-            self._line(time.time(), "answers" if answers else "silent", "", why)
+            self._line(since or time.time(), "answers" if answers else "silent", "", why)
 
     def _line(self, when: float, what: str, container: str, value: Any) -> None:
         if what and self._lines < MOST:
             self._lines += 1
             self._write(f"{when:.3f},{what},{container},{str(value).replace(chr(10), ' ')}\n")
+            if self._lines >= MOST:
+                self._write(f"{when:.3f},full,,\n")
 
 
 def lives(lines: Iterable[str]) -> dict[str, Any]:
-    """What a watch wrote, as ``{since, silent, lives}``.
+    """What a watch wrote, as ``{since, until, silent, lives}``; ``until`` is None unless it stopped early.
 
     ``silent``: (from, to, reason), ``to`` None where containerd did not answer any more. ``lives``: (container, start,
     end, exit code, out of memory), None where that was not seen; a container without an end runs. Times in Unix s.
     """
     since: float | None = None
+    until: float | None = None
     silent: list[list[Any]] = []
     found: dict[str, list[Any]] = {}
     for line in lines:
@@ -309,7 +358,9 @@ def lives(lines: Iterable[str]) -> dict[str, Any]:
         except (IndexError, ValueError):
             continue  # cut off
         since = when if since is None else since
-        if what == "silent":
+        if what == "full":
+            until = when
+        elif what == "silent":
             silent.append([when, None, value])
         elif what == "answers" and silent:
             silent[-1][1] = when
@@ -317,13 +368,15 @@ def lives(lines: Iterable[str]) -> dict[str, Any]:
             life = found.setdefault(container, [container, None, None, None, False])
             if what == "start":
                 life[1] = when
+                if life[3] is None:
+                    life[2] = None  # the list showed it before it had started
             elif what == "exit":
                 life[2], life[3] = when, code
             elif what == "oom":
                 life[4] = True
-            elif what == "seen" and value == STOPPED and life[2] is None:
+            elif what == "seen" and value == STOPPED and life[2] is None and when > (life[1] or 0.0):
                 life[2] = when  # at the latest
-    return {"since": since, "silent": silent, "lives": list(found.values())}
+    return {"since": since, "until": until, "silent": silent, "lives": list(found.values())}
 
 
 def event(line: str) -> tuple[float, str, str, str]:

@@ -9,8 +9,10 @@ for every version and layout of control groups. PRIVATE to the collection. Stand
 
 from __future__ import annotations
 
+import contextlib
 import os
 import re
+import signal
 from dataclasses import dataclass
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
@@ -49,10 +51,38 @@ def shims(ids: set[str]) -> dict[str, int]:
         return {}
     found = {}
     for pid, words in _shims(process_table.table()).items():
-        container = words[words.index("-id") + 1] if "-id" in words[:-1] else ""
+        container = _option(words, "-id")
         if container in ids:
             found[container] = pid
     return found
+
+
+def started_by(address: str) -> dict[str, bool]:
+    """The containers that have a shim of the containerd at ``address``, and whether a process runs in each."""
+    processes = process_table.table()
+    children = process_table.children(processes)
+    return {
+        _option(words, "-id"): pid in children
+        for pid, words in _shims(processes).items()
+        # A host that is nested in this one has another containerd at the same address.
+        if os.path.realpath(_option(words, "-address")) == os.path.realpath(address) and not _is_nested(pid)
+    }
+
+
+def kill(pids: list[int]) -> None:
+    """Kill shims and the processes of their containers, which would outlive them."""
+    for pid in reversed(_family(pids, process_table.children())):
+        with contextlib.suppress(OSError):
+            os.kill(pid, signal.SIGKILL)
+
+
+def _is_nested(pid: int) -> bool:
+    status = process_table.read_text(os.path.join(process_table.PROC, str(pid), "status"))
+    return re.search(r"^NSpid:\t\d+\t", status, re.MULTILINE) is not None
+
+
+def _option(words: list[str], name: str) -> str:
+    return words[words.index(name) + 1] if name in words[:-1] else ""
 
 
 def _shims(processes: dict[int, tuple[str, int]]) -> dict[int, list[str]]:

@@ -206,6 +206,8 @@ def collect(
     told["files"] = [_packed(folder, name) for name in FILES.values()]
     if settings["images"]:
         seen = containerd.lives(_lines(os.path.join(folder, "containers.csv")))
+        if not ran and seen["until"] is None:
+            seen["until"] = own.times[-1] if own.times else seen["since"]
         told["containerd"] = {**seen, "image_at_hand": settings["image_at_hand"]}
     return told
 

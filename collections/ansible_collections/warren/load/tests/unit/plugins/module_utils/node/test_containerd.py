@@ -6,11 +6,18 @@
 
 from __future__ import annotations
 
+import os
+import queue
+import shutil
+import socket
+import subprocess
+import sys
 import threading
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import containerd, sampler
+from ansible_collections.warren.load.plugins.module_utils.node import containerd, process_table, sampler
+from ansible_collections.warren.load.plugins.modules.containers import clean
 
 # As ctr 1.6.20 printed them.
 STARTED = '2026-12-18 04:53:41.238883261 +0000 UTC warren /tasks/start {"container_id":"one","pid":68}'
@@ -65,6 +72,7 @@ def test_lines_become_lives():
     )
     assert told == {
         "since": 10.0,
+        "until": None,
         "silent": [[15.0, 17.0, "it has ended, and more"], [19.0, None, "gone"]],
         "lives": [
             ["old", None, 12.0, None, False],
@@ -225,3 +233,69 @@ def test_warren_has_time_to_end_its_containers(monkeypatch):
     assert next(seen, None) is None
     monkeypatch.setattr(containerd, "look", lambda _address, _patience=0.0: looks[0] | others)
     assert containerd.left_of("", ["a"], patience=0) == {"a": "running"}
+
+
+@pytest.mark.parametrize("order", [1, -1])
+def test_a_container_that_was_listed_before_it_started_has_not_died(order):
+    lines = ["12,seen,a,stopped", "12.5,start,a,"][::order]
+    assert containerd.lives(lines)["lives"] == [["a", 12.5, None, None, False]]
+    assert containerd.lives([*lines, "40,seen,a,stopped"])["lives"] == [["a", 12.5, 40.0, None, False]]
+
+
+def test_a_watch_that_is_full_says_so(monkeypatch):
+    monkeypatch.setattr(containerd, "MOST", 2)
+    lines: list[str] = []
+    watch = containerd.Watch(lines.append)
+    for when in (1.0, 2.0, 3.0):
+        watch._line(when, "start", str(when), "")
+    assert containerd.lives(lines)["until"] == 2.0
+
+
+@pytest.mark.parametrize(("ran", "until"), [("run", None), ("", 10.0)])
+def test_a_watch_that_was_killed_says_so(tmp_path, monkeypatch, ran, until):
+    settings = {"run_id": "run", "interval": 1.0, "images": ["a"], "image_at_hand": True}
+    monkeypatch.setattr(sampler.sampling, "load", lambda _path: ([], settings))
+    monkeypatch.setattr(sampler, "stop", lambda _folder: ran)
+    for name in ("logs.json", *sampler.FILES.values()):
+        (tmp_path / name).write_text("{}")
+    (tmp_path / "containers.csv").write_text("heading\n10.0,answers,,\n")
+    assert sampler.collect(str(tmp_path), "run", (None, None))["containerd"]["until"] == until
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")
+def test_a_containerd_that_hangs_is_silent_until_it_answers(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)  # the path of a socket must be short
+    monkeypatch.setattr(containerd, "PULSE", 0.001)
+    monkeypatch.setattr(containerd, "PATIENCE", 0.01)
+    monkeypatch.setattr(containerd, "ask", lambda *_words, **_options: "")
+    monkeypatch.setattr(containerd, "_ctr", lambda *_words: ["sleep", "600"])
+    lines: queue.Queue[str] = queue.Queue()
+    watch = containerd.Watch(lambda line: lines.put(line.partition(",")[2]), "sock")
+    with socket.socket(socket.AF_UNIX) as server:
+        server.bind("sock")
+        server.listen()
+        watch.start()
+        try:
+            assert [lines.get(timeout=30), lines.get(timeout=30)] == ["answers,,\n", "silent,,it hangs\n"]
+            monkeypatch.setattr(containerd, "hangs", lambda _address: False)
+            assert lines.get(timeout=30) == "answers,,\n"
+        finally:
+            watch.close()
+
+
+@pytest.mark.skipif(not process_table.has_proc(), reason="needs Linux")
+@pytest.mark.parametrize("ours", [True, False])
+def test_a_shim_that_containerd_forgot_is_counted_and_killed(tmp_path, monkeypatch, ours):
+    address, name = str(tmp_path / "sock"), f"forgotten-{os.getpid()}"
+    monkeypatch.setattr(containerd, "PAUSE", 0.01)
+    monkeypatch.setattr(containerd, "socket", lambda: address)
+    monkeypatch.setattr(containerd, "ask", lambda *_words, **_options: "")
+    program = tmp_path / "containerd-shim"
+    program.symlink_to(shutil.which("sh"))
+    words = [program, "-c", "sh -c 'echo; read x'; read x", "-namespace", "warren", "-id", name, "-address", address]
+    with subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as shim:
+        shim.stdout.readline()
+        found = clean({"ids": [name] * ours, "known": [], "orphans": True, "patience": 0}, check_mode=False)
+        assert (found["running"], found["orphans"]) == ((1, {}) if ours else (0, {name: "running"}))
+        assert (found["left"], found["orphans_left"]) == (0, 0)
+        assert shim.stdout.read() == b""  # the container's process held it open, too
