@@ -83,7 +83,7 @@ def limit(row: dict[str, t.Any], level: str) -> str:
     if value is None:
         return ""
     if isinstance(value, str):
-        return f"= `{value}`"
+        return "= " + " or ".join(f"`{part}`" for part in value.split(" || "))
 
     def words(number: float) -> str:
         if level == "critical":  # begins on the wrong side of its limit

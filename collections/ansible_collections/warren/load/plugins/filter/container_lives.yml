@@ -38,6 +38,11 @@ DOCUMENTATION:
       description: The host by whose clock the times of all hosts are told.
       type: str
       default: ""
+    workers:
+      description: The hosts that were to be watched.
+      type: list
+      elements: str
+      default: []
 
 EXAMPLES: |
   - name: Say how many containers died
@@ -47,7 +52,10 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - C(running), the least that ran at any moment from when all were seen running until the cleanup; C(died), those that ended before their
+      - C(running), all containers less those missing at the worst moment. A service counts from when it ran until it is deleted, except
+        from a fault until the recovery.
+      - If a host was not watched throughout, Warren's records fill the gap, and the counts have C(coverage) and C(complete=false).
+      - C(died), those that ended before their
         service was deleted, without those that a fault of the run took; C(deaths), a row for each host and exit code.
       - C(unnoticed), those that Warren still reported as running more than 10 s after they had ended.
       - C(left_running) and C(left_stopped), what Warren left on the hosts; C(left), what is there after it was removed.

@@ -113,17 +113,23 @@ measurements:
     last_gone: 1795430475.5
 containers:
   description: >-
-    The containers that the run had, by service (C(ids)), with when its create was C(sent) and when it was C(deleted),
-    and those that Warren reported as C(running) at C(time), before anything was deleted. C(records) says what became of
-    Warren's records until then, how many were C(running) from when on, how many new ones C(came), and when each had
-    C(ended). Unix times, null where that is not known.
+    The containers that the run had, by service (C(ids)), with when its create was C(sent), when it was C(deleted), and
+    how many were C(running) from when on; and those that Warren reported as C(running) at C(time), before anything was
+    deleted. C(records) says when each record C(came), when it had C(ended), and when it last C(ran) before that. Unix
+    times, null where that is not known.
   returned: with O(tell_containers)
   type: dict
   sample:
     time: 1795430462.0
     running: [0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e]
-    services: [{sent: 1795430400.5, deleted: 1795430462.1, ids: [0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e]}]
-    records: {running: [[1795430412.3, 1]], came: [[1795430405.2, 1]], ended: {}}
+    services:
+      - id: 7c1d3a52-90be-4f0e-8a55-2f6f0c1b7d11
+        sent: 1795430400.5
+        replicas: 1
+        deleted: 1795430462.1
+        ids: [0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e]
+        running: [[1795430412.3, 1]]
+    records: {came: {0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e: 1795430405.2}, ended: {}, ran: {}}
 audit:
   description: Nothing here, as for every phase but M(warren.load.latency).
   returned: always

@@ -4,7 +4,7 @@
 
 """What became of a run's containers on the hosts, beside what Warren says of them: ``measurements.containers``. Pure.
 
-Where no host can be asked, Warren's records are all there is, and the numbers say so.
+For what no host saw, Warren's records are all there is, and the numbers say so.
 
 A container that ends before its service is deleted has died. What a fault of the run ends is not counted.
 """
@@ -12,8 +12,10 @@ A container that ends before its service is deleted has died. What a fault of th
 from __future__ import annotations
 
 import dataclasses
+import math
 import typing as t
 from collections import defaultdict
+from itertools import accumulate, pairwise
 from statistics import median
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
@@ -23,6 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 from .timeline import offsets
 
 Told = t.Mapping[str, t.Any]
+Step = tuple[float, int]  # Unix s, and a count or its change
 
 REPORTED = "as Warren reports"
 STATUS_CHECK = 5.0  # seconds between two looks of a worker at its containers (facts/warren.md 4.4)
@@ -41,9 +44,14 @@ class Life:
     code: int | None
     out_of_memory: bool
 
-    def runs(self, when: float) -> bool:
-        """Whether it ran at that time."""
-        return (self.start is None or self.start <= when) and (self.end is None or self.end > when)
+
+@dataclasses.dataclass(frozen=True)
+class Duty:
+    """``wanted`` containers of a service are to run from ``since`` until ``until``, in Unix s."""
+
+    wanted: int
+    since: float
+    until: float
 
 
 def measured(
@@ -54,20 +62,34 @@ def measured(
     hollow: bool = False,
     clocks: t.Iterable[Told] = (),
     generator: str = "",
+    workers: t.Iterable[str] = (),
 ) -> dict[str, t.Any]:
     """``measurements.containers``; nothing of hollow workers alone.
 
     ``seen``: what module ``sampler`` returned, host by host. ``run``: ``containers`` of module ``cleanup``.
     ``removed``: what module ``containers`` returned after the cleanup. ``hollow``: some workers run no containers.
     ``clocks``: ``environment.hosts``, by which the times of hosts are put on the clock of the ``generator``.
+    ``workers``: the hosts that were to be watched.
     """
     hosts = {_host(result): result["containerd"] for result in seen if result.get("containerd")}
     if not run or (hollow and not hosts):
         return {}
     services = run["services"]
     service_of = {container: index for index, row in enumerate(services) for container in row["ids"]}
+    duties = _duties(run, measurements)
+    recorded = _recorded("ended", service_of, duties, run, measurements)
     if not hosts:
-        return _reported(service_of, run, measurements)
+        found = {
+            "running": _least_running(None, duties, run, measurements),
+            "died": len(recorded) if duties else None,
+            "came": len(_recorded("came", service_of, duties, run, measurements)) if duties else None,
+        }
+        gaps = {"running": _unrecovered(measurements)}
+        return {
+            name: _count(value, gaps.get(name, []), source=REPORTED)
+            for name, value in found.items()
+            if value is not None
+        }
     ahead = offsets(clocks, generator)
     # What may be no difference is none: a host may be a part of the generator's own machine.
     shift = dict.fromkeys(hosts, 0.0) | {host: by for host, (by, within) in ahead.items() if abs(by) > within}
@@ -77,18 +99,36 @@ def measured(
         for one, start, end, code, out_of_memory in told["lives"]
         if one in service_of
     ]
-    deaths = [life for life in lives if _died(life, services[life.service]["deleted"], measurements)]
+    ended = run["records"]["ended"]
+    deaths = [
+        life
+        for life in lives
+        if _counts(life.end, services[life.service]["deleted"], measurements)
+        and not _given_up(life, ended, measurements)
+    ]
+    workers = {*workers, *hosts}
+    first = min((duty.since for duty in duties.values()), default=math.inf)
+    partial = {host for host in workers if host not in hosts or not _saw_all(hosts[host], first + shift[host])}
+    unwatched = [f"{_names(partial)} not watched throughout"] if partial else []
+    # Warren's records stand in for the containers whose end no host can have seen.
+    certain = {life.id for life in lives if life.end is not None or life.host not in partial}
+    unseen = service_of.keys() - certain if partial else set()
+    filled = [life for life in lives if life.id in certain]
+    filled += [Life(one, "", service_of[one], None, ended.get(one), None, False) for one in unseen]
+    slack = 2 * max((within for _by, within in ahead.values()), default=0.0)
+    running = None if hollow else _least_running(filled, duties, run, measurements, slack)
+    removed = list(removed)
     cleaned = [result for result in removed if not result.get("skipped")]
     silent = _silent(hosts, cleaned)
     used = {life.host: hosts[life.host]["image_at_hand"] for life in lives}
     told = {
         "hosts": sorted(hosts),
-        "running": None if hollow else _least_running(lives, run, measurements),
-        "died": len(deaths),
-        "deaths": _deaths(deaths, lives, run["records"]["ended"]),
-        "unnoticed": _unnoticed(lives, run),
+        "running": _count(running, unwatched + _unrecovered(measurements)),
+        "died": _count(len(deaths) + len(recorded & unseen), unwatched),
+        "deaths": _deaths(deaths, lives, ended),
+        "unnoticed": _unnoticed(lives, deaths, run),
         "silent": silent,
-        "silent_hosts": len({row["host"] for row in silent}),
+        "silent_hosts": _count(len({row["host"] for row in silent}), unwatched, "nodes"),
         "cold": sorted(host for host, at_hand in used.items() if at_hand is False),
         "warm": sorted(host for host, at_hand in used.items() if at_hand),
         "create_to_process": _by_clocks(
@@ -101,7 +141,26 @@ def measured(
         key = "left" if name == "left" else f"left_{name}"
         # What one host does not tell may be left there.
         told[key] = sum(result[name] for result in cleaned) if cleaned and complete else None
+    if skipped := workers - {_host(result) for result in removed}:
+        told["left"] = _count(told["left"], [f"{_names(skipped)} not checked"])
     return told
+
+
+def _saw_all(watch: Told, first: float) -> bool:
+    """Whether a host's watch had begun at the time ``first`` of its clock, and lasted to the end."""
+    return watch["since"] is not None and watch["since"] <= first and watch["until"] is None
+
+
+def _names(hosts: set[str]) -> str:
+    return min(hosts) + (f" and {len(hosts) - 1} more" if len(hosts) > 1 else "")
+
+
+def _count(value: int | None, gaps: list[str], unit: str = "containers", source: str = "") -> t.Any:
+    """A count, with what it covers if that needs saying. With ``gaps`` it can fail, but not pass."""
+    coverage = ", ".join(filter(None, [source, *gaps]))
+    if value is None or not coverage:
+        return value
+    return {"value": value, "unit": unit, "low": None, "high": None, "n": 1, "coverage": coverage, "complete": not gaps}
 
 
 def _earlier(when: float | None, by: float) -> float | None:
@@ -123,56 +182,98 @@ def _host(result: Told) -> str:
     return str(result["item"]["host"])
 
 
-def _died(life: Life, deleted: float | None, measurements: Told) -> bool:
-    """Whether it ended by itself."""
-    if life.end is None or (deleted is not None and life.end >= deleted):
-        return False
+def _fault(measurements: Told) -> tuple[float, float]:
+    """When the first fault began, and when the cluster had recovered; infinite for what did not happen."""
     faults = (measurements.get("faults") or {}).get("faults") or []
-    began = min((fault["start"] for fault in faults), default=None)
-    over = (measurements.get("recovery") or {}).get("ended")
-    return began is None or life.end < began or (over is not None and life.end > over)
+    recovery = measurements.get("recovery") or {}
+    began = min((fault["start"] for fault in faults), default=math.inf)
+    return began, recovery["ended"] if faults and recovery.get("settled") else math.inf
 
 
-def _reported(service_of: dict[str, int], run: Told, measurements: Told) -> dict[str, t.Any]:
-    """What Warren's records say: how many ran at the worst moment, and how many went and ``came`` since all ran."""
-    since = (measurements.get("await") or {}).get("last_running")
-    counts = run["records"]["running"]
-    deaths = came = None
-    if since is not None:
-        came = sum(count for at, count in run["records"]["came"] if at > since)
-        ended = [Life(one, "", service_of[one], None, end, None, False) for one, end in run["records"]["ended"].items()]
-        deaths = sum(
-            life.end is not None
-            and life.end > since
-            and _died(life, run["services"][life.service]["deleted"], measurements)
-            for life in ended
-        )
-    found = {"running": _least_running(None, run, measurements), "died": deaths, "came": came}
+def _unrecovered(measurements: Told) -> list[str]:
+    """The gap in a run whose cluster never recovered. That is for objective replicas-missing to judge."""
+    recovery = measurements.get("recovery")
+    return ["only before the fault"] if recovery and not recovery.get("settled") else []
+
+
+def _counts(when: float | None, deleted: float | None, measurements: Told) -> bool:
+    """Whether neither a delete nor a fault of the run explains what happened to a container at that time."""
+    began, over = _fault(measurements)
+    return when is not None and (deleted is None or when < deleted) and not began <= when <= over
+
+
+def _given_up(life: Life, ended: Told, measurements: Told) -> bool:
+    """Whether Warren wrote it off during a fault while it still ran: its worker stops it when it comes back."""
+    began, over = _fault(measurements)
+    return life.id in ended and began <= ended[life.id] <= min(over, life.end or math.inf)
+
+
+def _duties(run: Told, measurements: Told) -> dict[int, Duty]:
+    """By service: what Warren once reported as running is to run from then on, after await, until it is deleted."""
+    awaited = (measurements.get("await") or {}).get("last_running") or 0.0
+    found = {}
+    for index, row in enumerate(run["services"]):
+        until = min(math.nextafter(run["time"], math.inf), row["deleted"] or math.inf)  # the last look counts
+        most = max((count for at, count in row["running"] if at <= until), default=0)
+        if wanted := min(most, row["replicas"] or most):
+            since = next(at for at, count in row["running"] if count >= wanted)
+            found[index] = Duty(wanted, max(since, awaited), until)
+    return found
+
+
+def _recorded(
+    what: str, service_of: dict[str, int], duties: dict[int, Duty], run: Told, measurements: Told
+) -> set[str]:
+    """The containers whose records ``came`` or ``ended`` after their service was up, and not because of the run."""
     return {
-        name: {"value": value, "unit": "containers", "low": None, "high": None, "n": len(counts), "coverage": REPORTED}
-        for name, value in found.items()
-        if value is not None
+        one
+        for one, at in run["records"][what].items()
+        if (index := service_of[one]) in duties
+        and at > duties[index].since
+        and _counts(at, run["services"][index]["deleted"], measurements)
     }
 
 
-def _least_running(lives: list[Life] | None, run: Told, measurements: Told) -> int | None:
-    """How many ran at the worst moment from when all were seen running until cleanup, by host and by Warren.
+def _least_running(
+    lives: list[Life] | None, duties: dict[int, Duty], run: Told, measurements: Told, slack: float = 0.0
+) -> int | None:
+    """All containers of the run, less those that were missing at the worst moment, by Warren or by the hosts.
 
-    None where the run itself takes containers away meanwhile.
+    ``slack``: by how many s the times of ``lives`` may be wrong.
     """
     waited = measurements.get("await") or {}
-    since = waited.get("last_running")
-    churned = ((measurements.get("hold") or {}).get("churn") or {}).get("deleted")
-    if waited.get("running") is None or churned or "settle" in measurements or "faults" in measurements:
+    expected = waited.get("expected", (measurements.get("recovery") or {}).get("expected"))
+    if expected is None:
         return None
-    if since is None:
-        return int(waited["running"])
-    until = run["time"]
-    counts = [int(waited["running"]), *(count for at, count in run["records"]["running"] if since < at <= until)]
+    fault = _fault(measurements)
+    missing = _most_missing({index: run["services"][index]["running"] for index in duties}, duties, fault)
     if lives is not None:
-        moments = [since, until, *(life.end for life in lives if life.end is not None and since < life.end < until)]
-        counts += [sum(life.runs(moment) for life in lives) for moment in moments]
-    return min(counts)
+        steps: dict[int, list[Step]] = defaultdict(list)
+        for life in lives:
+            steps[life.service].append((-math.inf if life.start is None else life.start - slack, 1))
+            steps[life.service].append((math.inf if life.end is None else life.end, -1))
+        missing = max(missing, _most_missing({index: _summed(steps[index]) for index in duties}, duties, fault))
+    if not waited:
+        return int(expected - missing)
+    came_up = min(expected, sum(duty.wanted for duty in duties.values()))
+    return int(max(0, min(waited["running"], came_up - missing)) if missing else waited["running"])
+
+
+def _most_missing(counts: dict[int, list[Step]], duties: dict[int, Duty], fault: tuple[float, float]) -> int:
+    """The most containers that were missing at once outside of the fault. ``counts``: how many ran from when on."""
+    steps: list[Step] = []
+    for index, duty in duties.items():
+        for (start, count), (end, _next_count) in pairwise([(-math.inf, 0), *counts[index], (math.inf, 0)]):
+            for low, high in ((-math.inf, fault[0]), (fault[1], math.inf)):
+                since, until = max(start, duty.since, low), min(end, duty.until, high)
+                if since < until and count < duty.wanted:
+                    steps += [(since, duty.wanted - count), (until, count - duty.wanted)]
+    return max((count for _at, count in _summed(steps)), default=0)
+
+
+def _summed(steps: list[Step]) -> list[Step]:
+    """The count from each time on, given its changes."""
+    return list(accumulate(sorted(steps), lambda before, step: (step[0], before[1] + step[1])))
 
 
 def _deaths(deaths: list[Life], lives: list[Life], noticed: t.Mapping[str, float]) -> list[dict[str, t.Any]]:
@@ -217,10 +318,11 @@ def _next(starts: list[float], end: float) -> float | None:
     return later
 
 
-def _unnoticed(lives: list[Life], run: Told) -> int:
-    """How many containers Warren reported as running before the cleanup that had ended long before."""
-    reported = set(run["running"])
-    return sum(life.id in reported and life.end is not None and life.end < run["time"] - NOTICED for life in lives)
+def _unnoticed(lives: list[Life], deaths: list[Life], run: Told) -> int:
+    """How many containers Warren reported as running, at any look, long after they had ended."""
+    reported = {life.id: run["records"]["ran"].get(life.id, 0.0) for life in deaths}
+    reported |= dict.fromkeys(run["running"], run["time"])
+    return sum(life.end is not None and life.end < reported.get(life.id, 0.0) - NOTICED for life in lives)
 
 
 def _silent(hosts: dict[str, Told], cleaned: list[Told]) -> list[dict[str, t.Any]]:

@@ -12,6 +12,7 @@ clocks of their own, and all times here are this host's.
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import json
 import math
@@ -31,6 +32,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 
 from .observing import Observer, check_positive, check_run_id, is_running, nanoseconds, ready_workers
+from .record_watch import Changes
 from .retries import Retries
 
 if t.TYPE_CHECKING:
@@ -151,6 +153,11 @@ class Sightings:
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
     """Look on until all is well again, or until it cannot be; measurements as M(recovery) documents them."""
+    with contextlib.closing(journal.Journal(Path(options.beside) / "journal.jsonl")) as shared:
+        return await _watch(cluster, options, reporter, Changes(reporter, shared))
+
+
+async def _watch(cluster: Cluster, options: Options, reporter: Reporter, changes: Changes) -> dict[str, t.Any]:
     polls, sightings, over = Observer(cluster), Sightings(options.run_id), Over()
     folder, factor = Path(options.beside), options.clock_factor
     started = last = time.time()
@@ -164,6 +171,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         try:
             sightings.take(time.time(), await polls.nodes(), await polls.containers())
             now = time.time()
+            changes.take(sightings.records.values(), now)
             slowest, last, looks = max(slowest, now - last), now, looks + 1
         except WarrenError as error:
             retries.failed(error)

@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.units impor
 
 from .cleanup import Cleanup
 from .observing import Observer, check_positive, check_run_id, is_running
+from .record_watch import Changes
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
@@ -48,6 +49,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     started, began = time.monotonic(), time.time()
     cleanup = Cleanup(cluster, options, reporter, silent=True)
     await cleanup.first_look()
+    Changes(reporter).take(cleanup.containers_left.values(), time.time())  # what ends after this look was deleted
     while cleanup.services_left and not (reporter.stopped() or cleanup.retries.gone()):
         refused = cleanup.failures.total()
         await cleanup.delete_services()

@@ -129,7 +129,7 @@ load_findings: >-
 load_lives: >-
   {{ load_seen_rows | warren.load.container_lives(load_cleanup.containers | default((load_released | default({})).containers) | default({}),
                                                   load_outcome.measurements, removed=load_removed_rows, hollow='hollow' in load_marks,
-                                                  clocks=load_tested.hosts, generator=load_cluster.generator) }}
+                                                  clocks=load_tested.hosts, generator=load_cluster.generator, workers=load_cluster.container_hosts) }}
 load_removed_rows: >-
   {{ load_reporting | map('extract', hostvars, 'load_removed_containers') | map('default', {}) | map(attribute='results', default=[])
      | flatten(levels=1) }}

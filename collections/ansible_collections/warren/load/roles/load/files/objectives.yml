@@ -324,18 +324,17 @@
 
 - id: containers-running
   label: Containers running
-  sentence: Every container that was asked for runs before the deadline, and goes on running until the cleanup.
+  sentence: Every container that was asked for runs before the deadline, and goes on running until its service is deleted, except during a fault.
   source: "load testing guide, Overview: Cluster stability; Troubleshooting: Services created but tasks not scheduled"
   statistic: count
   # What runs on the hosts decides; where they cannot be asked, Warren's word has to do, and the row says so.
   path: containers.running || await.running
   unit: containers
   direction: equal
-  limits: {target: await.expected}
+  limits: {target: await.expected || recovery.expected}
   timed: false
-  scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
   marks: [hollow]
-  if_missing: no container was awaited
+  if_missing: no container was awaited or watched
   advice:
     - "Check the nodes (warren node list): workers may be down, not registered, or out of resources."
     - Check the scheduler in the leader's log.

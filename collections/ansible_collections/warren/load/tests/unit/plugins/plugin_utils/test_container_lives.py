@@ -4,28 +4,36 @@
 
 from __future__ import annotations
 
-import pytest
+from pathlib import Path
 
+import pytest
+import yaml
+
+from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.plugin_utils.container_lives import measured
 from ansible_collections.warren.load.plugins.plugin_utils.findings import find
 
+SHIPPED = load_rows(yaml.safe_load((Path(__file__).parents[4] / "roles/load/files/objectives.yml").read_text()))
 AWAITED = {"await": {"expected": 3, "running": 3, "last_running": 20.0}}
 
 
-def host(name, *lives, silent=(), at_hand=True):
+def host(name, *lives, silent=(), at_hand=True, since=1.0, until=None):
     """What module sampler returned of a host; lives are (container, start, end, exit code)."""
     told = {
         "lives": [[*life, False] for life in lives],
         "silent": [list(each) for each in silent],
         "image_at_hand": at_hand,
+        "since": since,
+        "until": until,
     }
     return {"item": {"host": name}, "containerd": told}
 
 
-def run(*ids, running=(), deleted=100.0, records=()):
+def run(*ids, running=(), deleted=100.0, records=(), counts=((20.0, 3),)):
     """What module cleanup returned of one service."""
-    services = [{"sent": 10.0, "deleted": deleted, "ids": list(ids)}]
-    told = {"running": [], "came": [], "ended": {}, **dict(records)}
+    services = [{"sent": 10.0, "deleted": deleted, "ids": list(ids), "replicas": 3, "running": list(counts)}]
+    told = {"ran": {}, "came": {}, "ended": {}, **dict(records)}
     return {"time": 99.0, "running": list(running), "services": services, "records": told}
 
 
@@ -66,19 +74,92 @@ def test_an_image_that_ends_at_once_never_ran():
     assert (told["running"], told["died"]) == (0, 3)
 
 
+def living(names, start=11.0, end=None):
+    return [(name, start, end, None if end is None else 137) for name in names]
+
+
+def verdicts(measurements, found, scenario):
+    rows = judge(measurements | {"containers": found}, {}, SHIPPED, scale="small", scenario=scenario)["judgements"]
+    by_id = {row["id"]: row["verdict"] for row in rows}
+    return by_id["containers-running"], by_id["containers-died"]
+
+
+@pytest.mark.parametrize("watched", [True, False])
+@pytest.mark.parametrize("dies", [True, False])
 @pytest.mark.parametrize(
-    "more", [{"hold": {"churn": {"deleted": 2}}}, {"settle": {}}, {"faults": {"faults": [{"start": 40.0}]}}]
+    ("scenario", "phases"),
+    [
+        ("soak", AWAITED | {"hold": {"churn": {"deleted": 1}}}),
+        ("leak-detection", {"await": {"expected": 6, "running": 6, "last_running": None}, "settle": {}}),
+    ],
 )
-def test_what_the_run_takes_away_itself_is_not_counted_as_missing(more):
-    told = measured([host("w1", ("a", 11.0, 50.0, 137))], run("a", deleted=45.0), AWAITED | more)
-    assert (told["running"], told["died"]) == (None, 0)
+def test_a_service_counts_from_when_it_ran_until_it_is_deleted(scenario, phases, dies, watched):
+    ended = dict.fromkeys("abc", 50.0) | ({"f": 80.0} if dies else {})
+    both = run(*"abc", deleted=45.0, counts=[(20.0, 3), (50.0, 0)], records={"ended": ended})
+    both["services"] += run(*"def", counts=[(60.0, 1), (65.0, 3), (80.0, 3 - (dies and not watched))])["services"]
+    seen = host("w1", *living("abc", end=47.0), *living("de", 58.0), *living("f", 62.0, 75.0 if dies else None))
+    found = measured([seen] * watched, both, phases)
+    assert verdicts(phases, found, scenario) == ("fail" if dies else "pass",) * 2
+
+
+@pytest.mark.parametrize("watched", [True, False])
+@pytest.mark.parametrize(
+    ("death", "settled", "expected"),
+    [
+        (None, True, ("pass", "pass")),
+        (30.0, True, ("fail", "fail")),
+        (70.0, True, ("fail", "fail")),
+        (30.0, False, ("fail", "fail")),
+        (70.0, False, ("not judged", "pass")),  # so that an election can be judged alone
+    ],
+)
+def test_a_run_with_a_fault_is_judged_before_it_and_after_the_recovery(death, settled, expected, watched):
+    phases = {"faults": {"faults": [{"start": 40.0}]}, "recovery": {"expected": 3, "ended": 60.0, "settled": settled}}
+    counts = sorted([(20.0, 3), (50.0, 1), (60.0, 3), *([(death, 2)] if death else [])])
+    ended = dict.fromkeys("ab", 50.0) | ({"c": death} if death else {})
+    # The worker comes back, and stops the two that Warren has replaced.
+    seen = host("w1", *living("ab", end=65.0), *living("c", end=death), *living("de", 55.0))
+    found = measured([seen] * watched, run(*"abcde", counts=counts, records={"ended": ended}), phases)
+    assert verdicts(phases, found, "worker-loss") == expected
+
+
+@pytest.mark.parametrize(
+    "other",
+    [
+        [],
+        [{"item": {"host": "w2"}}],
+        [host("w2", *living("b"), until=12.0)],
+        [host("w2", since=70.0)],
+        [host("w2", since=None)],
+    ],
+)
+def test_what_was_seen_in_part_can_fail_but_not_pass(other):
+    seen = [host("w1", *living("a")), *other]
+    removed = [{"item": {"host": "w1"}, "running": 0, "stopped": 0, "left": 0}]
+    found = measured(seen, run(*"abc"), AWAITED, removed, workers=["w1", "w2"])
+    for name, value in {"running": 3, "died": 0, "silent_hosts": 0, "left": 0}.items():
+        assert (found[name]["value"], found[name]["complete"]) == (value, False)
+        assert "w2" in found[name]["coverage"]
+    found = measured(seen, run(*"abc", records={"ended": {"b": 50.0}}), AWAITED, workers=["w1", "w2"])
+    assert verdicts(AWAITED, found, "load") == ("fail", "fail")
+
+
+@pytest.mark.parametrize(("ran", "late"), [(39.0, 0), (41.0, 1)])
+def test_a_death_that_warren_noticed_late(ran, late):
+    records = {"ended": {"a": 80.0}, "ran": {"a": ran}}
+    assert measured([host("w1", *living("a", end=30.0))], run("a", records=records), AWAITED)["unnoticed"] == late
 
 
 def test_deaths_by_a_fault_are_not_warrens():
     lives = [("a", 11.0, 39.0, 1), ("b", 11.0, 41.0, 137), ("c", 11.0, 61.0, 1)]
     faults = {"faults": {"faults": [{"start": 40.0}]}}
     assert measured([host("w1", *lives)], run("a", "b", "c"), faults)["died"] == 1
-    assert measured([host("w1", *lives)], run("a", "b", "c"), faults | {"recovery": {"ended": 60.0}})["died"] == 2
+    assert (
+        measured([host("w1", *lives)], run("a", "b", "c"), faults | {"recovery": {"ended": 60.0, "settled": True}})[
+            "died"
+        ]
+        == 2
+    )
 
 
 def test_what_is_left_and_who_is_silent():
@@ -98,12 +179,12 @@ def test_what_is_left_and_who_is_silent():
 
 def test_warrens_word_alone():
     nobody = [{"item": {"host": "w1"}, "containerd": None}]
+    counts = [(15.0, 2), (20.5, 3), (50.0, 1), (60.0, 3)]
     seen = {
-        "running": [(15.0, 2), (20.5, 3), (50.0, 1), (60.0, 3)],
-        "came": [(12.0, 3), (60.0, 2)],
+        "came": {"a": 12.0, "d": 60.0, "e": 60.0},
         "ended": {"early": 15.0, "a": 50.0, "b": 50.0, "c": 101.0},
     }
-    told = measured(nobody, run("early", "a", "b", "c", records=seen), AWAITED)
+    told = measured(nobody, run("early", *"abcde", records=seen, counts=counts), AWAITED)
     assert {name: one["value"] for name, one in told.items()} == {"running": 1, "died": 2, "came": 2}
     assert {one["coverage"] for one in told.values()} == {"as Warren reports"}
     (finding,) = find({"measurements": {"containers": told}})

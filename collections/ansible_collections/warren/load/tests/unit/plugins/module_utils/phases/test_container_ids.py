@@ -31,7 +31,18 @@ def test_a_journal_knows_every_container_once(tmp_path):
     events = list(journal.read(folder / "journal.jsonl"))
     times = {event["event"]: event["t"] for event in events}
     assert [event["of"] for event in events if event["event"] == "containers"] == [{"s1": ["a"]}, {"s1": ["b"]}]
-    assert of_run(events) == [{"sent": times["create"], "deleted": times["delete"], "ids": ["a", "b"]}]
+    assert of_run(events) == [
+        {
+            "id": "s1",
+            "replicas": None,
+            "running": [],
+            "sent": times["create"],
+            "deleted": times["delete"],
+            "ids": ["a", "b"],
+        }
+    ]
     (tmp_path / "sampler").mkdir()
     assert of_runs(str(tmp_path)) == {"20261123-120102-4f1a": ["a", "b"]}
     assert of_runs(str(tmp_path / "nowhere")) == {}
+    folder.rename(tmp_path / "cleanup")
+    assert of_runs(str(tmp_path)) == {"cleanup": ["a", "b"]}

@@ -10,7 +10,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-from ansible_collections.warren.load.plugins.module_utils.phases import record_watch
+from ansible_collections.warren.load.plugins.module_utils.phases import container_ids, record_watch, settle
 
 from .conftest import RUN_ID
 
@@ -24,6 +24,11 @@ def service(cluster):
     return service
 
 
+def journaled(folder):
+    (row,) = container_ids.of_run(journal.read(folder / "journal.jsonl"))
+    return row
+
+
 def test_records_that_end_go_and_come(service, cluster, tmp_path):
     def ours():
         return [one for one in cluster.containers.values() if one.service_id == service.id]
@@ -32,23 +37,24 @@ def test_records_that_end_go_and_come(service, cluster, tmp_path):
         changes = record_watch.Changes(reporter)
         for at in (10.0, 11.0):
             changes.take(ours(), at)
-    one, two, _three = ours()
+    one, two, three = ours()
     one.actual_state = "complete"
     del cluster.containers[two.id]
     # Another phase looks, and knows from the journal what there was.
     with Reporter(tmp_path, "latency", None) as reporter:
         changes = record_watch.Changes(reporter)
         changes.take(ours(), 20.0)
-        cluster.add_container(service, state="pending")
+        four = cluster.add_container(service, state="pending")
         changes.take(ours(), 25.0)
     assert record_watch.of_journal(journal.read(tmp_path / "journal.jsonl")) == {
-        "running": [(10.0, 3), (20.0, 1)],
-        "came": [(10.0, 3), (25.0, 1)],
+        "came": {one.id: 10.0, two.id: 10.0, three.id: 10.0, four.id: 25.0},
+        "ran": {},
         "ended": {one.id: 20.0, two.id: 20.0},
     }
+    assert journaled(tmp_path)["running"] == [(10.0, 3), (20.0, 1)]
 
 
-def test_beside_a_phase_nothing_is_decoded_until_it_is_over(service, cluster, tmp_path, monkeypatch):
+def test_beside_a_phase_ids_are_journaled_at_once(service, cluster, tmp_path, monkeypatch):
     monkeypatch.setattr(record_watch, "HEARTBEAT", 0.001)
     monkeypatch.setattr(record_watch, "SHARE", 0)
     looked = asyncio.Event()
@@ -65,12 +71,21 @@ def test_beside_a_phase_nothing_is_decoded_until_it_is_over(service, cluster, tm
         with Reporter(tmp_path, "latency", None) as reporter:
             async with record_watch.watched(cluster, RUN_ID, reporter):
                 await asyncio.wait_for(looked.wait(), 30)
-                assert not list(journal.read(tmp_path / "journal.jsonl"))
+                assert len(journaled(tmp_path)["ids"]) == 3
             return reporter.audit["records"]
 
     cost = asyncio.run(phase())
     assert cost["looks"] >= 6
     assert cost["bytes"] > 0
     told = record_watch.of_journal(journal.read(tmp_path / "journal.jsonl"))
-    assert [count for _at, count in told["running"]] == [3, 2]
+    assert [count for _at, count in journaled(tmp_path)["running"]] == [3, 2]
     assert len(told["ended"]) == 1
+    (ran,) = told["ran"].values()
+    assert ran > journaled(tmp_path)["running"][0][0]  # the last look that showed it running, not the first
+
+
+def test_settle_looks_before_it_deletes(service, run_phase, tmp_path):
+    run_phase(settle, settle.Options(RUN_ID, 0.01, interval=0.01))
+    ((at, count),) = journaled(tmp_path)["running"]
+    assert count == 3
+    assert at < journaled(tmp_path)["deleted"]

@@ -12,8 +12,8 @@ import typing as t
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.engine.journal import FAULT_OVER
-from ansible_collections.warren.load.plugins.module_utils.phases import create, recovery
+from ansible_collections.warren.load.plugins.module_utils.engine.journal import FAULT_OVER, read
+from ansible_collections.warren.load.plugins.module_utils.phases import container_ids, create, recovery
 
 from .conftest import RUN_ID
 
@@ -243,3 +243,10 @@ def test_wrong_use():
         recovery.Options("x", "/tmp")
     with pytest.raises(ValueError, match="clock_factor"):
         recovery.Options(RUN_ID, "/tmp", clock_factor=0)
+
+
+def test_containers_go_into_the_journal_of_the_run(look, tmp_path):
+    look.over(lost=[])
+    look()
+    rows = container_ids.of_run(read(tmp_path / "journal.jsonl"))
+    assert [(row["replicas"], len(row["ids"]), row["running"][0][1]) for row in rows] == [(2, 2, 2)] * 2
