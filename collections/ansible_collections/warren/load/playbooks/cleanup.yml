@@ -87,6 +87,30 @@
         tasks_from: swept
         rolespec_validate: false
 
+- name: Check which containers are orphans
+  hosts: generators[0]
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tags: [cleanup]
+  tasks:
+    - name: Look for the owners of unknown containers
+      ansible.builtin.import_role:
+        name: warren.load.load
+        tasks_from: owners
+        rolespec_validate: false
+
+- name: Finish cleaning the workers' hosts
+  hosts: "{{ groups['workers'] | default([]) }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tags: [cleanup]
+  tasks:
+    - name: Report or remove orphans
+      ansible.builtin.import_role:
+        name: warren.load.load
+        tasks_from: orphans
+        rolespec_validate: false
+
 - name: Report the state of the cluster
   hosts: generators[0]
   strategy: ansible.builtin.linear

@@ -140,7 +140,17 @@ argument_specs:
   swept:
     short_description: Containers of earlier runs are gone from this host
     description:
-      - Ends and removes, on a worker's host, the containers of earlier runs, and says which are there that nobody knows.
+      - Ends and removes, on a worker's host, the containers of earlier runs, and finds those of unknown origin.
+    options: {}
+  owners:
+    short_description: Look for the owners of unknown containers
+    description:
+      - Reads the container records again if C(swept) found containers of unknown origin.
+    options: {}
+  orphans:
+    short_description: Report or remove orphaned containers
+    description:
+      - On a worker's host, lists the containers that C(owners) found no record of, removes them if asked to, and checks that the host is clean.
     options: {}
   leftovers:
     short_description: Remove what earlier runs left in the cluster

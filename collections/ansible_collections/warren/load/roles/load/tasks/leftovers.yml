@@ -59,6 +59,7 @@
           warren.load.cleanup:
             runs: "{{ load_dead }}"
             hollow_workers: "{{ load_hollow_dir ~ '/pid.json' if load_hollow else omit }}"
+            tell_containers: "{{ load_cluster.container_hosts | length > 0 }}"
             work_dir: "{{ load_cluster.dir }}/runs/cleanup"
             deadline: "{{ load_leftovers_deadline }}"
           register: load_cleanup

@@ -9,10 +9,12 @@
     load_runs: >-
       {{ [(load_run.load_journaled | default({})).runs | default({}) | dict2items, load_records | dict2items | selectattr('key') | list]
          | flatten(levels=1) }}
+    # Warren goes on creating containers for a dead run until its services are deleted.
+    load_late: "{{ (load_run.load_cleanup | default({})).containers.services | default([]) | map(attribute='ids') | list }}"
   block:
     - name: Remove the containers of earlier runs
       warren.load.containers:
-        ids: "{{ load_runs | rejectattr('key', 'in', load_going_on) | map(attribute='value') | flatten | unique }}"
+        ids: "{{ [load_runs | rejectattr('key', 'in', load_going_on) | map(attribute='value') | list, load_late] | flatten | unique }}"
         # Of a cluster that did not answer nobody knows whose they are.
         known: >-
           {{ [load_records[''] | default([]), load_runs | selectattr('key', 'in', load_going_on) | map(attribute='value') | list] | flatten
@@ -28,25 +30,3 @@
              'Earlier runs left %d running and %d stopped containers; %d remain.'
              | format(load_swept.running, load_swept.stopped, load_swept.left) }}
       when: load_swept.silent != '' or load_swept.running + load_swept.stopped > 0
-
-    - name: Report containers of unknown origin
-      ansible.builtin.debug:
-        msg: >-
-          These containers belong to no service and no known run: {{ load_swept.orphans | dictsort | map('join', ' ') | join(', ') }}.
-          {{ 'They are being removed.' if load_cluster.remove_orphans else 'Run this playbook with -e orphans=remove to remove them.' }}
-      when: load_swept.orphans | default({}) | length > 0
-
-    - name: Remove containers of unknown origin
-      warren.load.containers:
-        ids: "{{ load_swept.orphans | list }}"
-      register: load_orphans
-      when:
-        - load_cluster.remove_orphans
-        - load_swept.orphans | default({}) | length > 0
-
-    - name: Check that no container is left
-      ansible.builtin.fail:
-        msg: >-
-          {{ 'containerd does not answer: ' ~ load_swept.silent ~ '; start it, and run this playbook again.' if load_swept.silent else
-             '%d containers cannot be removed: see what containerd logs on this host.' | format(load_swept.left + load_orphans.left | default(0)) }}
-      when: load_swept.silent != '' or load_swept.left + load_orphans.left | default(0) > 0

@@ -40,6 +40,8 @@ def answer():
         if fails and len(left) == len({nodes!r}) - fails:
             return {{"failed": True, "msg": "Not enough workers are left."}}
         return {{"targets": left[: args["count"]], "notes": []}}
+    if name == "containers":
+        return {{"left": 0}}
     if name == "audit_writes":
         return {{"measurements": {{"broken": 0}}, "problems": []}}
     if fails:
@@ -122,7 +124,7 @@ def environment(tmp_path_factory: pytest.TempPathFactory) -> dict[str, str]:
     modules.mkdir(parents=True)
     (collection / "roles").symlink_to(COLLECTION / "roles")
     (collection / "meta").symlink_to(COLLECTION / "meta")
-    for name in ("fault", "fault_target", "audit_writes", "told"):
+    for name in ("fault", "fault_target", "audit_writes", "containers", "told"):
         stub = STUB.format(python=sys.executable, name=name, nodes=NODES)
         (modules / f"{name}.py").write_text(stub.lstrip(), encoding="utf-8")
     # Unless told otherwise, Ansible looks for the end of a task a thousand times a second.
@@ -224,3 +226,14 @@ def test_the_audit_asks_for_a_journal_and_for_no_result_of_the_creates(tasks: Ta
     cluster = {"load_cluster": {"connection": {"managers": []}, "python": sys.executable}}
     tasks("audited", load_fault_done=True, load_create={"failed": True, "msg": "its process is gone"}, **cluster)
     assert len(tasks.calls("audit_writes")) == created
+
+
+def test_a_container_that_came_during_the_cleanup_is_no_orphan(tmp_path: Path, environment: dict[str, str]) -> None:
+    tasks = Tasks(tmp_path, environment)
+    tasks(
+        "orphans",
+        load_cluster={"container_hosts": ["faults"], "remove_orphans": True},
+        load_swept={"orphans": {"new": "running", "nobodys": "running"}, "silent": "", "left": 0},
+        load_run={"load_owners": {"leader": "manager-1", "container_ids": {"": ["new"]}}},
+    )
+    assert [call["ids"] for call in tasks.calls("containers")] == [["nobodys"]]
