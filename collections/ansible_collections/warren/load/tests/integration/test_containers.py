@@ -8,6 +8,7 @@ The workers are a test double of Warren's, which runs its containers through ctr
 
 from __future__ import annotations
 
+import asyncio
 import json
 import os
 import re
@@ -16,9 +17,13 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.api.channel import Security, resolve
+from ansible_collections.warren.load.plugins.module_utils.api.client import Client, detect_dialect
+from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.tests.support import container_worlds
 from ansible_collections.warren.load.tests.support.container_worlds import Plays, plays
 from ansible_collections.warren.load.tests.support.netns import Hosts, hosts, usable
+from ansible_collections.warren.load.tests.support.plays import eventually
 
 __all__ = ["hosts", "plays"]  # the fixtures
 pytestmark = [
@@ -27,6 +32,12 @@ pytestmark = [
 ]
 CTR = "ctr --namespace warren"
 RUN = f"{CTR} run --detach --null-io {container_worlds.IMAGE}"
+
+
+def verdicts(plays: Plays, *ids: str) -> list[str]:
+    """Those of some objectives in the latest run."""
+    rows = json.loads((plays.folder / "results/latest/results.json").read_text())["judgement"]["objectives"]
+    return [row["verdict"] for one in ids for row in rows if row["id"] == one]
 
 
 @pytest.mark.long
@@ -59,12 +70,7 @@ def test_what_runs_on_the_hosts_decides(plays: Plays, hosts: Hosts) -> None:
     told = results["measurements"]["containers"]
     assert (told["running"], told["died"], told["left"], told["silent_hosts"]) == (1, 3, 0, 0)
     assert (told["warm"], told["cold"]) == (["worker-1"], [])
-    judged = {row["id"]: row["verdict"] for row in results["judgement"]["objectives"]}
-    assert (judged["containers-running"], judged["containers-died"], judged["left-on-hosts"]) == (
-        "fail",
-        "fail",
-        "pass",
-    )
+    assert verdicts(plays, "containers-running", "containers-died", "left-on-hosts") == ["fail", "fail", "pass"]
     assert hosts.run("worker-1", f"{CTR} containers list --quiet").split() == ["nobodys"]
 
     # A run is killed. What it had is removed by its journal, and what is nobody's because that is asked for.
@@ -92,6 +98,7 @@ def test_what_runs_on_without_its_worker_or_its_containerd(hosts: Hosts, tmp_pat
         assert re.search(
             r"Warren left (\d+) containers of the run on the hosts: \1 ran, 0 had ended; \1 were removed", said
         )
+        assert verdicts(plays, "containers-running", "containers-died") == ["pass", "pass"]
         here = dict.fromkeys(("worker-1", "worker-2"), f"{CTR} tasks list --quiet")
         assert [hosts.run(host, tasks) for host, tasks in here.items()] == ["", ""]
 
@@ -109,3 +116,40 @@ def test_what_runs_on_without_its_worker_or_its_containerd(hosts: Hosts, tmp_pat
         plays.run("cluster-up")  # which starts it again
         assert "Earlier runs left 4 running and 0 stopped containers; 0 remain." in plays.run("cleanup")
         assert hosts.run(busy, f"{CTR} containers list --quiet; ps -C containerd-shim -o args=") == ""
+
+
+@pytest.mark.long
+def test_images_that_do_not_run_beside_the_containers_of_others(plays: Plays, hosts: Hosts) -> None:
+    def running() -> list[str]:
+        return sorted(re.findall(r"(\S+) +\d+ +RUNNING", hosts.run("worker-1", f"{CTR} tasks list")))
+
+    async def create_theirs(address: str) -> None:
+        resolved = resolve(address, Security())
+        request = message("CreateServiceRequest")(
+            name="theirs", image=container_worlds.IMAGE, replicas=1, mode="replicated"
+        )
+        async with Client(address, resolved, await detect_dialect(address, resolved)) as client:
+            await client.call("CreateService", request)
+
+    asyncio.run(create_theirs(f"{hosts.there().hosts['manager-1'].address}:8080"))
+    eventually(running, container_worlds.PATIENCE, lambda: "their container does not run")
+    theirs = running()
+    plays.settings |= {"services": 1, "replicas": 1, "warren_load_latency_calls": 10, "warren_load_allow_foreign": True}
+
+    # Warren cannot pull the image: the run says why, and the line in the log is no trouble afterwards.
+    said = plays.run("load-small", code=2, warren_load_image="127.0.0.1:1/none:latest", warren_load_await_deadline=20)
+    assert verdicts(plays, "containers-running") == ["fail"]
+    assert re.search(r"worker-1 logged first: Task \S+ failed to pull image", said)
+    assert "✓ Containers are placed and run" in plays.run("diagnose")
+
+    # The process of the image ends at once.
+    assert hosts.run("worker-1", f"{RUN} nobodys") == ""
+    broken = container_worlds.write_image(plays.folder / "broken.tar", "exit 1")
+    broken.replace(plays.settings["warren_load_image_archive"])
+    assert "on worker-1 ended with exit code 1" in plays.run("load-small", code=2, warren_load_await_deadline=30)
+    assert verdicts(plays, "containers-running", "containers-died", "left-on-hosts") == ["fail", "fail", "pass"]
+
+    assert "no known run: nobodys running. Run this playbook with -e orphans=remove" in plays.run("cleanup")
+    assert running() == sorted([*theirs, "nobodys"])
+    plays.run("cleanup", orphans="remove")
+    assert running() == theirs
