@@ -250,7 +250,12 @@ def _least_running(
     if lives is not None:
         steps: dict[int, list[Step]] = defaultdict(list)
         for life in lives:
-            steps[life.service].append((-math.inf if life.start is None else life.start - slack, 1))
+            start = -math.inf if life.start is None else life.start
+            # Only what Warren knew when judging began gets the benefit of the doubt; a later replacement does not.
+            for begin in (duties[life.service].since, fault[1]) if life.service in duties else ():
+                if run["records"]["came"].get(life.id, math.inf) <= begin < start <= begin + slack:
+                    start = begin
+            steps[life.service].append((start, 1))
             steps[life.service].append((math.inf if life.end is None else life.end, -1))
         missing = max(missing, _most_missing({index: _summed(steps[index]) for index in duties}, duties, fault))
     if not waited:

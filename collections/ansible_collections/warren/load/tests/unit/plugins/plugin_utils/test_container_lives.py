@@ -192,3 +192,10 @@ def test_warrens_word_alone():
     assert measured(nobody, run("a"), AWAITED, hollow=True) == {}
     assert measured([host("w1")], {}, AWAITED) == {}
     assert measured([host("w1")], run("a"), AWAITED, hollow=True)["running"] is None
+
+
+def test_an_uncertain_clock_neither_makes_nor_hides_a_gap():
+    clocks = [{"name": "w1", "clock_offset": {"value": 0.0, "low": -3.0, "high": 3.0}}]
+    seen = [host("w1", *living("ab", 21.0), *living("c", 21.0, 23.0), *living("d", 24.0))]
+    records = {"came": dict.fromkeys("abc", 15.0) | {"d": 25.0}}
+    assert measured(seen, run(*"abcd", records=records), AWAITED, clocks=clocks)["running"] == 2
