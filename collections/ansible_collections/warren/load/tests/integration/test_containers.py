@@ -140,7 +140,7 @@ def test_images_that_do_not_run_beside_the_containers_of_others(plays: Plays, ho
     said = plays.run("load-small", code=2, warren_load_image="127.0.0.1:1/none:latest", warren_load_await_deadline=20)
     assert verdicts(plays, "containers-running") == ["fail"]
     assert re.search(r"worker-1 logged first: Task \S+ failed to pull image", said)
-    assert "✓ Containers are placed and run" in plays.run("diagnose")
+    assert "✓ Containers are placed and run" in plays.run("diagnose", code=2)  # this worker serves no profiles
 
     # The process of the image ends at once.
     assert hosts.run("worker-1", f"{RUN} nobodys") == ""

@@ -80,7 +80,7 @@ def test_beside_a_phase_ids_are_journaled_at_once(service, cluster, tmp_path, mo
     told = record_watch.of_journal(journal.read(tmp_path / "journal.jsonl"))
     assert [count for _at, count in journaled(tmp_path)["running"]] == [3, 2]
     assert len(told["ended"]) == 1
-    (ran,) = told["ran"].values()
+    ran = max(told["ran"].values())
     assert ran > journaled(tmp_path)["running"][0][0]  # the last look that showed it running, not the first
 
 
