@@ -13,3 +13,4 @@ bugfixes:
   - A busy host no longer excuses time that was spent waiting for Warren's timers.
   - Times of containers that never ran are shown as lower bounds.
   - Errors in a services file no longer quote its environment or command.
+  - The wait for containers that keep failing ends early even if Warren deletes their records.

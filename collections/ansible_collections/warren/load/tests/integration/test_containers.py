@@ -94,7 +94,7 @@ def test_what_runs_on_without_its_worker_or_its_containerd(hosts: Hosts, tmp_pat
     plays.settings["workers"] = 2
     with plays.up():
         # Warren replaces the containers of a lost worker, and forgets those that run there.
-        said = plays.run("worker-loss", services=12, warren_load_create_rate=8, warren_load_fault_after=1)
+        said = plays.run("worker-loss", services=12, warren_load_create_rate=1, warren_load_fault_after=9)
         assert re.search(
             r"Warren left (\d+) containers of the run on the hosts: \1 ran, 0 had ended; \1 were removed", said
         )
@@ -137,7 +137,8 @@ def test_images_that_do_not_run_beside_the_containers_of_others(plays: Plays, ho
     plays.settings |= {"services": 1, "replicas": 1, "warren_load_latency_calls": 10, "warren_load_allow_foreign": True}
 
     # Warren cannot pull the image: the run says why, and the line in the log is no trouble afterwards.
-    said = plays.run("load-small", code=2, warren_load_image="127.0.0.1:1/none:latest", warren_load_await_deadline=20)
+    said = plays.run("load-small", code=2, warren_load_image="127.0.0.1:1/none:latest")
+    assert "containers ended or never began, 3 for each that was asked for" in said
     assert verdicts(plays, "containers-running") == ["fail"]
     assert re.search(r"worker-1 logged first: Task \S+ failed to pull image", said)
     assert "✓ Containers are placed and run" in plays.run("diagnose", code=2)  # this worker serves no profiles

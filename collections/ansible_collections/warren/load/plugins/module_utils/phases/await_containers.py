@@ -91,6 +91,7 @@ class _Sightings:
         self.not_running_at: dict[str, float] = {}  # and of the last look before, where there was one
         self.records_read = 0  # of all looks together, whoever's they are
         self.grew_at = time.monotonic()  # when a look last showed a record that none had shown before
+        self._ended: dict[str, t.Any] = {}  # also those that the reconciler has deleted since
         self._known: set[str] = set()
         self._looked_at: float | None = None
 
@@ -102,6 +103,7 @@ class _Sightings:
         if self.records.keys() - self._known:
             self.grew_at = time.monotonic()
             self._known |= self.records.keys()
+        self._ended |= {one.id: one for one in self.records.values() if one.actual_state in ENDED}
         begun = [one for one in self.records.values() if is_running(one) and one.id not in self.running_at]
         for one in begun:
             self.running_at[one.id] = now
@@ -121,7 +123,7 @@ class _Sightings:
 
     def lost(self, wanted: dict[str, _Wanted]) -> str | None:
         """That no container can run, as a clause for a sentence: all were tried several times, and none runs."""
-        over = [one for one in self.records.values() if one.actual_state in ENDED]
+        over = self._ended.values()
         ended = Counter(one.service_name for one in over)
         if self.running or not all(ended[name] >= ATTEMPTS * service.replicas for name, service in wanted.items()):
             return None

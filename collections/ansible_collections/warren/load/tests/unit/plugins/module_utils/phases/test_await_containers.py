@@ -276,3 +276,16 @@ def test_samples_are_on_disk_before_the_next_look(run_phase, cluster, tmp_path):
     cluster.on_look = on_look
     run_phase(await_containers, OPTIONS)
     assert written == [0, 1, 2]
+
+
+def test_attempts_count_though_warren_deletes_their_records(run_phase, cluster):
+    create_services(run_phase, services=1, replicas=1)
+    (service,) = cluster.services.values()
+
+    def on_look(looks):
+        assert looks < 10
+        cluster.containers.clear()
+        cluster.add_container(service, state="complete").id = f"attempt-{looks}"
+
+    cluster.on_look = on_look
+    assert run_phase(await_containers, OPTIONS).reporter.ended_early.startswith("3 containers ended or never began")
