@@ -26,6 +26,10 @@
   gather_facts: false
   tags: [cleanup]
   tasks:
+    - name: Leave the hosts alone while a run is in progress
+      ansible.builtin.meta: end_play
+      when: hostvars[load_cluster.generator].cluster_claimed.in_use is defined
+
     # In the sandbox all that runs beside the managers belongs to the generator.
     - name: Skip hosts that take no part in runs
       ansible.builtin.meta: end_host

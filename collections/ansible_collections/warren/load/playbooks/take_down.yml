@@ -9,6 +9,10 @@
   vars: &stays
     # What a fault took from a cluster that was there before was brought back, and stays. A load that is to stay (keep) takes its cluster.
     take_down_stays: "{{ hostvars[groups['generators'][0]].load_restores | default(false) or take_down_keeps }}"
+    # Another run has claimed the cluster: a cleanup found that, or this run was refused.
+    take_down_in_use: >-
+      {{ take_down_left | default(false) and hostvars[groups['generators'][0]].cluster_claimed.in_use is defined
+         or take_down_run | default(false) and hostvars[groups['generators'][0]].load_preflight.claims is defined }}
     take_down_keeps: >-
       {{ take_down_run | default(false) and lookup('warren.load.cluster').keep
          and (hostvars[groups['generators'][0]].load_planned | default({})).plan is defined }}
@@ -16,7 +20,8 @@
     - name: Skip hollow workers that are still needed
       ansible.builtin.meta: end_host
       when: >-
-        take_down_run | default(false) and (not hollow_workers_started or take_down_keeps or take_down_stays and not hollow_workers_leave)
+        take_down_in_use
+        or take_down_run | default(false) and (not hollow_workers_started or take_down_keeps or take_down_stays and not hollow_workers_leave)
         or take_down_left | default(false) and (hostvars[hollow_workers_cluster.generator].load_lock.note is not defined)
 
     - name: Stop the fleet, and remember errors
@@ -45,7 +50,8 @@
     - name: Skip workers that are still needed
       ansible.builtin.meta: end_host
       when: >-
-        take_down_run | default(false) and (not worker_started or take_down_stays)
+        take_down_in_use
+        or take_down_run | default(false) and (not worker_started or take_down_stays)
         or take_down_left | default(false) and (hostvars[worker_cluster.generator].load_lock.note is not defined or not worker_cluster.ours)
 
     # What kind of worker it was is not asked: their pid files lie in the same place.
@@ -80,7 +86,8 @@
     - name: Skip managers that are still needed
       ansible.builtin.meta: end_host
       when: >-
-        take_down_run | default(false) and (not manager_started or take_down_stays)
+        take_down_in_use
+        or take_down_run | default(false) and (not manager_started or take_down_stays)
         or take_down_left | default(false) and (hostvars[manager_cluster.generator].load_lock.note is not defined or not manager_cluster.ours)
 
     - name: Skip hosts where no manager was started

@@ -11,6 +11,7 @@ import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ansible_collections.warren.load.plugins.module_utils.phases.claim import Claim
 from ansible_collections.warren.load.plugins.plugin_utils.owners import find_ended
 from ansible_collections.warren.load.plugins.plugin_utils.progress import ReachingAction
 
@@ -21,5 +22,7 @@ class ActionModule(ReachingAction):
         patient = boolean(self._task.args.get("watch_claims", False))
         result, ended = find_ended(functools.partial(super().act, task_vars), patient=patient)
         for claim in result.get("claims", []):
+            if claim["run_id"] not in ended:
+                result.setdefault("in_use", f"{Claim(**claim).refusal(result['time'])}.")
             claim["goes_on"] = claim["run_id"] not in ended
         return result

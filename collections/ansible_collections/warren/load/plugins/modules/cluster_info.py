@@ -171,6 +171,11 @@ retries:
   returned: success
   type: dict
   sample: {}
+in_use:
+  description: A sentence that says who tests the cluster, and since when.
+  returned: when one of RV(claims) still binds
+  type: str
+  sample: "The cluster is in use by ann@laptop:4711 (run 20261123-120102-4f1a, since 12:01:02): wait for that run."
 claims:
   description:
     - The runs that have claimed the cluster, the oldest first.

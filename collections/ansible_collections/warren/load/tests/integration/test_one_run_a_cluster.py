@@ -22,9 +22,10 @@ from ansible_collections.warren.load.plugins.module_utils.phases.retries import 
 from ansible_collections.warren.load.plugins.plugin_utils.owners import owner
 from ansible_collections.warren.load.tests.support.worlds import World, simulator
 
-from .conftest import Sandbox
+from .conftest import Run, Sandbox
 
 RUN_ID = "20261123-120102-4f1a"
+HARMFUL = {f"warren.load.{name}" for name in ("sampler", "profile", "fault", "process")}  # to a run in progress
 
 
 @pytest.fixture(scope="module")
@@ -46,6 +47,11 @@ def claim(world: World, process: int) -> None:
     asyncio.run(main())
 
 
+def actions(run: Run) -> set[str]:
+    """The modules that ran."""
+    return {event["event_data"]["task_action"] for event in run.events if event["event"] == "runner_on_ok"}
+
+
 def test_who_comes_second_is_refused_until_the_first_has_ended(
     world: World, sandbox: Sandbox, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -57,11 +63,17 @@ def test_who_comes_second_is_refused_until_the_first_has_ended(
         refused = sandbox.play("load-small", inventory="static")
         assert refused.rc == 2
         assert f":{first.pid} (run {RUN_ID}, since " in refused.stdout
+        assert not actions(refused) & HARMFUL
 
         assert f":{first.pid} (run {RUN_ID}, since " in sandbox.play("cluster-status", inventory="static").stdout
         spared = sandbox.play("cleanup", inventory="static")
         assert f"{RUN_ID} is still running" in " ".join(spared.stdout.split())
+        assert not actions(spared) & HARMFUL
         assert [service.name for service in world.api.read("ListServices").services] == [f"wl-{RUN_ID}-claim"]
+
+        kept = sandbox.play_unattended("cluster-down", inventory="static")
+        assert kept.returncode == 2
+        assert f"(run {RUN_ID}, since " in " ".join(kept.stdout.split())
 
         left = " ".join(sandbox.play("cluster-down", inventory="static", confirm=True).stdout.split())
         assert f"The cluster at {world.first.api_address} still runs, and is left alone" in left

@@ -32,6 +32,16 @@ class Claim:
     seconds: float
     renewed: float
 
+    def refusal(self, now: float) -> str:
+        """The sentence for anybody else who wants the cluster at ``now``, by the leader's clock."""
+        since = time.strftime("%H:%M:%S", time.localtime(self.since))
+        end = self.since + self.seconds
+        until = "" if now > end else time.strftime(", until %H:%M:%S at the latest", time.localtime(end))
+        return (
+            f"The cluster is in use by {self.owner} (run {self.run_id}, since {since}{until}): "
+            "wait for that run to end; if it is dead, run the playbook cleanup with -e confirm=yes"
+        )
+
     def expired(self, now: float, machine: str) -> bool:
         """Whether the run should have ended by ``now``, by the leader's clock, for somebody on that ``machine``.
 

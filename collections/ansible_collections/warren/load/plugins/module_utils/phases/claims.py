@@ -17,7 +17,6 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import dataclasses
-import time
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
@@ -38,6 +37,7 @@ if t.TYPE_CHECKING:
 IMAGE = "warren-load/claim"  # never pulled: a claim has no replicas
 DEADLINE = 10.0  # seconds for a write, changes of the leader included
 RENEWAL_DEADLINE = 3.0  # seconds for a renewal, for which the end of a phase waits
+LATEST = 1e11  # Unix time in s that every system can still print
 _ENV = "WARREN_LOAD_"
 
 
@@ -48,13 +48,7 @@ class Claimed(ValueError):
     """
 
     def __init__(self, claim: Claim, now: float) -> None:
-        since = time.strftime("%H:%M:%S", time.localtime(claim.since))
-        end = claim.since + claim.seconds
-        until = "" if now > end else time.strftime(", until %H:%M:%S at the latest", time.localtime(end))
-        super().__init__(
-            f"The cluster is in use by {claim.owner} (run {claim.run_id}, since {since}{until}): "
-            "wait for that run to end; if it is dead, run the playbook cleanup with -e confirm=yes"
-        )
+        super().__init__(claim.refusal(now))
         self.returned: dict[str, t.Any] = {"claims": [dataclasses.asdict(claim)], "time": now}
 
 
@@ -71,7 +65,7 @@ def claim_of(service: t.Any) -> Claim | None:
         machine=told.get(f"{_ENV}MACHINE", ""),
         pid=int(_number(told.get(f"{_ENV}PID", ""))),
         start=told.get(f"{_ENV}START", ""),
-        since=nanoseconds(service.created_at) / 1e9,
+        since=_number(nanoseconds(service.created_at) / 1e9, LATEST),
         seconds=_number(told.get(f"{_ENV}SECONDS", "")),
         renewed=nanoseconds(service.updated_at) / 1e9,
     )
@@ -167,8 +161,10 @@ async def release(cluster: Cluster, service_ids: Iterable[str], retries: Retries
         await retries(lambda request=request: cluster.write("DeleteService", request, DEADLINE))  # type: ignore[misc]
 
 
-def _number(text: str) -> float:
+def _number(value: str | float, most: float = 2**31 - 1) -> float:
+    """A number from 0 to ``most``, and 0 for anything else: whoever reaches the API can write a claim."""
     try:
-        return float(text)
+        number = float(value)
     except ValueError:
         return 0.0
+    return number if 0 <= number <= most else 0.0

@@ -199,7 +199,7 @@ argument_specs:
         description: >-
           Folder for the files of clusters and runs, on the controller and on hosts. By default C(/var/lib/warren-load) for root, and
           C($XDG_STATE_HOME/warren-load) or C(~/.local/state/warren-load) for other users. No other user may have write access. Each remote host uses a
-          subfolder, since hosts may share the folder.
+          subfolder, since hosts may share the folder. C(~/) is the home of the user that tasks run as on each host.
         type: str
       warren_load_results_dir:
         description: Folder for results. By default C(results) beside the C(playbooks) of the repository, or else in the current directory.
@@ -494,6 +494,11 @@ argument_specs:
     short_description: Say what is wrong with the cluster, how that is known, and what to do
     description:
       - Runs the checks of module M(warren.load.diagnose) on what entry point C(look) saw, and fails if something is wrong.
+    options: {}
+  claims:
+    short_description: Look for runs in progress
+    description:
+      - Reads the claims on the cluster. C(cluster_claimed.in_use) is set while a run is in progress.
     options: {}
   unused:
     short_description: Ask before a cluster is stopped that somebody tests

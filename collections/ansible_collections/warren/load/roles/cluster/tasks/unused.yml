@@ -13,11 +13,24 @@
     cluster_settings: "{{ lookup('warren.load.cluster') }}"
   when: not cluster_settings.confirm
 
+- name: Check whether another controller tests the cluster
+  when: not (cluster_settings.confirm or cluster_settings.sandbox or cluster_lock.msg is defined)
+  vars:
+    cluster_settings: "{{ lookup('warren.load.cluster') }}"
+  block:
+    - name: Install the libraries of the generator
+      ansible.builtin.import_role:
+        name: warren.load.generator
+        rolespec_validate: false
+
+    - name: Read the claims on the cluster
+      ansible.builtin.import_tasks: claims.yml
+
 - name: Ask for confirmation
   ansible.builtin.include_tasks: confirmed.yml
   vars:
     cluster_question:
-      what: "{{ cluster_lock.msg }}"
+      what: "{{ cluster_lock.msg | default(cluster_claimed.in_use) }}"
       ask: Take it down all the same
       kept: It was not taken down
-  when: cluster_lock.msg is defined
+  when: cluster_lock.msg is defined or cluster_claimed.in_use is defined

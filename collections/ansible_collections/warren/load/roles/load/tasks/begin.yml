@@ -35,6 +35,18 @@
     ansible_python_interpreter: "{{ load_cluster.python }}"
   when: load_cluster.resume != ''
 
+- name: Read the claims on the cluster
+  ansible.builtin.import_role:
+    name: warren.load.cluster
+    tasks_from: claims
+    rolespec_validate: false
+  when: not ansible_check_mode
+
+- name: Check that no other run has claimed the cluster
+  ansible.builtin.fail:
+    msg: "{{ cluster_claimed.in_use }}"
+  when: cluster_claimed.in_use is defined
+
 - name: Lock the cluster for this run
   warren.load.run_lock:
     path: "{{ load_cluster.lock_file }}"

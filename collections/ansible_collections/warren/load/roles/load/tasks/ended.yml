@@ -11,3 +11,10 @@
   ansible.builtin.debug:
     msg: "{{ load_lock.note }}"
   when: load_lock.note != ''
+
+- name: Read the claims on the cluster
+  ansible.builtin.import_role:
+    name: warren.load.cluster
+    tasks_from: claims
+    rolespec_validate: false
+  when: not load_cluster.confirm

@@ -75,7 +75,11 @@ def test_the_claim_of_a_dead_owner_is_replaced(cluster):
 def test_a_step_of_the_leaders_clock_ends_no_claim(cluster, monkeypatch, wrong):
     """Nor where the generator is on the leader's host, and has the same clock."""
     take(cluster, claimant())
-    monkeypatch.setattr(claim, "time", SimpleNamespace(time=lambda: time.time() + wrong))
+    monkeypatch.setattr(
+        claim,
+        "time",
+        SimpleNamespace(strftime=time.strftime, localtime=time.localtime, time=lambda: time.time() + wrong),
+    )
     with pytest.raises(claims.Claimed) as refused:
         take(cluster, claimant(OTHER_RUN_ID, BOB), later=wrong)
     monkeypatch.undo()  # the controller's clock is right
@@ -88,7 +92,9 @@ def test_a_claim_whose_time_is_over_binds_only_where_its_owner_can_be_seen(clust
     """On the owner's machine the process counts, and nothing else: it may have been suspended."""
     take(cluster, claimant())
     (held,) = there(cluster)
-    monkeypatch.setattr(claim, "time", SimpleNamespace(time=lambda: held.since + 901))
+    monkeypatch.setattr(
+        claim, "time", SimpleNamespace(strftime=time.strftime, localtime=time.localtime, time=lambda: held.since + 901)
+    )
     assert not held.expired(held.since + 901, ANN["machine"])
     assert not held.expired(held.since + 890, BOB["machine"])
     assert held.expired(held.since + 901, BOB["machine"])
@@ -198,3 +204,14 @@ def test_a_run_whose_services_vanished_fails(run_phase, cluster, tmp_path, kept)
     ran = run_phase(cleanup, cleanup.Options(RUN_ID, claim_only=kept, interval=0.01))
     assert ran.measurements.get("services_vanished") == 1
     assert str(ran.reporter.ended_early).startswith("1 service of this run had vanished before it ended")
+
+
+@pytest.mark.parametrize("number", ["inf", "-inf", "nan", "1e30", "-1e30"])
+@pytest.mark.parametrize("created", [1_795_430_000, 2**62])
+def test_a_claim_with_wild_numbers_can_be_read(number, created):
+    moment = SimpleNamespace(seconds=created, nanos=0)
+    env = {"WARREN_LOAD_PID": number, "WARREN_LOAD_SECONDS": number}
+    service = SimpleNamespace(id="a", name=f"wl-{RUN_ID}-claim", env=env, created_at=moment, updated_at=moment)
+    (found,) = claims.claims_among([service])
+    assert (found.pid, found.seconds) == (0, 0)
+    assert RUN_ID in str(claims.Claimed(found, 0.0))
