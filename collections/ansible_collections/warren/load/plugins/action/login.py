@@ -15,7 +15,9 @@ from ansible_collections.warren.load.plugins.module_utils.node.state_folder impo
 from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
 
 MARK = "--warren.load--"
+HOME = "--warren.load.home--"
 COMMAND = (
+    f'echo "{HOME}$HOME"; '
     f'if [ "$(id -u)" = 0 ]; then echo {MARK}{OF_ROOT}; '
     f'else echo "{MARK}${{XDG_STATE_HOME:-$HOME/.local/state}}/warren-load"; fi'
 )
@@ -31,7 +33,7 @@ class ActionModule(ControllerAction):
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Ask the host."""
-        result = {"changed": False, "state_dir": "", "refused": ""}
+        result = {"changed": False, "state_dir": "", "home": "", "refused": ""}
         try:
             done = self._ask()
         except AnsibleError as error:
@@ -41,6 +43,8 @@ class ActionModule(ControllerAction):
             return {**result, "refused": said[:LONGEST].rstrip(".: ")}
         lines = f"{done.get('stdout') or ''}\n{done.get('stderr') or ''}".splitlines()
         for line in lines:
+            if line.startswith(HOME):
+                result["home"] = line[len(HOME) :].strip()
             if line.startswith(MARK):
                 return {**result, "state_dir": line[len(MARK) :].strip()}
         words = [untrusted.line(line).strip() for line in lines if not line.startswith(CLOSED)]

@@ -43,6 +43,11 @@ state_dir:
   returned: always
   type: str
   sample: /var/lib/warren-load
+home:
+  description: The home folder of the user that tasks run as. Empty if the host does not answer or refuses.
+  returned: always
+  type: str
+  sample: /root
 refused:
   description: Why tasks cannot run as the right user. Empty if they can, or if the host does not answer.
   returned: always

@@ -922,6 +922,8 @@ def _state_dir(public: Public, around: Surroundings) -> str:
     given = public.text("warren_load_state_dir")
     own = around.host_vars.get(around.host, {})
     if given and not around.local:
+        if given.partition("/")[0] == "~" and own.get("ansible_connection") != NAMESPACES:
+            given = str((own.get("cluster_login") or {}).get("home") or "/root") + given[1:]  # root is not asked
         # Hosts may share it: network namespaces and those with NFS do.
         # No colon: it would end the folder's name in a path for Python.
         return f"{_whole(around, given)}/{_address(own, around.host).replace(':', '-')}"

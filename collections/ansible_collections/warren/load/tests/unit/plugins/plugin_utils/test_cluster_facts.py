@@ -873,3 +873,13 @@ def test_services_of_ones_own() -> None:
     assert told.startswith(
         "warren_load_services_file /here/mine.yml, entry 2: image is 'nginx', which names no registry"
     )
+
+
+@pytest.mark.parametrize(
+    ("own", "home"), [({"cluster_login": {"home": "/home/far"}}, "/home/far"), ({"ansible_user": "root"}, "/root")]
+)
+def test_a_tilde_in_the_state_folder_is_the_home_on_each_host(own: dict[str, Any], home: str) -> None:
+    values = {"warren_load_sandbox": False, "warren_load_state_dir": "~/x"}
+    groups = {"managers": ["m"], "generators": ["m"], "all": ["m"]}
+    found = facts(values, groups=groups, host_vars={"m": own}, host="m", local=False)
+    assert found["state_dir"] == f"{home}/x/m-22"
