@@ -15,7 +15,9 @@ PLUGINS = "ansible_collections.warren.load.plugins"
 KEPT = ("type", "required", "default", "choices", "elements")
 
 
-@pytest.mark.parametrize("name", ["beforehand", "compare", "new_run", "plan", "profile_view", "render", "report"])
+@pytest.mark.parametrize(
+    "name", ["beforehand", "companion", "compare", "new_run", "plan", "profile_view", "render", "report"]
+)
 def test_the_documentation_says_what_is_taken(name):
     documented = yaml.safe_load(importlib.import_module(f"{PLUGINS}.modules.{name}").DOCUMENTATION)["options"]
     options = {name: {key: option[key] for key in KEPT if key in option} for name, option in documented.items()}

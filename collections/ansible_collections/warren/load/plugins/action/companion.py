@@ -1,0 +1,52 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Add a host that stands for the task's host. Documented in plugins/modules/companion.py."""
+
+from __future__ import annotations
+
+import contextlib
+import typing as t
+
+from ansible import constants
+from ansible.errors import AnsibleUndefinedVariable
+from ansible.plugins.action import add_host
+
+SPEC: dict[str, dict[str, t.Any]] = {
+    "name": {"type": "str", "required": True},
+    "groups": {"type": "list", "elements": "str", "default": []},
+    "variables": {"type": "dict", "default": {}},
+}
+# Copied in addition to the variables that the host's connection, shell and become plugins declare.
+NAMES = (
+    "ansible_connection",
+    "ansible_host",
+    "ansible_port",
+    "ansible_user",
+    "ansible_python_interpreter",
+    "cluster_login",
+)
+PREFIXES = ("ansible_become", "ansible_shell_", "ansible_ssh_", "warren_load_")
+
+
+class ActionModule(add_host.ActionModule):
+    def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+        """Run add_host with the variables of the task's host."""
+        task_vars = task_vars or {}
+        options = self.validate_argument_spec(argument_spec=SPEC)[1]
+        host = task_vars["inventory_hostname"]
+        own, wanted = task_vars["hostvars"][host], {*NAMES, *self._declared()}
+        copied = {"ansible_host": host}
+        for name in own:
+            if name in wanted or name.startswith(PREFIXES):
+                with contextlib.suppress(AnsibleUndefinedVariable):
+                    copied[name] = own[name]
+        self._task.args = {**copied, **options["variables"], "name": options["name"], "groups": options["groups"]}
+        return dict(super().run(tmp, task_vars))
+
+    def _declared(self) -> t.Iterator[str]:
+        plugins = {"connection": self._connection, "shell": self._connection._shell, "become": self._connection.become}
+        for kind, plugin in plugins.items():
+            names = constants.config.get_plugin_vars(kind, plugin._load_name) if plugin else []
+            yield from (name for name in names if name.startswith("ansible_"))

@@ -1,0 +1,62 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Documentation of the action plugin of the same name."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: companion
+short_description: Add a host that stands for the task's host
+version_added: 0.1.0
+author:
+  - warren.load contributors (@warren-load)
+description:
+  - Adds a host to the inventory in memory, so that several tasks can run on one machine at the same time.
+  - The new host logs in as the task's host does, and has the same C(warren_load_*) settings and state folder.
+  - Use C(no_log), since the result holds the copied variables, passwords included.
+extends_documentation_fragment:
+  - warren.load.attributes
+attributes:
+  check_mode:
+    description: The host is added in check mode too.
+    support: full
+  diff_mode:
+    description: There is no difference to show.
+    support: none
+  action:
+    description: An action plugin does it all.
+    support: full
+options:
+  name:
+    description: The name of the new host.
+    type: str
+    required: true
+  groups:
+    description: The groups to add it to.
+    type: list
+    elements: str
+    default: []
+  variables:
+    description: More variables for it.
+    type: dict
+    default: {}
+"""
+
+EXAMPLES = r"""
+- name: Add a host for the probes
+  warren.load.companion:
+    name: probes
+    groups: [generators]
+  no_log: true
+"""
+
+RETURN = r"""
+add_host:
+  description: The name, groups and variables of the new host.
+  returned: success
+  type: dict
+  sample: {host_name: probes, groups: [generators], host_vars: {ansible_host: 10.0.0.9}}
+"""
