@@ -24,7 +24,7 @@ _WORDS = (
     r"passw(?:or)?d|pswd|passphrase|passcode|secret|token|credential|api[_-]?key|sharedaccesskey"
     r"|(?:access|private|account|encryption|signing|master|auth|client|shared|storage|license|secret)[_-]?key"
 )
-_NAMED = rf"{_WORDS}|_pass$"
+_NAMED = rf"{_WORDS}|_(?:pass|pwd|pw|psk)$"
 # A variable of that name says where a secret is, or how many there are.
 _ABOUT = r"_(file|path|dir|prompt|method|length|count|expiry|name)$"
 # The text of a call's error, as api/errors.py has it. As a key it is counted, and names nothing.
@@ -36,10 +36,10 @@ _NO_CALL = "(?-i:" + "".join(rf"(?<!\b{start})" for start in ("Create", "Delete"
 _NAME = rf"(?:{_WORDS})s?(?:[_-]?(?:data|value|text|string|hash|base64|b64|id|key|\d{{1,3}}))?"
 # A sentence may go on behind the name: `there are no credentials: set AWS_PROFILE`.
 _PROSE = r"(?:and|cannot|has|is|must|not|secret|set|was)[ \t]+[a-z-]"
-_NOT = rf"""(?![ \t"'\\]*\(removed\)|(?:null|none|true|false)\b|{_PROSE})"""
-_QUOTED = r"""\\+["'](?:(?!\\+["']).)*|"(?:[^"\\\n]|\\.)*"?|'(?:[^'\\\n]|\\.)*'?"""
+_NOT = rf"""(?![ \t"'\\]{{0,200}}\(removed\)|(?:null|none|true|false)\b|{_PROSE})"""
+_QUOTED = r"""\\+["'](?:(?!\\{1,16}["']).)*|"(?:[^"\\\n]|\\.)*"?|'(?:[^'\\\n]|\\.)*'?"""
 # Up to a blank or a quotation mark, without the punctuation of the sentence around it, and up to the next `name=`.
-_CHARACTER = r"""(?:[^\s"'<>,;&\\]|\\(?!\\*["']))"""
+_CHARACTER = r"""(?:[^\s"'<>,;&\\]|\\(?!\\{0,16}["']))"""
 _BARE = rf"{_CHARACTER}+(?:[,;&](?![\w.-]{{1,60}}=){_CHARACTER}+)*"
 _VALUE = rf"{_NOT}(?P<value>{_QUOTED}|{_BARE})"
 # Line breaks may have become blanks, or `\n` in a text of JSON.
@@ -49,7 +49,10 @@ _SETS = (
     rf"{_BLANKS}"
 )
 # Letters of both cases and a digit: what stands behind `password` without a sign between them is mostly a word.
-_MIXED = r"""(?-i:(?=[^\s"',;]*[a-z])(?=[^\s"',;]*[A-Z])(?=[^\s"',;]*\d)(?:[^\s"',;\\]|\\(?!\\*["'])){8,400})"""
+_MIXED = (
+    r"""(?-i:(?=[^\s"',;]{0,400}?[a-z])(?=[^\s"',;]{0,400}?[A-Z])(?=[^\s"',;]{0,400}?\d)"""
+    r"""(?:[^\s"',;\\]|\\(?!\\{0,16}["'])){8,400})"""
+)
 
 # Each form has a few words without which it is nowhere: most lines have none of them, and looking for these is fast.
 # What may be long has a limit, as no text of others may make a search slow.
@@ -95,7 +98,7 @@ _FORMS = (
     ),
     (("curl", "wget"), rf"(?P<kept>\b(?:curl|wget)\b[^\n|;]{{0,400}}?[ \t](?:-u|--user)[ \t=]*){_VALUE}"),
     (_NAMED_SO, rf"(?P<kept>{_NAME}[\"']?:[ \t]*[|>][+-]?\d?(?=[ \t\\]){_BLANKS}){_NOT}[^\"'\n]+"),
-    (_NAMED_SO, rf"(?P<kept>{_NO_CALL}{_NAME}{_SETS}\[)(?!\(removed\))[^\]\n]+(?=\])"),
+    (_NAMED_SO, rf"(?P<kept>{_NO_CALL}{_NAME}{_SETS}\[)(?!\(removed\))(?:[^\]\n]{{1,400}}(?=\])|[^\]\n]{{400,}})"),
     # token=abc, "password": "abc", {\"api_key\":\"abc\"}; then the short names, which are words too
     (_NAMED_SO, rf"(?P<kept>{_NO_CALL}{_NAME}{_SETS}){_VALUE}"),
     (
@@ -126,7 +129,7 @@ _FORMS = (
     # Tokens and hashes that say what they are
     (
         ("eyj", "ghp_", "gho_", "ghu_", "ghs_", "ghr_", "github_pat_", "glpat-", "xox", "hvs.", "swmtkn"),
-        r"(?-i:\beyJ[\w-]{8,}\.[\w-]+(?:\.[\w-]*)?"
+        r"(?-i:\beyJ(?:(?!-eyJ)[\w-]){8,}\.[\w-]+(?:\.[\w-]*)?"
         r"|\b(?:gh[pousr]_|github_pat_|glpat-|xox[a-z]-|hvs\.|SWMTKN-)[\w.-]{10,})",
     ),
     (("akia", "asia", "aiza", "sk-"), r"(?-i:\b(?:AKIA|ASIA)[0-9A-Z]{16}\b|\bAIza[\w-]{30,}|\bsk-[\w-]{20,})"),
@@ -138,6 +141,7 @@ _HINTS = tuple({hint for hints, _form in (*_BLOCKS, *_FORMS) for hint in hints})
 # A word, or some that are joined, as names are; and a number that could be a figure.
 _WORD = r"[A-Za-z]?[a-z]*(?:[-_.][a-z]+)*|\d{1,9}"
 _LONGEST_WORD = 19
+_LONGEST_TORN = 400  # characters of a known value whose remains are looked for
 
 
 @functools.cache
@@ -171,7 +175,9 @@ class Secrets:
     def __init__(self, values: Iterable[str] = (), names: Iterable[str] = ()) -> None:
         known = set(names)
         found = {part for value in values for part in (str(value), *_long_lines(str(value)))}
-        self._forms = {value: _encoded(value) for value in found if value not in known and is_distinct(value)}
+        self._forms = {
+            value: _encoded(value) | _remains(value) for value in found if value not in known and is_distinct(value)
+        }
         self._order()
 
     def _order(self) -> None:
@@ -216,6 +222,18 @@ def _long_lines(value: str) -> list[str]:
     """Of a key, its lines: a program may quote one of them."""
     lines = value.splitlines()
     return [line.strip() for line in lines if len(line.strip()) >= 16] if len(lines) > 1 else []
+
+
+def _remains(value: str) -> set[str]:
+    """What may be left of the value in text from a host.
+
+    Hosts know no values and mask by form, which may stop at any blank or punctuation mark. They also join blanks.
+    """
+    found = set()
+    for form in (value, " ".join(value.split()), json.dumps(value)[1:-1]) if len(value) <= _LONGEST_TORN else ():
+        for text in (form, masked(form)):
+            found |= {text, *(REMOVED + text[mark.start() :] for mark in re.finditer(r"\W(?=\W*\w)", text, re.ASCII))}
+    return {form for form in found if form != REMOVED and is_distinct(form)}
 
 
 def _encoded(value: str) -> set[str]:

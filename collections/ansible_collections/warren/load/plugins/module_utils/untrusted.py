@@ -25,7 +25,9 @@ DEPTH = 60  # levels of a JSON document, or of what a module returned
 
 # Sequences of terminals (colours, titles, moving the cursor), and whatever else could move what is shown: C0 and C1,
 # the separators of lines, characters that turn the direction of text, invisible tags, and lone surrogates.
-_SEQUENCES = r"(?:\x1b\[|\x9b)[0-?]*[ -/]*[@-~]|(?:\x1b\]|\x9d)[^\x07\x1b\x9c\n]*(?:\x07|\x1b\\|\x9c)|\x1b[ -/]*[0-~]"
+_SEQUENCES = (
+    r"(?:\x1b\[|\x9b)[0-?]*[ -/]*[@-~]|(?:\x1b\]|\x9d)[^\x07\x1b\x9c\x9d\n]*(?:\x07|\x1b\\|\x9c)|\x1b[ -/]*[0-~]"
+)
 _BREAKS = r"[\t\n\v\f\r\x85\u2028\u2029]+"
 _FORMATS = (
     r"\x7f-\x9f\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u206f\ufeff\ufff9-\ufffb\ud800-\udfff\U000e0000-\U000e007f"

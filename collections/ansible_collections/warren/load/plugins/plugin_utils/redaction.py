@@ -6,28 +6,45 @@
 
 from __future__ import annotations
 
+import contextlib
+import functools
 import os
 import typing as t
 
 from ansible.template import Templar
+from ansible.vars.hostvars import HostVars
 
-from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, Secrets, is_secret
+from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, Secrets, is_distinct, is_secret
 
 __all__ = ["REMOVED", "Gathered", "Secrets", "is_secret", "known_to", "values_in"]
+
+DEPTH = 8  # levels of a variable that are searched
+REPEATED = ("hostvars", "vars", "groups")  # Ansible's views of other variables and of the inventory
+
+_is_secret = functools.lru_cache(maxsize=16384)(is_secret)
 
 
 def values_in(
     variables: t.Mapping[str, t.Any], template: t.Callable[[t.Any], t.Any] = lambda value: value
 ) -> list[str]:
-    """The values of all variables whose names say that they are secret. ``template`` may fail: then there is none."""
+    """The values of all variables and nested keys whose names say that they are secret.
+
+    Only these are templated, since others may run lookups. ``template`` may fail: then there is no value.
+    """
     found: list[str] = []
-    for name in variables:
-        if is_secret(str(name)):
-            try:
-                _texts(template(variables[name]), found)
-            except Exception:
-                continue
+    for value in _named({name: variables[name] for name in variables if name not in REPEATED}, DEPTH):
+        with contextlib.suppress(Exception):
+            _texts(template(value), found)
     return found
+
+
+def _named(value: t.Any, depth: int) -> t.Iterator[t.Any]:
+    """What a dictionary or list holds under secret names."""
+    for name, entry in value.items() if isinstance(value, dict) else enumerate(value):
+        if isinstance(name, str) and _is_secret(name):
+            yield entry
+        elif depth and isinstance(entry, (dict, list, tuple)):
+            yield from _named(entry, depth - 1)
 
 
 def _texts(value: t.Any, found: list[str]) -> None:
@@ -37,7 +54,7 @@ def _texts(value: t.Any, found: list[str]) -> None:
     elif isinstance(value, (list, tuple)):
         for entry in value:
             _texts(entry, found)
-    elif isinstance(value, str):
+    elif isinstance(value, str) or (isinstance(value, int) and is_distinct(str(value))):
         found.append(str(value))
 
 
@@ -50,7 +67,11 @@ def _everywhere(task_vars: t.Mapping[str, t.Any]) -> t.Iterator[str]:
     yield from values_in(os.environ)
     hosts = task_vars.get("hostvars") or {}
     for host in hosts:
-        yield from values_in(hosts[host])
+        if isinstance(hosts, HostVars):  # which would template every variable that is read
+            raw = hosts.raw_get(host)
+            yield from values_in(raw, Templar(loader=hosts._loader, variables=raw).template)
+        else:
+            yield from values_in(hosts[host])
 
 
 def _names(task_vars: t.Mapping[str, t.Any]) -> set[str]:

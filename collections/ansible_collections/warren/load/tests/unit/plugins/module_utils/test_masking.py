@@ -8,12 +8,15 @@ from __future__ import annotations
 import base64
 import json
 import resource
+import time
+import timeit
 from urllib.parse import quote, quote_plus
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import (
     REMOVED,
     Secrets,
@@ -127,3 +130,26 @@ def test_no_text_of_others_makes_a_search_slow(part):
     begun = resource.getrusage(resource.RUSAGE_SELF).ru_utime
     masked(part * (200_000 // len(part)) + "@")
     assert resource.getrusage(resource.RUSAGE_SELF).ru_utime - begun < 10
+
+
+@pytest.mark.parametrize("value", ["Correct horse9 Battery", 'ab"Cd9xyzzy', "Two  blanks9<here", "Front9 token=back"])
+@pytest.mark.parametrize("before", ["password=", "--token ", "it is "])
+def test_nothing_is_left_of_a_known_value_that_a_host_masked_by_form(before, value):
+    for line in (value, " ".join(value.split()), json.dumps(value)[1:-1]):
+        text = masked(f"{before}{line} failed")
+        assert Secrets([value]).found_in(text).out_of(text) == f"{before}{REMOVED} failed"
+
+
+@pytest.mark.parametrize(
+    ("start", "part"),
+    [
+        *(("", part) for part in ("key:", "token:[", "eyJ-", "\x9d")),
+        *((start, part) for start in ("token=", 'token=\\"') for part in ("\\", " ")),
+    ],
+)
+def test_the_work_grows_with_the_length_and_not_with_its_square(start, part):
+    def work(length):
+        text = start + part * (length // len(part))
+        return min(timeit.repeat(lambda: masked(untrusted.lines(text)), timer=time.thread_time, number=1, repeat=3))
+
+    assert work(16_000) < 80 * work(1000)  # 16 times as much if linear, 256 times if quadratic

@@ -99,3 +99,25 @@ def test_the_journal_stays_json():
     (line,) = cleared("journal.jsonl", event.encode(), Secrets()).decode().splitlines()
     assert json.loads(line)["service"] == "wl-1"
     assert "abc" not in line
+
+
+@pytest.mark.parametrize(
+    "variables",
+    [
+        {"db": {"password": "123456789012"}},
+        {"users": [{"name": "ann", "password": "123456789012"}]},
+        {"ansible_facts": {"env": {"API_TOKEN": "123456789012", "PWD": "/home/ann", "OLDPWD": "/home/ann"}}},
+        {"db_pwd": "123456789012"},
+        {"password": 123456789012},
+    ],
+)
+def test_nested_and_numeric_secrets_are_found(variables):
+    for task_vars in (variables, {"hostvars": {"other": variables}}):
+        assert known_to(task_vars, lambda value: value).out_of("123456789012 /home/ann") == f"{REMOVED} /home/ann"
+
+
+def test_only_secrets_are_templated():
+    """Any other variable may run a lookup."""
+    asked: list[str] = []
+    values_in({"db": {"password": "{{ a }}", "host": "{{ b }}"}, "other": "{{ c }}"}, asked.append)
+    assert asked == ["{{ a }}"]
