@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import io
 import tarfile
+import time
 import typing as t
 import zlib
 from pathlib import Path
@@ -15,11 +16,12 @@ from pathlib import Path
 from ansible.errors import AnsibleError
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.node.state_folder import NAME
 from ansible_collections.warren.load.plugins.plugin_utils.fetching import fetch
 from ansible_collections.warren.load.plugins.plugin_utils.progress import ReachingAction
 from ansible_collections.warren.load.plugins.plugin_utils.redaction import Secrets, known_to
 
-LARGEST = 64 * untrusted.MEGABYTE  # bytes of one packed file: of a log the last 8 MB come
+LARGEST = 256 * untrusted.MEGABYTE  # bytes of an archive, unpacked: of a log the last 8 MB come
 FILES = 2000  # in an archive
 
 
@@ -46,15 +48,19 @@ class ActionModule(ReachingAction):
 
 
 def _mask(path: Path, secrets: Secrets) -> None:
-    """Take out what only the controller knows to be secret: hosts are not told each other's passwords."""
-    packed = io.BytesIO()
-    with tarfile.open(path, "r:gz") as source, tarfile.open(fileobj=packed, mode="w:gz") as target:
+    """Pack the archive again as plain files, without the secrets that only the controller knows."""
+    plain, packed = untrusted.unpack(path.read_bytes(), path.name, LARGEST), io.BytesIO()
+    with (
+        tarfile.open(fileobj=io.BytesIO(plain), mode="r:") as source,
+        tarfile.open(fileobj=packed, mode="w:gz") as target,
+    ):
         for number, entry in enumerate(source):
-            content = source.extractfile(entry) if entry.isfile() else None
-            if content is None or number >= FILES:
+            content = source.extractfile(entry) if entry.isfile() and not entry.issparse() else None
+            if content is None or number >= FILES or not NAME.fullmatch(entry.name):
                 raise ValueError(f"{path.name} is no archive of ours: see who runs on its host")
-            text = untrusted.read(content, f"{entry.name} of {path.name}", LARGEST).decode("utf-8", "replace")
+            text = untrusted.lines(content.read().decode("utf-8", "replace"))
             without = secrets.out_of(text).encode("utf-8", "replace")
-            entry.size = len(without)
-            target.addfile(entry, io.BytesIO(without))
+            safe = tarfile.TarInfo(entry.name)
+            safe.size, safe.mtime, safe.mode = len(without), int(time.time()), 0o600
+            target.addfile(safe, io.BytesIO(without))
     path.write_bytes(packed.getvalue())

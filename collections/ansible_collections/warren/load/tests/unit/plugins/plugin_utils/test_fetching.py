@@ -45,3 +45,13 @@ def test_what_does_not_arrive_whole_is_an_error(tmp_path: Path) -> None:
     with pytest.raises(AnsibleError, match="there cannot be read"):
         fetch(action(cut=500), str(tmp_path / "there"), tmp_path / "here")
     assert not (tmp_path / "here").exists()
+
+
+@pytest.mark.parametrize("become", [None, Mock()])
+def test_an_endless_file_is_refused(tmp_path: Path, become: Any) -> None:
+    fetching = action()
+    fetching._connection.become = become
+    with pytest.raises(AnsibleError, match="/dev/zero has more than 1 MB"):
+        fetch(fetching, "/dev/zero", tmp_path / "here", 1 << 20)
+    fetching._connection.fetch_file.assert_not_called()
+    assert not (tmp_path / "here").exists()
