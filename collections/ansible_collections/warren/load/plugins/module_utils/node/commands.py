@@ -26,7 +26,7 @@ def output(argv: list[str], patience: float = PATIENCE) -> str:
             errors="replace",
             check=False,
             timeout=patience,
-            env=dict(os.environ, LC_ALL="C"),
+            env=dict(os.environ, LC_ALL="C", TZ="UTC0"),  # start times from ps are compared as text
         )
     except (OSError, subprocess.TimeoutExpired):
         return ""

@@ -53,9 +53,10 @@ class Lock:
         An owner on this machine counts as long as it runs, however long that is. Of one elsewhere, signs of life are
         the renewals of its run's lease below ``runs_dir``, where that is given.
         """
-        if self.machine != process_table.machine():
+        here = self.machine == process_table.machine()
+        if not here and self.machine.partition(" ")[0] != process_table.boot_id():
             return "the machine has been restarted since"
-        if self.pid:
+        if self.pid and here:  # an owner in another PID namespace cannot be seen, like one elsewhere
             ended = not process_table.may_run(self.pid, self.pid_start)
             return f"its owner {self.owner} has ended" if ended else None
         lease = os.path.join(runs_dir, self.run_id, "lease") if runs_dir else ""

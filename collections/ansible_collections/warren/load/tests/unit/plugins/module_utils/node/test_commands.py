@@ -25,3 +25,9 @@ def test_what_a_command_prints(argv: list[str], told: str) -> None:
 
 def test_a_command_that_takes_too_long_says_nothing() -> None:
     assert commands.output(["sh", "-c", "echo early; exec sleep 60"], patience=0.1) == ""
+
+
+def test_the_callers_time_zone_changes_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Without /proc, a process is recognised by the start time that ps prints."""
+    monkeypatch.setenv("TZ", "JST-9")
+    assert commands.output(["date", "+%z"]) == "+0000\n"

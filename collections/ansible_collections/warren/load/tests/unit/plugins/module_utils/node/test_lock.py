@@ -223,3 +223,11 @@ def test_an_engine_that_only_starts_finds_its_lease_gone(tmp_path: Path) -> None
     assert locks.end_runs(str(tmp_path), 10) == []
     assert os.path.lexists(tmp_path / "starting" / "lease")
     assert not os.path.exists(tmp_path / "starting" / "lease")
+
+
+def test_an_owner_in_another_pid_namespace_counts_as_one_elsewhere(path: str) -> None:
+    machine = f"{process_table.boot_id()} pid:[1]"
+    locks.acquire(path, dataclasses.replace(lock("one"), machine=machine, pid_start="not visible here"), NOW)
+    with pytest.raises(locks.Locked):
+        locks.acquire(path, lock("two"), NOW + 59)
+    assert locks.acquire(path, lock("two"), NOW + 61) == "The lock of run one was taken over: it expired 1 s ago."
