@@ -162,7 +162,7 @@ def prepare(folder: str, check_mode: bool) -> bool:
     foreign = state_folder.foreign(folder)
     if foreign:
         raise state_folder.StateFolderError(foreign)
-    if not there and not check_mode:
+    if not check_mode:
         state_folder.make(folder)
     return not there
 

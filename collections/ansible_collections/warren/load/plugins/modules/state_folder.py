@@ -79,7 +79,7 @@ def act(path: str, present: bool, check_mode: bool) -> bool:
             raise state_folder.StateFolderError(foreign)
     else:
         state_folder.check_removal(path)
-    if there != present and not check_mode:
+    if (there or present) and not check_mode:  # one that is there may still need its marker
         (state_folder.make if present else state_folder.remove)(path)
     return there != present
 

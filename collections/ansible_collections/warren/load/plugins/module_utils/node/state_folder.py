@@ -39,9 +39,7 @@ MOST_LINKS = 40  # as the kernel's own limit
 OTHERS_WRITE = stat.S_IWGRP | stat.S_IWOTH
 # Neither needs the right to list the folder. macOS lacks O_PATH.
 LOOK = os.O_DIRECTORY | os.O_NOFOLLOW | os.O_CLOEXEC | getattr(os, "O_PATH", os.O_RDONLY)
-# What lies in the folder of a cluster or a network besides nodes, and what versions without a marker left in a node's.
-OF_CLUSTER = {"ca.crt", "faults", "hosts", "locks", "logs", "network.json", "pin", "runs", "warren-simulator.pyz"}
-OF_NODE = {"containerd", "data", "home", "log", "log.1", "pid.json", "stats.json"}
+PIN = "pin"  # the file of pinned certificates, which the API client writes without making a marker
 
 
 class StateFolderError(Exception):
@@ -71,12 +69,12 @@ def has(path: str) -> bool:
 
 
 def make(path: str, marked: bool = True) -> None:
-    """Make the folder, for our eyes only, or see that it is safe; an empty one is marked as ours.
+    """Make the folder, for our eyes only, or see that it is safe; it is marked if it holds nothing of others.
 
     Raises StateFolderError, OSError.
     """
     os.close(_opened(path, make=True))
-    if marked and not os.listdir(path):
+    if marked and not _is_marked(path) and _holds_only_ours(path):
         write(os.path.join(path, MARKER), MARKER_TEXT)
 
 
@@ -89,10 +87,10 @@ def made_here(path: str) -> bool:
     """Whether the folder, by its real path, or one that it lies in was made by this collection."""
     place = asked = os.path.realpath(path)
     while place != os.path.dirname(place):
-        if os.path.isfile(os.path.join(place, MARKER)) or _holds_only_ours(place, above=place != asked):
+        if _is_marked(place):
             return True
         place = os.path.dirname(place)
-    return False
+    return _holds_only_ours(asked) and bool(os.listdir(asked))
 
 
 def check_removal(path: str) -> None:
@@ -248,37 +246,26 @@ def _foreign(path: str) -> str:
     return f"{path} holds what warren.load did not put there ({example})."
 
 
-def _holds_only_ours(path: str, above: bool) -> bool:
-    """Whether all in a folder without a marker has one, or a name that only we give, and something proves it.
+def _is_marked(path: str) -> bool:
+    return os.path.isfile(os.path.join(path, MARKER))
 
-    So are folders that were made on the way to a marked one, and those of versions that had no marker. Of a folder
-    ``above`` the one in question, a marked neighbour proves nothing: the state folder may hold what a user put there.
-    """
+
+def _holds_only_ours(path: str, depth: int = 2) -> bool:
+    """Whether every file below a folder, but for our pins, is in a marked one: it was made on the way to those."""
     try:
-        if _proves(os.path.join(path, "pid.json")):
-            return set(os.listdir(path)) <= OF_NODE
-        proven = any(_proves(os.path.join(path, name)) for name in ("network.json", "pin"))
-        for name in os.listdir(path):
-            place = os.path.join(path, name)
-            inside = set(os.listdir(place)) if os.path.isdir(place) and not os.path.islink(place) else set()
-            if name not in OF_CLUSTER and MARKER not in inside and not (inside and inside <= OF_NODE):
-                return False
-            proven = proven or (MARKER in inside and not above) or _proves(os.path.join(place, "pid.json"))
-            proven = proven or any(each.endswith(".json.guard") for each in inside)
-            proven = proven or any(os.path.isfile(os.path.join(place, each, MARKER)) for each in inside)
-    except OSError:
-        return False
-    return proven
-
-
-def _proves(path: str) -> bool:
-    """Whether a file is a record of a process or of a network, or holds the certificates that were pinned."""
-    try:
-        with open(path, encoding="utf-8") as stream:
-            found = json.load(stream)
+        with os.scandir(path) as entries:
+            return all(
+                _is_marked(entry.path) or (depth > 0 and _holds_only_ours(entry.path, depth - 1))
+                if entry.is_dir(follow_symlinks=False)
+                else entry.name.startswith(MARKER) or (entry.name == PIN and _holds_pins(entry.path))
+                for entry in entries
+            )
     except (OSError, ValueError):
         return False
-    pins = (
-        isinstance(found, dict) and found and all(re.fullmatch(r"[0-9a-f]{64}", str(each)) for each in found.values())
-    )
-    return isinstance(found, dict) and bool(pins or "argv_sha256" in found or "gateway" in found)
+
+
+def _holds_pins(path: str) -> bool:
+    """Whether a file has a SHA-256 for each address, and nothing else. OSError, ValueError."""
+    with open(path, encoding="utf-8") as stream:
+        found = json.load(stream)
+    return isinstance(found, dict) and all(re.fullmatch(r"[0-9a-f]{64}", str(each)) for each in found.values())

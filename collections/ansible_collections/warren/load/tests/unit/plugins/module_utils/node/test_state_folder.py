@@ -259,6 +259,12 @@ def test_only_a_folder_that_was_made_here_goes(tmp_path: Path) -> None:
     assert os.listdir(tmp_path / "state") == []
 
 
+def test_a_folder_that_was_made_on_the_way_is_marked_before_it_gets_files(tmp_path: Path) -> None:
+    state_folder.make(str(tmp_path / "sandbox/logs"))
+    state_folder.make(str(tmp_path / "sandbox"))
+    assert (tmp_path / "sandbox" / state_folder.MARKER).exists()
+
+
 def test_a_folder_beside_one_of_ours_is_not_ours(tmp_path: Path) -> None:
     """Whatever it is called."""
     state_folder.make(str(tmp_path / "state/sandbox"))
@@ -281,11 +287,13 @@ def test_a_link_to_somebodys_folder_does_not_take_it_along(tmp_path: Path) -> No
 @pytest.mark.parametrize(
     ("files", "ours"),
     [
-        # What versions without a marker left.
-        ({"locks/sandbox.json.guard": "", "runs/x/journal.jsonl": "", "manager-1/log": "", "pin": ""}, True),
-        ({"warren-simulator.pyz": "", "manager-1/pid.json": '{"argv_sha256": "x"}', "manager-1/data/x": ""}, True),
+        ({"manager-1/.warren-load": "", "manager-1/log": "", "runs/x/.warren-load": ""}, True),
         ({"pin": json.dumps({"10.0.0.1:8080": "0" * 64})}, True),
-        ({"pid.json": '{"argv_sha256": "x"}', "log": ""}, True),
+        ({"pin": json.dumps({"10.0.0.1:8080": "0" * 64}), "logs/mine": ""}, False),
+        ({"network.json": '{"gateway": "10.0.0.1"}', "hosts": ""}, False),
+        ({"manager-1/.warren-load": "", "thesis/data/text": ""}, False),
+        ({"locks/sandbox.json.guard": "", "runs/marathon.gpx": ""}, False),
+        ({"pid.json": '{"argv_sha256": "x"}', "log": ""}, False),
         ({"manager-1/pid.json": '{"argv_sha256": "x"}', "thesis.txt": ""}, False),
         ({"pid.json": '{"argv_sha256": "x"}', "thesis.txt": ""}, False),
         ({"runs/marathon.gpx": ""}, False),
@@ -293,7 +301,7 @@ def test_a_link_to_somebodys_folder_does_not_take_it_along(tmp_path: Path) -> No
         ({}, False),
     ],
 )
-def test_an_older_version_is_known_by_what_only_it_left(tmp_path: Path, files: dict[str, str], ours: bool) -> None:
+def test_names_do_not_make_a_folder_ours(tmp_path: Path, files: dict[str, str], ours: bool) -> None:
     (tmp_path / "sandbox").mkdir()
     for name, content in files.items():
         (tmp_path / "sandbox" / name).parent.mkdir(parents=True, exist_ok=True)

@@ -1,0 +1,3 @@
+---
+bugfixes:
+  - A folder without a marker is no longer removed because of the names of its files.
