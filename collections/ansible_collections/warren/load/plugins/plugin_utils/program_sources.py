@@ -13,6 +13,7 @@ import re
 import tarfile
 import typing as t
 import zlib
+from http.client import HTTPException
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
@@ -129,12 +130,16 @@ def _load(url: str, shown: str, wanted: str, path: Path, opener: Opener) -> None
         try:
             with opener(url) as stream, open(part, "wb") as target:
                 _copy(stream, target, shown)
-        except OSError as error:  # urllib's errors are
-            reason = untrusted.line(" ".join(str(getattr(error, "reason", error)).split()))
+        except (OSError, ValueError, HTTPException) as error:
+            # Errors may quote the password or the query of the URL, so they are not passed on as they are.
+            said = (
+                getattr(error, "reason", error) if isinstance(error, OSError) else "the URL or the reply is malformed"
+            )
+            reason = untrusted.line(re.sub(r"\?\S+", "", " ".join(str(said).split())))
             raise SourceError(
                 f"warren_load_binary: {shown} cannot be loaded ({reason}): see that the URL is right and that this "
                 "machine gets there."
-            ) from error
+            ) from None
         _check(shown, sha256(str(part)), wanted)
         if tarfile.is_tarfile(part):
             try:

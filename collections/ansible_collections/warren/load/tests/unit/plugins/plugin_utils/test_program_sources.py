@@ -9,6 +9,8 @@ import hashlib
 import io
 import random
 import tarfile
+import traceback
+import urllib.request
 from pathlib import Path
 from typing import Any
 
@@ -124,3 +126,12 @@ def test_a_damaged_archive_is_a_sentence(tmp_path: Path) -> None:
     for content in (packed.getvalue()[: 1 << 19], packed.getvalue()[:-9999] + bytes(9999)):
         with pytest.raises(SourceError, match=r"cannot be unpacked .*: compare its SHA-256 with that of the release"):
             find(URL, hashlib.sha256(content).hexdigest(), tmp_path, serve(content))
+
+
+@pytest.mark.parametrize(
+    "url", ["http://127.0.0.1:1/a b?x=hidden", "http://ann:hidden@127.0.0.1/a", "http://[::1/a?x=hidden"]
+)
+def test_a_malformed_url_is_one_sentence_without_its_secrets(tmp_path: Path, url: str) -> None:
+    with pytest.raises(SourceError, match="cannot be loaded") as caught:
+        find(url, DIGEST, tmp_path, urllib.request.build_opener(urllib.request.ProxyHandler({})).open)
+    assert "hidden" not in "".join(traceback.format_exception(caught.value))
