@@ -481,6 +481,9 @@ def derive(public: Public, around: Surroundings) -> dict[str, t.Any]:
         "state_dir": state_dir,
         "dir": directory,
         "node_dir": f"{directory}/{around.host}",
+        "first_manager_dir": _node_dir(
+            public, around, name, next(iter(around.groups.get("managers", [])), around.host)
+        ),
         "worker_dir": f"{directory}/{watched.worker(around.host)}",
         "lock_file": f"{directory}/locks/{name}.json",
         "scale": public.choice("warren_load_scale", SCALES, "small"),
@@ -916,6 +919,11 @@ def _address(own: t.Mapping[str, t.Any], host: str) -> str:
 
 def _seen_from(around: Surroundings, host: str) -> Surroundings:
     return replace(around, host=host, local=_is_here(around, host))
+
+
+def _node_dir(public: Public, around: Surroundings, cluster: str, host: str) -> str:
+    """The folder of another host's node, as that host sees it: state folders differ between hosts."""
+    return f"{_state_dir(public, _seen_from(around, host))}/{cluster}/{host}"
 
 
 def _state_dir(public: Public, around: Surroundings) -> str:

@@ -84,6 +84,7 @@ class Plays:
             "warren_load_worker_kind": "real",
             "warren_load_clock_factor": 1 if program else 10,
             "warren_load_results_dir": str(folder / "results"),
+            "warren_load_state_dir": str(folder / "state"),  # which gives each host another path
             "managers": 1,
             "workers": 1,
             "services": 2,

@@ -22,7 +22,7 @@
 
 - name: Read the token that the first manager printed
   ansible.builtin.slurp:
-    src: "{{ worker_cluster.dir }}/{{ worker_first_manager }}/log"
+    src: "{{ worker_cluster.first_manager_dir }}/log"
   register: worker_log
   delegate_to: "{{ worker_first_manager }}"
   run_once: true

@@ -459,6 +459,7 @@ def test_hosts_may_share_the_folder_that_was_given() -> None:
     }
     for asking in ("gen", "m1"):
         found = facts(values, groups=groups, host_vars=host_vars, host=asking, local=asking == "gen")
+        assert found["first_manager_dir"] == "/shared/10.0.0.1-22/blue/m1"
         assert {row["host"]: row["dir"] for row in found["samplers"]} == {
             "m1": f"{own['m1']}/runs/sampler",
             "w1": f"{own['w1']}/runs/sampler",

@@ -1,0 +1,3 @@
+---
+bugfixes:
+  - Real workers of Warren v1.1 and later join when ``warren_load_state_dir`` is set.
