@@ -2,13 +2,30 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The module of the same name; a host that cannot be reached is a failure."""
+"""The module of the same name, with the run's owner; a host that cannot be reached is a failure."""
 
 from __future__ import annotations
 
+import typing as t
+
+from ansible.module_utils.parsing.convert_bool import boolean
+
 from ansible_collections.warren.load.plugins.plugin_utils.own_host import OwnHostAction
-from ansible_collections.warren.load.plugins.plugin_utils.progress import ReachingAction
+from ansible_collections.warren.load.plugins.plugin_utils.owners import is_dead, owner
+from ansible_collections.warren.load.plugins.plugin_utils.progress import ReachingAction, playbook_pid
 
 
 class ActionModule(OwnHostAction, ReachingAction):
-    pass
+    def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+        """Run the module, and once more if the holder has ended: a host cannot see the controller's processes."""
+        own = self._task.args["controller"] = owner(playbook_pid())
+        result = super().act(task_vars)
+        if "holder" not in result:
+            return result
+        other = result["holder"]["controller"]
+        visible = other and other["machine"] == own["machine"]
+        ended = is_dead(other) if visible else boolean(self._task.args.get("force", False))
+        if not ended:
+            return result
+        self._task.args["dead"] = result["holder"]["run_id"]
+        return super().act(task_vars)

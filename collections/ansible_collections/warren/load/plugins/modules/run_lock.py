@@ -11,7 +11,7 @@ version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Takes or gives up a lock on a cluster. The lock is a file on the generator that names its owner and expires.
+  - Takes or gives up a lock on a cluster. The lock is a file on the task's host that names its owner and expires.
   - A lock whose owner has ended, or whose time is over, is taken over, and the result says so.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -42,6 +42,16 @@ options:
     description: Seconds for which an owner on another host may give no sign of life, as while images are pulled.
     type: float
     default: 600
+  force:
+    description: Whether to treat an owner whose process cannot be seen from here as ended.
+    type: bool
+    default: false
+  controller:
+    description: The C(ansible-playbook) that wants the lock. The action plugin sets it.
+    type: dict
+  dead:
+    description: A run whose owner has ended. The action plugin sets it.
+    type: str
   state:
     description: Whether the lock is to be held.
     type: str
@@ -55,7 +65,7 @@ attributes:
     description: There is no difference to show.
     support: none
   action:
-    description: Has an action plugin that makes a host which cannot be reached a failed task.
+    description: Has an action plugin that looks for the owner on the controller, and fails for an unreachable host.
     support: full
 """
 
@@ -79,8 +89,13 @@ owner:
   returned: when the lock is taken
   type: str
   sample: root@host:4711
+holder:
+  description: The lock that is in the way, with C(run_id) and C(owner).
+  returned: when another run holds the lock
+  type: dict
 """
 
+import dataclasses
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
@@ -95,6 +110,9 @@ ARGUMENTS: dict[str, t.Any] = {
     "runs_dir": {"type": "path"},
     "expiry": {"type": "float", "default": 3600},
     "silence": {"type": "float", "default": locks.SILENCE},
+    "force": {"type": "bool", "default": False},
+    "controller": {"type": "dict"},
+    "dead": {"type": "str"},
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
 }
 
@@ -110,12 +128,18 @@ def take(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
     now = locks.uptime()
     cluster, run_id, expiry = params["cluster"], params["run_id"], params["expiry"]
     lock = locks.new_lock(cluster, run_id, expiry, now, locks.controller_pid(), params["silence"])
+    if params["controller"]:
+        lock = dataclasses.replace(lock, owner=params["controller"]["owner"], controller=params["controller"])
     if check_mode:
         held = locks.read(params["path"])
-        if held is not None and held.run_id != lock.run_id and held.stale(now, params["runs_dir"]) is None:
+        if (
+            held is not None
+            and held.run_id != lock.run_id
+            and held.stale(now, params["runs_dir"], params["dead"]) is None
+        ):
             raise locks.Locked(held)
         return {"changed": True, "note": "", "owner": lock.owner}
-    note = locks.acquire(params["path"], lock, now, params["runs_dir"])
+    note = locks.acquire(params["path"], lock, now, params["runs_dir"], params["dead"])
     if note and params["runs_dir"]:
         locks.end_runs(params["runs_dir"], PATIENCE)
     return {"changed": True, "note": note or "", "owner": lock.owner}
@@ -127,7 +151,7 @@ def give_up(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
     if check_mode:
         held = locks.read(params["path"])
         return {"changed": held is not None and run_id in (None, held.run_id), "note": ""}
-    gone = locks.release(params["path"], run_id, now, params["runs_dir"])
+    gone = locks.release(params["path"], run_id, now, params["runs_dir"], params["dead"])
     notes = [f"The lock of run {gone[0].run_id} was removed: {gone[1]}."] if gone and run_id is None else []
     ended = locks.end_runs(params["runs_dir"], PATIENCE) if run_id is None and params["runs_dir"] else []
     notes += [f"The engine of run {run} was stopped." for run in ended]
@@ -143,7 +167,9 @@ def main() -> None:
     try:
         act = take if module.params["state"] == "present" else give_up
         result = act(module.params, module.check_mode)
-    except (locks.Locked, state_folder.StateFolderError) as error:
+    except locks.Locked as error:
+        module.fail_json(msg=str(error), holder=dataclasses.asdict(error.lock))
+    except state_folder.StateFolderError as error:
         module.fail_json(msg=str(error))
     except OSError as error:
         module.fail_json(msg=f"The lock {module.params['path']} cannot be used: {error.filename}: {error.strerror}.")

@@ -481,10 +481,10 @@ def derive(public: Public, around: Surroundings) -> dict[str, t.Any]:
         "state_dir": state_dir,
         "dir": directory,
         "node_dir": f"{directory}/{around.host}",
-        "first_manager_dir": _node_dir(
-            public, around, name, next(iter(around.groups.get("managers", [])), around.host)
-        ),
+        "first_manager_dir": _node_dir(public, around, name, first or around.host),
         "worker_dir": f"{directory}/{watched.worker(around.host)}",
+        # The host where controllers meet even while Warren is down; none if we log in to no manager.
+        "lock_host": "" if sandbox or endpoint else first,
         "lock_file": f"{directory}/locks/{name}.json",
         "scale": public.choice("warren_load_scale", SCALES, "small"),
         "services": services,

@@ -44,7 +44,7 @@ def find_ended(look: Callable[[], dict[str, t.Any]], *, patient: bool = True) ->
         result = look()
     claims = result.get("claims", [])
     ended = {claim["run_id"] for claim in claims if over.get(claim["run_id"]) == claim["renewed"]}
-    return result, ended | {claim["run_id"] for claim in claims if _is_dead(claim)}
+    return result, ended | {claim["run_id"] for claim in claims if is_dead(claim)}
 
 
 def _over(found: dict[str, t.Any]) -> list[dict[str, t.Any]]:
@@ -53,7 +53,7 @@ def _over(found: dict[str, t.Any]) -> list[dict[str, t.Any]]:
     return [claim for claim in found.get("claims", []) if Claim(**claim).expired(found["time"], machine)]
 
 
-def _is_dead(claim: dict[str, t.Any]) -> bool:
+def is_dead(claim: dict[str, t.Any]) -> bool:
     """Whether the owner was a process of this machine, and runs no more."""
     here = claim["machine"] and claim["machine"] == process_table.machine()
     return bool(here and claim["start"]) and not process_table.may_run(claim["pid"], claim["start"])

@@ -8,6 +8,8 @@ from __future__ import annotations
 import json
 import os
 import re
+import signal
+import socket
 import subprocess
 import tarfile
 from collections.abc import Iterator
@@ -40,7 +42,7 @@ class Plays:
     folder: Path
     binary: str
 
-    def __call__(self, name: str, code: int = 0, **settings: object) -> str:
+    def start(self, name: str, **settings: object) -> subprocess.Popen[str]:
         fixed: dict[str, object] = {
             "warren_load_netns_range": self.hosts.range,
             "warren_load_binary": self.binary,
@@ -56,20 +58,24 @@ class Plays:
             "WARREN_LOAD_NETNS_NAME": self.hosts.name,
             "XDG_STATE_HOME": str(self.folder / "state"),
         }
-        done = subprocess.run(
+        return subprocess.Popen(
             [*words, "-e", json.dumps(fixed | settings)],
             cwd=ROOT,
             env=environment,
-            capture_output=True,
-            text=True,
-            check=False,
             stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            text=True,
         )
-        print(done.stdout, done.stderr)
-        assert done.returncode == code, name
-        assert "Traceback" not in done.stdout + done.stderr
-        assert not TOKEN.search(done.stdout + done.stderr)
-        return done.stdout
+
+    def __call__(self, name: str, code: int = 0, **settings: object) -> str:
+        play = self.start(name, **settings)
+        said, warned = play.communicate()
+        print(said, warned)
+        assert play.returncode == code, name
+        assert "Traceback" not in said + warned
+        assert not TOKEN.search(said + warned)
+        return said
 
 
 @pytest.fixture
@@ -179,3 +185,27 @@ def test_a_port_that_is_taken_and_a_name_for_an_address(there: Hosts, tmp_path: 
     said = plays("cluster-up", code=2, warren_load_node_address="manager-1.internal")
     assert "Warren needs an address there, not a name: set warren_load_node_address" in said
     assert there.run("manager-1", "ls /var/lib/warren-load/host 2>/dev/null | grep -c data").strip() == "0"
+
+
+@pytest.mark.long
+def test_a_second_controller_is_refused_before_warren_runs(hosts: Hosts, tmp_path: Path) -> None:
+    """The first run has no claim yet, and the two share no state folder."""
+    program = tmp_path / "warren"
+    program.write_text(f"#!/bin/sh\ntouch {tmp_path}/asked\nexec sleep 600\n")
+    program.chmod(0o755)
+    first, second = Plays(hosts, tmp_path / "first", str(program)), Plays(hosts, tmp_path / "second", "simulator")
+    second("hosts-up", managers=1, workers=1)
+    try:
+        with first.start("load-small") as run:
+            try:
+                eventually((tmp_path / "asked").exists, 240, lambda: "the first run does not start Warren")
+                run.send_signal(signal.SIGSTOP)
+                for name, confirm in (("load-small", False), ("cluster-down", False), ("cleanup", True)):
+                    said = " ".join(second(name, code=2, confirm=confirm).split())
+                    assert f"is in use by root@{socket.gethostname()}:{run.pid} (run " in said
+            finally:
+                run.kill()
+        second("load-small", services=1, warren_load_latency_calls=10, warren_load_latency_seconds=1)
+        assert hosts.run("manager-1", "find /var/lib/warren-load/host -name run.json") == ""
+    finally:
+        second("hosts-down")

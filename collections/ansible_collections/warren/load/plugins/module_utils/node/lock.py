@@ -46,12 +46,14 @@ class Lock:
     machine: str = ""
     clock: float = 0.0
     silence: float = SILENCE
+    controller: dict[str, Any] | None = None  # the owner's process, which only its own machine can look for
 
-    def stale(self, now: float, runs_dir: str | None = None) -> str | None:
+    def stale(self, now: float, runs_dir: str | None = None, dead: str | None = None) -> str | None:
         """Why the lock binds nobody any more, or None while it does. ``now``: the uptime in s.
 
         An owner on this machine counts as long as it runs, however long that is. Of one elsewhere, signs of life are
-        the renewals of its run's lease below ``runs_dir``, where that is given.
+        the renewals of its run's lease below ``runs_dir``, where that is given. ``dead``: a run that the controller
+        knows to have ended.
         """
         here = self.machine == process_table.machine()
         if not here and self.machine.partition(" ")[0] != process_table.boot_id():
@@ -60,7 +62,7 @@ class Lock:
             ended = not process_table.may_run(self.pid, self.pid_start)
             return f"its owner {self.owner} has ended" if ended else None
         lease = os.path.join(runs_dir, self.run_id, "lease") if runs_dir else ""
-        if lease and os.path.lexists(lease) and not os.path.exists(lease):
+        if self.run_id == dead or (lease and os.path.lexists(lease) and not os.path.exists(lease)):
             return f"its owner {self.owner} has ended"
         over = now - self.clock - (self.expires - self.since)
         silent = min(now - self.clock, _age(lease))
@@ -79,9 +81,10 @@ class Locked(Exception):
     def __init__(self, lock: Lock) -> None:
         since = time.strftime("%H:%M:%S", time.localtime(lock.since))
         until = time.strftime("%H:%M:%S", time.localtime(lock.expires))
+        confirm = "" if lock.pid else " with -e confirm=yes"
         super().__init__(
             f"Cluster {lock.cluster} is in use by {lock.owner} (run {lock.run_id}, since {since}, until {until} at the "
-            "latest): wait for it to end, or run the cleanup playbook if it is dead."
+            f"latest): wait for it to end, or run the cleanup playbook{confirm} if it is dead."
         )
         self.lock = lock
 
@@ -123,13 +126,13 @@ def read(path: str) -> Lock | None:
         return None
 
 
-def acquire(path: str, lock: Lock, now: float, runs_dir: str | None = None) -> str | None:
+def acquire(path: str, lock: Lock, now: float, runs_dir: str | None = None, dead: str | None = None) -> str | None:
     """Take the lock; returns a note if a stale one of somebody else's was taken over. Raises Locked."""
     with _guard(path):
         held = read(path)
         note = None
         if held is not None and held.run_id != lock.run_id:
-            reason = held.stale(now, runs_dir)
+            reason = held.stale(now, runs_dir, dead)
             if reason is None:
                 raise Locked(held)
             note = f"The lock of run {held.run_id} was taken over: {reason}."
@@ -137,7 +140,9 @@ def acquire(path: str, lock: Lock, now: float, runs_dir: str | None = None) -> s
         return note
 
 
-def release(path: str, run_id: str | None, now: float, runs_dir: str | None = None) -> tuple[Lock, str] | None:
+def release(
+    path: str, run_id: str | None, now: float, runs_dir: str | None = None, dead: str | None = None
+) -> tuple[Lock, str] | None:
     """Give up the lock of `run_id`, or, with None, whatever stale lock is there; returns what was removed, and why.
 
     With None, raises Locked if the lock is in use.
@@ -148,7 +153,7 @@ def release(path: str, run_id: str | None, now: float, runs_dir: str | None = No
         held = read(path)
         if held is None:
             return None
-        reason = held.stale(now, runs_dir)
+        reason = held.stale(now, runs_dir, dead)
         if run_id is None and reason is None:
             raise Locked(held)
         if run_id is not None and held.run_id != run_id:

@@ -500,6 +500,12 @@ argument_specs:
     description:
       - Reads the claims on the cluster. C(cluster_claimed.in_use) is set while a run is in progress.
     options: {}
+  manager_lock:
+    short_description: Take or release the lock on the first manager
+    description:
+      - Passes C(state), C(run_id), C(expiry) and C(force) of C(cluster_locking) to M(warren.load.run_lock) on the first manager.
+      - Fails if another run holds the lock, unless C(refuse) is false.
+    options: {}
   unused:
     short_description: Ask before a cluster is stopped that somebody tests
     description:

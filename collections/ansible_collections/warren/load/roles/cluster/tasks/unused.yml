@@ -26,11 +26,17 @@
     - name: Read the claims on the cluster
       ansible.builtin.import_tasks: claims.yml
 
+    - name: Read the lock on the first manager
+      ansible.builtin.import_tasks: manager_lock.yml
+      check_mode: true
+      vars:
+        cluster_locking: {state: present, run_id: cluster-down, refuse: false}
+
 - name: Ask for confirmation
   ansible.builtin.include_tasks: confirmed.yml
   vars:
     cluster_question:
-      what: "{{ cluster_lock.msg | default(cluster_claimed.in_use) }}"
+      what: "{{ cluster_lock.msg | default(cluster_claimed.in_use) | default(cluster_manager_lock.msg) }}"
       ask: Take it down all the same
       kept: It was not taken down
-  when: cluster_lock.msg is defined or cluster_claimed.in_use is defined
+  when: cluster_lock.msg is defined or cluster_claimed.in_use is defined or cluster_manager_lock.holder is defined

@@ -47,6 +47,15 @@
     msg: "{{ cluster_claimed.in_use }}"
   when: cluster_claimed.in_use is defined
 
+- name: Lock the first manager for this run
+  ansible.builtin.import_role:
+    name: warren.load.cluster
+    tasks_from: manager_lock
+    rolespec_validate: false
+  vars:
+    cluster_locking: {state: present, run_id: "{{ load_run_id }}", expiry: "{{ load_lock_expiry }}"}
+  when: not ansible_check_mode
+
 - name: Lock the cluster for this run
   warren.load.run_lock:
     path: "{{ load_cluster.lock_file }}"

@@ -5,7 +5,16 @@
     path: "{{ load_cluster.lock_file }}"
     runs_dir: "{{ load_cluster.dir }}/runs"
     state: absent
+    force: "{{ load_cluster.confirm }}"
   register: load_lock
+
+- name: Remove the lock of an ended run from the first manager
+  ansible.builtin.import_role:
+    name: warren.load.cluster
+    tasks_from: manager_lock
+    rolespec_validate: false
+  vars:
+    cluster_locking: {state: absent, force: "{{ load_cluster.confirm }}"}
 
 - name: Report whose lock was removed
   ansible.builtin.debug:

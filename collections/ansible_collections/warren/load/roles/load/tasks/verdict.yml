@@ -2,6 +2,14 @@
 - name: Release the cluster
   when: load_lock.owner is defined and load_lock.note is defined
   block:
+    - name: Unlock the first manager
+      ansible.builtin.import_role:
+        name: warren.load.cluster
+        tasks_from: manager_lock
+        rolespec_validate: false
+      vars:
+        cluster_locking: {state: absent, run_id: "{{ load_run_id }}"}
+
     - name: Remove the lock of this run
       warren.load.run_lock:
         path: "{{ load_cluster.lock_file }}"

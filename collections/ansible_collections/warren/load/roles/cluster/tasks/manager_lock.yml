@@ -1,0 +1,17 @@
+---
+# The lock that all controllers see. If its host cannot be reached or written to, the claim in the cluster has to do.
+- name: Update the lock on the first manager
+  warren.load.run_lock:
+    path: "{{ cluster_settings.first_manager_dir }}/locks/run.json"
+    cluster: "{{ cluster_settings.name }}"
+    state: "{{ cluster_locking.state }}"
+    run_id: "{{ cluster_locking.run_id | default(omit) }}"
+    expiry: "{{ cluster_locking.expiry | default(omit) }}"
+    force: "{{ cluster_locking.force | default(false) }}"
+  delegate_to: "{{ cluster_settings.lock_host or inventory_hostname }}"
+  register: cluster_manager_lock
+  changed_when: false
+  failed_when: cluster_manager_lock.holder is defined and cluster_locking.refuse | default(true)
+  vars:
+    cluster_settings: "{{ lookup('warren.load.cluster') }}"
+  when: cluster_settings.lock_host != ''
