@@ -14,3 +14,4 @@ bugfixes:
   - Times of containers that never ran are shown as lower bounds.
   - Errors in a services file no longer quote its environment or command.
   - The wait for containers that keep failing ends early even if Warren deletes their records.
+  - A container that starts just after its sibling died no longer counts as the replacement.

@@ -125,7 +125,7 @@ def measured(
         "hosts": sorted(hosts),
         "running": _count(running, unwatched + _unrecovered(measurements)),
         "died": _count(len(deaths) + len(recorded & unseen), unwatched),
-        "deaths": _deaths(deaths, lives, ended),
+        "deaths": _deaths(deaths, _replacements(lives, services), ended),
         "unnoticed": _unnoticed(lives, deaths, run),
         "silent": silent,
         "silent_hosts": _count(len({row["host"] for row in silent}), unwatched, "nodes"),
@@ -281,23 +281,20 @@ def _summed(steps: list[Step]) -> list[Step]:
     return list(accumulate(sorted(steps), lambda before, step: (step[0], before[1] + step[1])))
 
 
-def _deaths(deaths: list[Life], lives: list[Life], noticed: t.Mapping[str, float]) -> list[dict[str, t.Any]]:
+def _deaths(
+    deaths: list[Life], replaced: t.Mapping[str, float], noticed: t.Mapping[str, float]
+) -> list[dict[str, t.Any]]:
     """A row a host and exit code, the most frequent first; ``age`` at death and times ``after`` it are medians in s.
 
-    ``noticed``: when Warren's record of a container said that it had ended, in Unix s.
+    ``replaced``: see _replacements(). ``noticed``: when Warren's record said that a container had ended, in Unix s.
     """
-    starts: dict[int, list[float]] = defaultdict(list)
-    for life in lives:
-        if life.start is not None:
-            starts[life.service].append(life.start)
     groups: dict[tuple[str, int | None, bool], list[Life]] = defaultdict(list)
     for life in deaths:
         groups[life.host, life.code, life.out_of_memory].append(life)
     rows = []
     for (host, code, out_of_memory), group in groups.items():
         ages = [life.end - life.start for life in group if life.start is not None and life.end is not None]
-        later = [_next(starts[life.service], life.end or 0.0) for life in group]
-        waits = [start - (life.end or 0.0) for life, start in zip(group, later, strict=True) if start is not None]
+        waits = [replaced[life.id] for life in group if life.id in replaced]
         told = [max(0.0, noticed[life.id] - (life.end or 0.0)) for life in group if life.id in noticed]
         rows.append(
             {
@@ -313,6 +310,16 @@ def _deaths(deaths: list[Life], lives: list[Life], noticed: t.Mapping[str, float
             }
         )
     return sorted(rows, key=lambda row: (-int(str(row["count"])), str(row["host"])))
+
+
+def _replacements(lives: list[Life], services: list[Told]) -> dict[str, float]:
+    """Seconds from the end of a container until another took its place, by id; the first to end is replaced first."""
+    starts: dict[int, list[float]] = defaultdict(list)
+    for life in lives:
+        starts[life.service].append(life.start or 0.0)
+    extra = {index: sorted(each)[services[index]["replicas"] or 0 :] for index, each in starts.items()}
+    ended = sorted((life.end, life.id, life.service) for life in lives if life.end is not None)
+    return {one: start - end for end, one, index in ended if (start := _next(extra[index], end)) is not None}
 
 
 def _next(starts: list[float], end: float) -> float | None:

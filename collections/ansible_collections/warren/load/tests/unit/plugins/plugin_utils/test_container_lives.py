@@ -72,6 +72,7 @@ def test_an_image_that_ends_at_once_never_ran():
     lives = [(name, 11.0 + place, 11.1 + place, 1) for place, name in enumerate("abc")]
     told = measured([host("w1", *lives)], run("a", "b", "c"), AWAITED)
     assert (told["running"], told["died"]) == (0, 3)
+    assert told["deaths"][0]["replaced"] == 0  # a sibling that starts later replaces nothing
 
 
 def living(names, start=11.0, end=None):
