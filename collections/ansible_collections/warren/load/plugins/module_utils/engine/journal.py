@@ -71,14 +71,22 @@ class Journal:
 
 
 def read(path: str | os.PathLike[str]) -> Iterator[dict[str, t.Any]]:
-    """The events of a journal in order; a line that was cut off is left out, and a missing file has no events."""
+    """The events of a journal in order; a damaged line is left out, and a missing file has no events."""
     if not Path(path).exists():
         return
+    decode = json.JSONDecoder(parse_int=_whole).decode
     with Path(path).open("rb") as file:
         for line in file:
             try:
-                event = json.loads(line)
-            except (ValueError, RecursionError):
+                event = decode(line.decode())
+            except (ValueError, OverflowError, RecursionError):
                 continue
             if isinstance(event, dict):
                 yield event
+
+
+def _whole(digits: str) -> int:
+    """OverflowError for a number that readers could not calculate with."""
+    number = int(digits)
+    float(number)
+    return number

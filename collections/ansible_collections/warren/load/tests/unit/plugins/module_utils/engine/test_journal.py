@@ -103,3 +103,8 @@ def test_a_full_disk_is_said_and_ends_nothing(tmp_path):
     assert book.lost > 0
     assert "could not be written" in str(book.error)
     assert list(journal.read(tmp_path / "journal.jsonl"))[-1]["event"] == "later"
+
+
+def test_a_line_with_a_number_too_large_for_a_float_is_left_out(tmp_path):
+    (tmp_path / "journal.jsonl").write_text(f'{{"t": {"9" * 400}}}\n{{"t": 1}}\n')
+    assert list(journal.read(tmp_path / "journal.jsonl")) == [{"t": 1}]
