@@ -23,6 +23,7 @@ requirements:
 """
 
 import atexit
+import io
 import os
 import re
 import signal
@@ -78,6 +79,9 @@ class CallbackModule(Default):
 
     def __init__(self) -> None:
         super().__init__()
+        # Ansible does not flush within a task, so a pipe or a CI log would show progress only after the phase.
+        if isinstance(sys.stdout, io.TextIOWrapper):
+            sys.stdout.reconfigure(line_buffering=True)
         self._secrets = Gathered()
         # All that is shown and logged comes by here: results, warnings, and the lines of action plugins.
         show = self._display.display

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import re
 from pathlib import Path
 from types import SimpleNamespace
@@ -81,3 +82,11 @@ def test_a_waiting_task_is_named_less_and_less_often(
         "120 s node: Copy",
         "180 s node: Install",
     ]
+
+
+def test_a_line_reaches_a_log_at_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Display(), "display", Display().display)  # the callback replaces it
+    with (tmp_path / "log").open("w") as log, contextlib.redirect_stdout(log):
+        quiet.CallbackModule()
+        Display().display("await      1 of 2")
+        assert (tmp_path / "log").read_text() == "await      1 of 2\n"

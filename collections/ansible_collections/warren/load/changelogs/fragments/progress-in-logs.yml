@@ -1,0 +1,3 @@
+---
+bugfixes:
+  - Progress reaches pipes and CI logs at once, not at the end of the phase.
