@@ -16,7 +16,7 @@ import threading
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import containerd, process_table, sampler
+from ansible_collections.warren.load.plugins.module_utils.node import containerd, process_table, sampler, sampling
 from ansible_collections.warren.load.plugins.modules.containers import clean
 
 # As ctr 1.6.20 printed them.
@@ -254,7 +254,7 @@ def test_a_watch_that_is_full_says_so(monkeypatch):
 @pytest.mark.parametrize(("ran", "until"), [("run", None), ("", 10.0)])
 def test_a_watch_that_was_killed_says_so(tmp_path, monkeypatch, ran, until):
     settings = {"run_id": "run", "interval": 1.0, "images": ["a"], "image_at_hand": True}
-    monkeypatch.setattr(sampler.sampling, "load", lambda _path: ([], settings))
+    monkeypatch.setattr(sampling, "load", lambda _path: ([], settings))
     monkeypatch.setattr(sampler, "stop", lambda _folder: ran)
     for name in ("logs.json", *sampler.FILES.values()):
         (tmp_path / name).write_text("{}")

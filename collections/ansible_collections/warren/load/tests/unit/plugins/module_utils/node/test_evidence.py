@@ -9,11 +9,12 @@ import os
 import subprocess
 import sys
 import tarfile
+import time
 from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import evidence
+from ansible_collections.warren.load.plugins.module_utils.node import containerd, evidence, process_table
 
 TOKEN = "0123456789abcdef" * 4
 
@@ -77,7 +78,7 @@ def test_of_others_only_the_port_is_told() -> None:
 
 
 def test_embedded_containerd_counts(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(evidence.containerd, "SOCKETS", (str(tmp_path / "embedded"), str(tmp_path / "external")))
+    monkeypatch.setattr(containerd, "SOCKETS", (str(tmp_path / "embedded"), str(tmp_path / "external")))
     assert not evidence.look([], str(tmp_path))["containerd"]
     (tmp_path / "embedded").touch()
     assert evidence.look([], str(tmp_path))["containerd"]
@@ -88,8 +89,8 @@ def test_embedded_containerd_counts(tmp_path: Path, monkeypatch: pytest.MonkeyPa
 )
 def test_signs_are_younger_than_the_process(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, border: str) -> None:
     now = 1797569621.0  # 04:53:41 UTC
-    monkeypatch.setattr(evidence.time, "time", lambda: now)
-    monkeypatch.setattr(evidence.process_table, "age", lambda _pid: 600.0)
+    monkeypatch.setattr(time, "time", lambda: now)
+    monkeypatch.setattr(process_table, "age", lambda _pid: 600.0)
     log = tmp_path / "log"
     log.write_text(
         f"no space left on device\nHeartbeat error: old\n{border}\n"
