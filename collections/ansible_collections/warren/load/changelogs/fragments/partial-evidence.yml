@@ -15,3 +15,5 @@ bugfixes:
   - Errors in a services file no longer quote its environment or command.
   - The wait for containers that keep failing ends early even if Warren deletes their records.
   - A container that starts just after its sibling died no longer counts as the replacement.
+  - Calls that time out while other programs take a manager's CPU are invalid, not a failure.
+  - A rate with a wide interval is no longer rounded to 0.

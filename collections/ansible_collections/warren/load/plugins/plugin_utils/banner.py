@@ -131,8 +131,7 @@ def _results(document: dict[str, t.Any]) -> Iterator[Line]:
     duration = run.get("duration")
     yield from _fact("Total Duration", f"{duration:.0f}s" if duration is not None else "unknown")
     rate = _value(measured, "create.rate")
-    digits = 2 if rate is None or rate < 100 else 0  # as the guide shows it; of a few ms of work none of them is known
-    told = f"{rate:.{digits}f} services/s" if rate is not None else "not measured"
+    told = f"{number(rate)} services/s" if rate is not None else "not measured"
     yield from _fact("Service Creation Rate", told)
     failed = _count(measured, "create.failed")
     yield from _fact("Failed Creations", failed if failed is not None else "not measured")

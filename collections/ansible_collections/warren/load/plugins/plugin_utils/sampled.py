@@ -234,5 +234,5 @@ def disturbance(resources: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     name = max(waits, key=waits.__getitem__, default="")
     if not name or waits[name] <= DISTURBED_LIMIT:
         return {}
-    sentence = f"{name} waited {waits[name]:.0f} ms of each second for a CPU that other programs used"
+    sentence = f"the threads of {name} waited {waits[name]:.0f} ms of each second for a CPU that other programs used"
     return {"disturbed": waits[name] / 1e3, "disturbance": f"{sentence} (limit {DISTURBED_LIMIT:g} ms)"}

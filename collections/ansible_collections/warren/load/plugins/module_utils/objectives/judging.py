@@ -349,6 +349,8 @@ def _void(row: Row, measurements: dict[str, t.Any], audit: t.Any, side: _Side, m
     waited = managers.get("disturbed") if _takes_cpu(row) and side.fails(measured.value) else None
     if waited and side.verdict(_undisturbed(row, measured, waited))[0] != "fail":
         return str(managers["disturbance"])
+    if managers.get("disturbed") and verdict == "fail" and _only_late(row, measurements):
+        return str(managers["disturbance"])  # the rows of latency say whether that explains so long a wait
     if not (row.timed or row.best):
         return ""
     best = _measured(search(row.best, measurements), row) if row.best else ""
@@ -367,6 +369,14 @@ def _void(row: Row, measurements: dict[str, t.Any], audit: t.Any, side: _Side, m
         return ""
     told = f"without what the generator can have added to it, it is {_shown(row, best)}"
     return "; ".join([told, *audit_reasons(audit), *shortfalls(audit)])
+
+
+def _only_late(row: Row, measurements: dict[str, t.Any]) -> bool:
+    """Whether the row counts answered calls, and the others timed out or were never sent: none was refused."""
+    errors = search("latency.errors", measurements) or {}
+    return row.path == "latency.ok" and all(
+        "DEADLINE_EXCEEDED" in text or text.startswith("cut off") for text in errors
+    )
 
 
 def _takes_cpu(row: Row) -> bool:

@@ -93,7 +93,9 @@ def rate_number(moments: Sequence[float], since: float, unit: str) -> Number:
         return number(rate, unit, len(ordered))
     low, high = 1 / longest, 1 / shortest
     digits = 1 - math.floor(math.log10(high - low)) if high > low else 6
-    return number(round(rate, digits), unit, len(ordered), round(low, digits), round(high, digits))
+    # Each keeps two significant digits, however wide the interval is.
+    rate, low, high = (round(one, max(digits, 1 - math.floor(math.log10(one)))) for one in (rate, low, high))
+    return number(rate, unit, len(ordered), low, high)
 
 
 def summary(

@@ -20,7 +20,7 @@ def test_a_comment_says_it_all(small):
     assert "> The managers are simulated: latency and memory are not those of Warren." in lines
     assert text.index("**Findings**") < text.index("<details><summary>Environment</summary>")
     assert "| Program | the simulator of warren.load, sha256 9f86d081884c |" in lines
-    assert "  Service Creation Rate: 53.80 services/s" in lines
+    assert "  Service Creation Rate: 53.8 services/s" in lines
     assert len(text) < 8000
 
 

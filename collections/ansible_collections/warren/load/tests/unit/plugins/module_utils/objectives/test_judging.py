@@ -787,3 +787,14 @@ def test_a_busy_host_does_not_lengthen_timers(seconds, verdict):
 def test_a_value_without_an_interval_fails_by_its_point():
     judgement = one(latency(600, n=2))
     assert (judgement["verdict"], judgement["by"]) == ("fail", "point")
+
+
+@pytest.mark.parametrize(
+    ("errors", "verdict"),
+    [({}, "invalid"), ({"Deadline Exceeded (DEADLINE_EXCEEDED)": 9}, "invalid"), ({"disk full (UNKNOWN)": 9}, "fail")],
+)
+def test_a_busy_host_explains_late_answers_but_no_refusals(errors, verdict):
+    measurements = {"latency": {"calls": 100, "ok": 91, "withheld": 0, "errors": errors}}
+    audit = {"managers": {"disturbed": 0.9, "disturbance": "manager-1 waited"}}
+    assert built_in("calls-answered", measurements, audit) == verdict
+    assert built_in("calls-answered", measurements, {}) == "fail"

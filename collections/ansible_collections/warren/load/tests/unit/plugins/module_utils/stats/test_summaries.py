@@ -51,3 +51,9 @@ def test_bounds_enclose_values_and_percentiles_rise(values):
         assert entry["low"] is None or entry["low"] <= entry["value"]
         assert entry["high"] is None or entry["high"] >= entry["value"]
     assert result["p50"]["value"] <= result["p95"]["value"] <= result["p99"]["value"] <= result["max"]["value"]
+
+
+def test_a_wide_interval_rounds_no_rate_to_zero(monkeypatch):
+    monkeypatch.setattr(summaries, "mean_interval", lambda _gaps: (0.25, 1 / 28000, 1 / 0.3))
+    rate = summaries.rate_number([0.25, 0.5], 0.0, "1/s")
+    assert (rate["low"], rate["value"], rate["high"]) == (0.3, 4, 28000)
