@@ -139,7 +139,7 @@ def audit_void(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "manager-disturbed",
             "warning",
-            str(disturbance),
+            f"The host was busy: {disturbance}",
             "A time that misses its limit only because of that is invalid. Let other programs run elsewhere, or later.",
         )
 

@@ -97,7 +97,7 @@ def test_audit_and_shared_host():
         "The generator shared the CPU of its host with manager-1.",
     ]
     disturbed = {"managers": {"disturbed": 0.3, "disturbance": "manager-1 waited for a CPU"}}
-    assert sentences(audit=disturbed) == ["manager-1 waited for a CPU."]
+    assert sentences(audit=disturbed) == ["The host was busy: manager-1 waited for a CPU."]
 
 
 @pytest.mark.parametrize(
