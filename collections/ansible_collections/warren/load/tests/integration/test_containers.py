@@ -40,7 +40,6 @@ def verdicts(plays: Plays, *ids: str) -> list[str]:
     return [row["verdict"] for one in ids for row in rows if row["id"] == one]
 
 
-@pytest.mark.long
 def test_what_runs_on_the_hosts_decides(plays: Plays, hosts: Hosts) -> None:
     # The image is pulled by somebody's container, which no run knows.
     assert "done" in hosts.run("worker-1", f"{CTR} images pull --plain-http {container_worlds.IMAGE}")
@@ -88,7 +87,6 @@ def test_what_runs_on_the_hosts_decides(plays: Plays, hosts: Hosts) -> None:
     assert re.findall(r"-id (\S+)", hosts.run("worker-1", "ps -C containerd-shim -o args")) == ["strangers"]
 
 
-@pytest.mark.long
 def test_what_runs_on_without_its_worker_or_its_containerd(hosts: Hosts, tmp_path: Path) -> None:
     plays = Plays(hosts, tmp_path)
     plays.settings["workers"] = 2
@@ -118,7 +116,6 @@ def test_what_runs_on_without_its_worker_or_its_containerd(hosts: Hosts, tmp_pat
         assert hosts.run(busy, f"{CTR} containers list --quiet; ps -C containerd-shim -o args=") == ""
 
 
-@pytest.mark.long
 def test_images_that_do_not_run_beside_the_containers_of_others(plays: Plays, hosts: Hosts) -> None:
     def running() -> list[str]:
         return sorted(re.findall(r"(\S+) +\d+ +RUNNING", hosts.run("worker-1", f"{CTR} tasks list")))
