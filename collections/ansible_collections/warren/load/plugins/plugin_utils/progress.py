@@ -315,7 +315,7 @@ class ProgressAction(ReachingAction):
                     "or set warren_load_state_dir"
                 )
             if now - moved > limit + GRACE:
-                since = "it last got on" if moved > begun else "its start"
+                since = "its last progress" if moved > begun else "its start"
                 return self._failure(f"there is no result {limit + GRACE:.0f} s after {since}")
 
     def _let_go(self, work_dir: str) -> None:

@@ -131,6 +131,7 @@ class Cleanup:
         self._leader = Observer(cluster, leader_only=True, time_left=reporter.time_left)
         self.retries = Retries(reporter)
         self._steps: dict[str, int] = {}  # how far each service and record has come, by id
+        self._steps_taken = 0
         self._ids, self._deleted = _journaled(journal.read(reporter.journal.path), options)
         self._roll = Roll(reporter)
         self.services: dict[str, t.Any] = {}  # every service of ours that was ever seen, by id
@@ -169,9 +170,11 @@ class Cleanup:
         Workers that write states back take records back, so no step counts twice.
         """
         if step > self._steps.get(thing, 0):
+            self._steps_taken += step - self._steps.get(thing, 0)
             self._steps[thing] = step
             if not self._silent:
                 self._reporter.extend()
+                self.progress()
 
     async def _read(self, observer: Observer) -> None:
         services = [service for service in await observer.services() if self._options.owns(service.name)]
@@ -208,6 +211,8 @@ class Cleanup:
         gone = len(self.containers) - len(self.containers_left)
         services = len(self.services) - len(self.services_left)
         text = f"{services} of {len(self.services)} services deleted, {gone} of {len(self.containers)} records purged"
+        if self.left and self._steps_taken:  # on a slow manager, minutes pass before the first record is gone
+            text += f", step {self._steps_taken} of {GONE * (len(self.services) + len(self.containers))}"
         self._reporter.progress(gone, len(self.containers), "records", text, now=now)
 
     async def write(self, method: str, requests: Iterable[t.Any]) -> None:
