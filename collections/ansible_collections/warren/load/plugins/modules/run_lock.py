@@ -93,6 +93,7 @@ holder:
   description: The lock that is in the way, with C(run_id) and C(owner).
   returned: when another run holds the lock
   type: dict
+  sample: {run_id: 20261123-110000-aaaa, owner: "root@host:4711"}
 """
 
 import dataclasses

@@ -114,6 +114,7 @@ def test_an_interrupted_run_has_a_file_that_says_so(playing):
 
 
 NO_PHASE = {
+    "companion",
     "compare",
     "containers",
     "diagnose",

@@ -417,6 +417,8 @@ def test_a_strangers_program_is_not_taken_for_warrens_and_never_run(open_place: 
     as_stranger = {"user": NOBODY.pw_uid, "group": NOBODY.pw_gid, "extra_groups": []}
     with subprocess.Popen([f"{open_place}/warren", "60"], cwd="/", **as_stranger) as planted:  # type: ignore[call-overload]
         try:
+            while not process_table.command_line(planted.pid):  # Popen returns before exec has set it
+                assert planted.poll() is None
             pid, why = identity.find(match=f"^{open_place}/warren")
             assert pid is None
             assert "belongs to nobody, not to root or the login" in why
