@@ -63,8 +63,11 @@ TALKING = tuple(
 COLOURS = re.compile(r"(\x1b\[[\d;]*m)")
 SIGNS = (3.0, 10.0, 30.0)  # seconds after which a waiting task is named; then each minute
 FEW = 3  # hosts that are named; of more only the number is
-# What Ansible keeps beside a failure's own words.
-BESIDE = ("changed", "exception", "failed", "invocation", "msg", "unreached", "warnings", "deprecations")
+# What Ansible keeps beside a failure's own words, and what our tasks return for each other.
+BESIDE = (
+    *("changed", "exception", "failed", "failed_when_result", "invocation", "msg", "warnings", "deprecations"),
+    *("unreached", "holder", "claims"),
+)
 
 
 def next_sign(age: float) -> float:
