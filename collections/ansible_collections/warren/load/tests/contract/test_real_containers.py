@@ -52,7 +52,7 @@ class Cluster(t.NamedTuple):
 
     def eventually(self, check: t.Callable[[], t.Any]) -> t.Any:
         """The first true result; the worker's log where there is none."""
-        logs = "cat /var/lib/warren-load/*/*/log | tail -n 30"
+        logs = f"cat {self.hosts.folder}/state/*/*/worker-1/log | tail -n 30"
         return eventually(check, PATIENCE, lambda: f"{self.tasks()}\n{self.hosts.run('worker-1', logs)}")
 
 
@@ -68,7 +68,7 @@ def cluster(request: pytest.FixtureRequest, hosts: Hosts, tmp_path: Path) -> Ite
         address = hosts.there().hosts["manager-1"].address
         security = Security(mode="plaintext")
         if dialect is Dialect.CONTAINERS:
-            (ca_file,) = tmp_path.glob("state/**/ca.crt")
+            (ca_file,) = tmp_path.glob("state/*/ca.crt")
             security = Security(mode="tls", ca_file=str(ca_file))
         api = Api([Manager("manager-1", f"{address}:8080", f"{address}:7946")], security, dialect)
         try:
