@@ -414,10 +414,11 @@ def test_a_strangers_program_is_not_taken_for_warrens_and_never_run(open_place: 
     """Whoever calls a program of theirs like a worker had root run it, to be told its version."""
     program, ran = open_place / "warren", open_place / "ran"
     shutil.copy(shutil.which("sleep") or "sleep", program)
-    as_stranger = {"user": NOBODY.pw_uid, "group": NOBODY.pw_gid, "extra_groups": []}
-    with subprocess.Popen([f"{open_place}/warren", "60"], cwd="/", **as_stranger) as planted:  # type: ignore[call-overload]
+    # Not Popen's user=, which forks this process with all the threads that earlier tests left in it.
+    as_stranger = ["setpriv", f"--reuid={NOBODY.pw_uid}", f"--regid={NOBODY.pw_gid}", "--clear-groups"]
+    with subprocess.Popen([*as_stranger, program, "3600"], cwd="/") as planted:
         try:
-            while not process_table.command_line(planted.pid):  # Popen returns before exec has set it
+            while process_table.command_line(planted.pid)[:1] != [str(program)]:
                 assert planted.poll() is None
             pid, why = identity.find(match=f"^{open_place}/warren")
             assert pid is None
