@@ -405,7 +405,7 @@ def derive(public: Public, around: Surroundings) -> dict[str, t.Any]:
     if ours and not ca_file and tls != "plaintext" and hosts:
         own = f"{directory}/{hosts[0]}/home/.warren/certs/manager-{hosts[0]}/ca.crt"
         # Of the generator, whoever asks.
-        generator_dir = f"{_state_dir(public, _seen_from(around, generator))}/{name}"
+        generator_dir = _cluster_dir(public, around, name, generator)
         ca_file = own if sandbox else f"{generator_dir}/ca.crt"
 
     wheels = _path(public, around, "warren_load_wheels")
@@ -481,7 +481,7 @@ def derive(public: Public, around: Surroundings) -> dict[str, t.Any]:
         "state_dir": state_dir,
         "dir": directory,
         "node_dir": f"{directory}/{around.host}",
-        "first_manager_dir": _node_dir(public, around, name, first or around.host),
+        "first_manager_dir": f"{_cluster_dir(public, around, name, first or around.host)}/{first or around.host}",
         "worker_dir": f"{directory}/{watched.worker(around.host)}",
         # The host where controllers meet even while Warren is down; none if we log in to no manager.
         "lock_host": "" if sandbox or endpoint else first,
@@ -636,7 +636,7 @@ def _samplers(public: Public, around: Surroundings, watched: Watched) -> list[di
     def machine(host: str) -> dict[str, t.Any]:
         key = "local" if _is_here(around, host) else _address(variables(host), host)
         if key not in machines:
-            base = f"{_state_dir(public, _seen_from(around, host))}/{watched.cluster}"
+            base = _cluster_dir(public, around, watched.cluster, host)
             machines[key] = {"host": host, "base": base, "dir": f"{base}/runs/sampler", "processes": []}
         elif host == watched.generator:
             machines[key]["host"] = host
@@ -921,9 +921,9 @@ def _seen_from(around: Surroundings, host: str) -> Surroundings:
     return replace(around, host=host, local=_is_here(around, host))
 
 
-def _node_dir(public: Public, around: Surroundings, cluster: str, host: str) -> str:
-    """The folder of another host's node, as that host sees it: state folders differ between hosts."""
-    return f"{_state_dir(public, _seen_from(around, host))}/{cluster}/{host}"
+def _cluster_dir(public: Public, around: Surroundings, cluster: str, host: str) -> str:
+    """The cluster's folder on another host: state folders differ between hosts."""
+    return f"{_state_dir(public, _seen_from(around, host))}/{cluster}"
 
 
 def _state_dir(public: Public, around: Surroundings) -> str:

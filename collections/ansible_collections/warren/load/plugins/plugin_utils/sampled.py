@@ -71,13 +71,8 @@ def merged(
         told[f"{kind}_rss_max"] = _largest(told[f"{kind}s"], count, kind, share)
     told["container_memory"] = _of_containers(told["workers"])
     gone = sum(bool(row["ended"] or row["restarts"]) for row in own + told["others"])
-    told["ended"] = None
-    if own:
-        told["ended"] = {
-            "value": gone,
-            "unit": "processes",
-            **_coverage(len(own), sum(expected.values()), "process", share),
-        }
+    coverage = _coverage(len(own), sum(expected.values()), "process", share)
+    told["ended"] = {"value": gone, "unit": "processes", **coverage} if own else None
     for level in ("error", "warning"):
         counts = [row["log"][level] for row in own + told["others"] if row["log"]]
         told[f"log_{level}s"] = sum(counts) if counts else None
@@ -94,7 +89,7 @@ def merged(
     for name, each in rates.items():
         told[f"{name}_growth"] = growth = _growth(each)
         if growth and share is not None and share < 1:
-            growth.update(_coverage(len(own), sum(expected.values()), "process", share))
+            growth.update(coverage)
         if growth and growth["high"] is None:
             told["unavailable"].append(_unbounded(name, each))
     told["unavailable"] = list(dict.fromkeys(told["unavailable"]))
