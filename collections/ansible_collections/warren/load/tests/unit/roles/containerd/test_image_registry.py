@@ -91,6 +91,7 @@ def test_several_images_are_served_under_the_ends_of_their_names(serve: Any, tmp
         with pytest.raises(urllib.error.HTTPError) as refused:
             get(f"{base}/v2/{name}/manifests/{tag}")
         assert json.loads(refused.value.read())["errors"][0]["code"] == "MANIFEST_UNKNOWN"
+        refused.value.close()
 
 
 @pytest.mark.parametrize("prefix", ["", "./"])
@@ -136,6 +137,7 @@ def test_an_archive_that_takes_the_place_of_another_is_served(serve: Any, tmp_pa
         get(f"{base}/v2/redis/manifests/7")
     assert refused.value.code == 503
     assert "one.tar" in json.loads(refused.value.read())["errors"][0]["message"]
+    refused.value.close()
 
 
 def test_a_pull_of_an_archive_that_is_written_over_ends(tmp_path: Path) -> None:
