@@ -30,7 +30,7 @@ def student(probability: float, freedom: float) -> float:
 def mean_interval(values: Sequence[float], confidence: float = 0.95) -> tuple[float, float | None, float | None]:
     """``(mean, low, high)`` of samples in the order measured; None bounds where too few; ValueError for none.
 
-    Where all are positive, as times are, so is the interval: it is taken of the mean's logarithm.
+    Where none is negative, as with times, the interval is positive: it is taken of the mean's logarithm.
     """
     n = len(values)
     if n == 0:
@@ -43,7 +43,7 @@ def mean_interval(values: Sequence[float], confidence: float = 0.95) -> tuple[fl
         return mean, None, None
     spread, reach = statistics.stdev(values, mean), student((1 + confidence) / 2, effective - 1)
     half = reach * spread / math.sqrt(effective)
-    if min(values) <= 0 or not spread:
+    if min(values) < 0 or not spread:
         return mean, mean - half, mean + half
     factor = math.exp(half / mean)
     # Rare large values may be missing from the samples, and the mean with them (Johnson 1978).

@@ -88,7 +88,8 @@ def rate_number(moments: Sequence[float], since: float, unit: str) -> Number:
     if not ordered or ordered[-1] <= since:
         return number(None, unit, len(ordered))
     rate = len(ordered) / (ordered[-1] - since)
-    _gap, shortest, longest = mean_interval([later - before for before, later in pairwise([since, *ordered])])
+    gaps = [max(later - before, 0.0) for before, later in pairwise([since, *ordered])]  # rounding can give less
+    _gap, shortest, longest = mean_interval(gaps)
     if not shortest or not longest:
         return number(rate, unit, len(ordered))
     low, high = 1 / longest, 1 / shortest

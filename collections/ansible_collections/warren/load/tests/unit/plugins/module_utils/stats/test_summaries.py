@@ -57,3 +57,10 @@ def test_a_wide_interval_rounds_no_rate_to_zero(monkeypatch):
     monkeypatch.setattr(summaries, "mean_interval", lambda _gaps: (0.25, 1 / 28000, 1 / 0.3))
     rate = summaries.rate_number([0.25, 0.5], 0.0, "1/s")
     assert (rate["low"], rate["value"], rate["high"]) == (0.3, 4, 28000)
+
+
+def test_moments_that_coincide_give_no_negative_rate():
+    """All replies that came during one stall of the generator have the same moment, once the stall is subtracted."""
+    gaps = [0.0, 0.001, 0.002, 0.0, 0.0, 0.001, 0.5, 0.0, 0.001, 0.0, 0.002, 0.001, 0.0, 0.001, 0.0, 0.0]
+    rate = summaries.rate_number(list(itertools.accumulate(gaps)), 0.0, "1/s")
+    assert 0 < rate["low"] < rate["value"] < rate["high"]
