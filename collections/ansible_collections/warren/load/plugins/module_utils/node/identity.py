@@ -122,7 +122,7 @@ def find(
             return pid, ""
     if match:
         pattern, own = re.compile(match), os.getpid()
-        lines = {pid: " ".join(process_table.command_line(pid)) for pid in process_table.pids() if pid != own}
+        lines = {pid: line for pid, line in process_table.command_lines().items() if pid != own}
         host, _colon, port = (listens or "").rpartition(":")
         alike = [pid for pid, line in lines.items() if pattern.search(line)]
         found = [pid for pid in alike if _may_be(pid, int(port or 0), host)]

@@ -134,7 +134,7 @@ def is_safe(pid: int) -> bool:
 
 def environment(pid: int) -> list[bytes]:
     """The variables that a process of the caller's own user was started with; nothing where that cannot be read."""
-    if users(pid) != {os.geteuid()}:
+    if not has_proc() or users(pid) != {os.geteuid()}:
         return []
     try:
         with open(os.path.join(PROC, str(pid), "environ"), "rb") as stream:
@@ -154,6 +154,14 @@ def command_line(pid: int) -> list[str]:
         return [part.decode("utf-8", "replace") for part in raw.rstrip(b"\0").split(b"\0")] if raw else []
     row = _ps(pid, "command=")
     return row.split() if row else []
+
+
+def command_lines() -> dict[int, str]:
+    """The command line of every process, by pid. Without /proc this takes one call of ps."""
+    if has_proc():
+        return {pid: " ".join(command_line(pid)) for pid in pids()}
+    rows = map(str.split, commands.output(["ps", "-axww", "-o", "pid=", "-o", "command="]).splitlines())
+    return {int(row[0]): " ".join(row[1:]) for row in rows if row and row[0].isdigit()}
 
 
 def parent(pid: int) -> int | None:
