@@ -146,7 +146,9 @@ options:
     elements: str
     default: []
   ready_timeout:
-    description: Seconds until the program must be ready. Otherwise it is ended and the task fails.
+    description:
+      - Seconds until the program must be ready. Otherwise it is ended and the task fails.
+      - A program that keeps using a tenth of a core or more gets up to ten times as long.
     type: float
     default: 30
   signal:

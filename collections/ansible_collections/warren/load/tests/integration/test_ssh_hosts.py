@@ -99,7 +99,9 @@ def test_real_containers_are_watched_and_removed_as_root(ssh_hosts: SshHosts) ->
     container_worlds.start_containerd(ssh_hosts, "worker-1")
     settings: dict[str, Any] = {
         "warren_load_binary": str(
-            ssh_hosts.program("--clock-factor", "10", worker="--clock-factor 10 --run-containers --defect left-tasks")
+            ssh_hosts.program(
+                "--clock-factor", "10", worker="--clock-factor 10 --run-containers --defect left-tasks", late=True
+            )
         ),
         "warren_load_worker_kind": "real",
         "warren_load_image_archive": str(container_worlds.write_image(ssh_hosts.folder / "image.tar", "exit 3")),

@@ -39,7 +39,7 @@ def test_from_cluster_up_to_cluster_down(tmp_path: Path) -> None:
         hosts.environment["ANSIBLE_BECOME_PASSWORD_FILE"] = str(tmp_path / "password")
         (tmp_path / "objectives.yml").write_text(OBJECTIVES)
         settings: dict[str, Any] = {
-            "warren_load_binary": str(hosts.program("--clock-factor", "10")),
+            "warren_load_binary": str(hosts.program("--clock-factor", "10", late=True)),
             "warren_load_workers": 2,
             "warren_load_clock_factor": 10,
             "warren_load_latency_seconds": 1,

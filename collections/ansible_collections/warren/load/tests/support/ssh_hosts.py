@@ -48,6 +48,9 @@ SUDOERS = f"Defaults env_reset\nroot ALL=(ALL:ALL) ALL\n{USER} ALL=(ALL:ALL) ALL
 # What a host must not see of the machine: other users' files, tools and Pythons, and this checkout.
 COVERED = ("/home", "/root", "/opt", "/srv", "/usr/local", "/var/lib", "/var/tmp", "/tmp", "/dev/shm", str(ROOT))
 TIME_LIMIT = 600.0  # s for one command: only one that hangs takes them
+LATE = """case "$*" in "manager join"*|"worker start"*) if mkdir /run/host/tried 2>&-; then
+    echo "Error: rpc error: code = DeadlineExceeded desc = context deadline exceeded"; exit 1
+fi; esac"""
 
 
 def make_key(path: Path) -> Path:
@@ -224,10 +227,11 @@ class SshHosts(netns.Hosts):
         assert PASSWORD not in done.stdout
         return done.stdout
 
-    def program(self, *flags: str, worker: str = "") -> Path:
+    def program(self, *flags: str, worker: str = "", late: bool = False) -> Path:
         """The simulator as a program for `warren_load_binary`; ``flags``: more of its own flags for every manager.
 
-        ``worker``: those for every worker that it starts.
+        ``worker``: those for every worker that it starts. ``late``: the first join on a host ends as Warren's does
+        where the manager answers too late.
 
         It does what a Warren before v1.1 does, which several managers need, and says so. Like Warren it needs nothing
         of its host: the Python and the libraries of these tests lie beside it.
@@ -237,6 +241,7 @@ class SshHosts(netns.Hosts):
 cd /run/host/program || exit 1
 export PYTHONHOME=$PWD/python PYTHONPATH=$PWD/libraries LD_LIBRARY_PATH=$PWD/python/lib
 python=python/bin/python{sys.version_info.major}.{sys.version_info.minor}
+{LATE if late else ""}
 case "$*" in
 *--help*) $python ./warren-simulator "$@" | grep -v -e "^  init " -e --manager-only -e --external-containerd; exit;;
 "cluster init"*|"manager join"*) set -- "$@" --raft-key-file /run/host/raft.key {" ".join(flags)}

@@ -35,8 +35,11 @@ __all__ = ["Program", "Record", "SupervisionError", "read_record", "running_reco
 
 POLL = 0.05
 MOST = 10  # processes of one program that are ended in turn
+COMPUTING = 0.1  # share of a core from which a program that is not ready yet counts as making progress
+MOST_WAITS = 10  # times ready_timeout that such a program gets
 KEPT_LOGS = 9  # of earlier lives of a program
 TAIL_LINES = 20
+USAGE = re.compile(r"^Usage:\n(?:(?: .*|(?:Global )?Flags:|)\n)*", re.MULTILINE)  # Warren prints it after any error
 TAIL = 16384  # bytes of a log in which its last lines are looked for
 
 
@@ -226,7 +229,7 @@ def remove(paths: Sequence[str]) -> None:
 
 
 def log_tail(path: str, lines: int = TAIL_LINES) -> list[str]:
-    """The log's last lines, without secrets and control characters."""
+    """The log's last lines, without secrets, control characters and the program's usage."""
     try:
         with open(path, "rb") as stream:
             stream.seek(0, os.SEEK_END)
@@ -235,7 +238,7 @@ def log_tail(path: str, lines: int = TAIL_LINES) -> list[str]:
     except OSError:
         return []
     # As a whole: a secret may take several lines, of which these are the last.
-    return masked(untrusted.lines(text)).splitlines()[-lines:]
+    return USAGE.sub("", masked(untrusted.lines(text))).splitlines()[-lines:]
 
 
 def _make_directories(paths: list[str]) -> None:
@@ -345,6 +348,7 @@ def _write_record(path: str, record: Record) -> None:
 def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
     pattern = re.compile(program.ready_pattern, re.MULTILINE) if program.ready_pattern else None
     told = pattern is None
+    waits, cpu = 1, 0.0
     while True:
         # Look whether it lives before looking whether it is ready: a Warren that cannot bind says "ready" and exits 0.
         code = child.ended()
@@ -358,12 +362,18 @@ def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
             told = pattern.search(process_table.read_text(program.log_file)) is not None
         if told and all(_accepts(port) for port in program.ready_ports):
             return
-        if time.monotonic() - began > program.ready_timeout:
-            missing = f"its log does not show {program.ready_pattern!r}" if not told else "it does not listen yet"
-            raise SupervisionError(
-                f"{program.name} was not ready after {program.ready_timeout:g} s: {missing}.",
-                log_tail(program.log_file),
-            )
+        if time.monotonic() - began > waits * program.ready_timeout:
+            # Warren creates an RSA key of 4096 bits. That takes a random time, and minutes on a slow host.
+            usage = process_table.usage(child.pid)
+            before, cpu = cpu, (usage.cpu if usage else None) or 0.0
+            computing = cpu - before >= COMPUTING * program.ready_timeout
+            if not computing or waits == MOST_WAITS:
+                waited = f"{waits * program.ready_timeout:g} s{' of computing' if computing else ''}"
+                missing = f"its log does not show {program.ready_pattern!r}" if not told else "it does not listen yet"
+                raise SupervisionError(
+                    f"{program.name} was not ready after {waited}: {missing}.", log_tail(program.log_file)
+                )
+            waits += 1
         time.sleep(POLL)
 
 

@@ -66,6 +66,10 @@
     ready_ports: ["{{ manager_cluster.me.api_address }}"]
     ready_timeout: 60
   register: manager_joined
+  # Warren waits only 30 s for a slow leader.
+  until: manager_joined.log_tail | default([]) | last | default('') is not search('DeadlineExceeded')
+  retries: 2
+  delay: 1
   # One after another: Raft takes one new voter at a time.
   throttle: 1
   vars:

@@ -60,6 +60,10 @@
     ready_pattern: Worker is running
     ready_timeout: 60
   register: worker_start
+  # Warren's worker waits 10 s for its certificate. A slow manager needs longer to create the keys of several workers.
+  until: worker_start.log_tail | default([]) | last | default('') is not search('DeadlineExceeded')
+  retries: 4
+  delay: "{{ range(1, 10) | random }}"
   vars:
     worker_leader: >-
       {{ worker_cluster.managers | selectattr('name', 'equalto', worker_info.leader | default(worker_first_manager, true)) | first }}

@@ -5,17 +5,26 @@
 from __future__ import annotations
 
 import errno
+import itertools
 import json
 import os
 import socket
 import subprocess
 import sys
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import ports, process_table, state_folder, supervision
+from ansible_collections.warren.load.plugins.module_utils.node import (
+    identity,
+    ports,
+    process_table,
+    state_folder,
+    supervision,
+)
 from ansible_collections.warren.load.plugins.module_utils.node.supervision import Program, SupervisionError
 
 SLEEP = "print('I am ready', flush=True); time.sleep(60)"
@@ -72,10 +81,28 @@ def test_a_program_that_ends_at_once_is_a_sentence_with_its_last_words(folder: P
     assert not (folder / "n/pid.json").exists()
 
 
+def test_the_usage_does_not_push_the_log_out_of_its_last_words(tmp_path: Path) -> None:
+    flags = "      --cpu int   CPU cores\n" * 20
+    usage = f"Usage:\n  warren worker start [flags]\n\nFlags:\n{flags}\nGlobal Flags:\n{flags}\n"
+    (tmp_path / "log").write_text(f"Starting\n{usage}Error: no manager\n")
+    assert supervision.log_tail(str(tmp_path / "log")) == ["Starting", "Error: no manager"]
+
+
 def test_a_program_that_is_never_ready_is_ended(folder: Path) -> None:
-    with pytest.raises(SupervisionError, match=r"was not ready after 0\.2 s: its log does not show"):
+    with pytest.raises(SupervisionError, match=r"was not ready after [\d.]+ s: its log does not show"):
         supervision.start(program(folder, "import time; time.sleep(60)", ready_timeout=0.2))
     assert supervision.running_record(str(folder / "n/pid.json")) is None
+
+
+@pytest.mark.parametrize(("step", "said"), [(0.0, "after 0.05 s: "), (0.05, "after 0.5 s of computing: ")])
+def test_only_a_program_that_computes_gets_more_time(
+    folder: Path, monkeypatch: pytest.MonkeyPatch, step: float, said: str
+) -> None:
+    """Warren searches for the primes of its CA, which can take minutes on a slow host."""
+    used = itertools.count(step, step)
+    monkeypatch.setattr(supervision.process_table, "usage", lambda _pid: SimpleNamespace(cpu=next(used)))
+    with pytest.raises(SupervisionError, match=said):
+        supervision.start(program(folder, "import time; time.sleep(60)", ready_timeout=0.05))
 
 
 def test_a_port_in_use_is_refused_before_anything_starts(folder: Path) -> None:
@@ -284,3 +311,15 @@ def test_what_is_named_twice_is_removed_once(tmp_path: Path) -> None:
     file.write_text("x")
     supervision.remove([str(folder), str(file), str(folder), str(folder / "inner"), str(file), str(tmp_path / "none")])
     assert list(tmp_path.iterdir()) == []
+
+
+def test_without_proc_a_search_does_not_run_ps_for_each_process(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """A Mac has hundreds of processes."""
+    output = Mock(wraps=process_table.commands.output)
+    monkeypatch.setattr(process_table.commands, "output", output)
+    monkeypatch.setattr(process_table, "PROC", str(tmp_path))
+    assert identity.marked_nodes(str(tmp_path)) == []
+    assert process_table.command_lines()[os.getpid()]
+    assert output.call_count == 2
