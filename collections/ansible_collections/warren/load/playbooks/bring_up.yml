@@ -138,7 +138,7 @@
               ~ ('; its log is in ' ~ cluster_seen.fetched if (cluster_seen | default({})).fetched is defined else '') }}.
           vars:
             bring_up_too_few: >-
-              more workers are missing than the {{ bring_up_cluster.workers_to_spare }} that warren_load_missing_workers lets, so mend them or raise it
+              more workers are missing than the {{ bring_up_cluster.workers_to_spare }} that warren_load_missing_workers allows: repair them or raise it
           when: not (bring_up_run | default(false) or bring_up_restore | default(false))
 
 - name: Start real workers

@@ -66,7 +66,7 @@ FEW = 3  # hosts that are named; of more only the number is
 # What Ansible keeps beside a failure's own words, and what our tasks return for each other.
 BESIDE = (
     *("changed", "exception", "failed", "failed_when_result", "invocation", "msg", "warnings", "deprecations"),
-    *("unreached", "holder", "claims"),
+    *("unreached", "holder", "claims", "ansible_facts", "attempts"),
 )
 
 

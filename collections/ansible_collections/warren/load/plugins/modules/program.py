@@ -189,7 +189,10 @@ def main() -> None:
         module.fail_json(msg=str(error))
     except OSError as error:
         place = error.filename or module.params["dest"]
-        module.fail_json(msg=f"The program cannot be put to {place}: {error.strerror}.")
+        module.fail_json(
+            msg=f"The program cannot be written to {place} ({error.strerror}): set warren_load_state_dir to another "
+            "folder."
+        )
     module.exit_json(**result)
 
 

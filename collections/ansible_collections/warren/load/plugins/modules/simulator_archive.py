@@ -109,7 +109,7 @@ def main() -> None:
         module.fail_json(msg=str(error))
     except OSError as error:
         module.fail_json(
-            msg=f"The simulator cannot be put to {error.filename or dest} ({error.strerror}): set "
+            msg=f"The simulator cannot be written to {error.filename or dest} ({error.strerror}): set "
             "warren_load_state_dir to another folder."
         )
     module.exit_json(changed=changed, dest=dest, sha256=hashlib.sha256(content).hexdigest(), size=len(content))

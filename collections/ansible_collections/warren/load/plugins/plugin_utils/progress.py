@@ -161,6 +161,8 @@ def signals_raise() -> Iterator[None]:
 
 def unreached(error: AnsibleConnectionFailure) -> str:
     """Why a host cannot be reached, as a clause for a sentence."""
+    if "Failed to create temporary directory" in str(error):  # Ansible calls that unreachable, in five sentences
+        return "Ansible cannot create its temporary folder there (set ansible_remote_tmp to a writable folder)"
     return f"the host cannot be reached ({' '.join(str(error).split()).rstrip('.')})"
 
 
@@ -183,7 +185,7 @@ class ReachingAction(ActionBase):
             return {
                 "failed": True,
                 "unreached": True,
-                "msg": f"{host}: {unreached(error)}. Run cleanup.yml when it can, if anything of the run is left.",
+                "msg": f"{host}: {unreached(error)}. Run cleanup.yml later if the run left anything.",
             }
 
     def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:

@@ -105,7 +105,7 @@ def test_a_cluster_from_nothing_to_nothing(there: Hosts, tmp_path: Path, binary:
     assert "4 of 4 containers running" in said
     assert "UNREACHABLE" not in said
     if binary == "simulator":
-        assert f"{GONE} Run cleanup.yml when it can" in said
+        assert f"{GONE} Run cleanup.yml later" in said
         assert "1 of the 2 requested workers are ready (worker-2 is missing)" in " ".join(said.split())
     results = json.loads((tmp_path / "results/latest/results.json").read_text())
     assert results["measurements"]["cleanup"]["containers_left"] == 0
@@ -155,7 +155,7 @@ def test_three_managers_and_what_is_wrong_with_them(there: Hosts, tmp_path: Path
     assert {"diagnosis.txt", "manager-1.tar.gz", "manager-2.tar.gz", "worker-1.tar.gz"} <= set(names)
     # The one that is gone joins again, and the worker comes back, and a host that has died meanwhile.
     there.kill("worker-2")
-    lacks = "more workers are missing than the 0 that warren_load_missing_workers lets, so mend them or raise it."
+    lacks = "more workers are missing than the 0 that warren_load_missing_workers allows: repair them or raise it."
     assert lacks in plays("cluster-up", code=2, wipe=True)
     said = plays("load-small", code=2, services=2, replicas=2)
     assert GONE in said
