@@ -20,6 +20,8 @@ ROOT = Path(__file__).parent
 COLLECTION = "collections/ansible_collections/warren/load"
 TESTS = f"{COLLECTION}/tests"
 HUNG = 900  # seconds after which a test fails with its stack, and does not hold up the run for ever
+# These integration tests start first. One that started last would run on while the other cores are idle.
+SLOW_FILES = ("test_containers", "test_faults", "test_soak", "test_ssh_hosts", "test_ssh_journey", "test_standalone")
 NOT_AT_HAND = 77  # exit code of scripts/second-leg
 # A sitecustomize.py in scripts/ holds for all Python processes that a test starts.
 TEST_ENVIRONMENT = {"PYTHONPATH": str(ROOT / "scripts")} if (ROOT / "scripts/sitecustomize.py").exists() else {}
@@ -29,7 +31,7 @@ def pytest(session: nox.Session, *arguments: str) -> None:
     """Runs tests. What failed ones printed is in the JUnit file; scripts/run_sessions.py shows the end of it."""
     name = os.environ.get("JUNIT_NAME", session.name)
     junit = [f"--junitxml={ROOT}/.cache/logs/{name}.xml", "-ojunit_family=xunit1", "-ojunit_logging=all"]
-    quiet = ["-q", "--tb=short", "--show-capture=no", "-ojunit_log_passing_tests=false"]
+    quiet = ["-q", "-rfE", "--tb=short", "--show-capture=no", "-ojunit_log_passing_tests=false"]
     hung = [] if session.name == "long" else [f"-ofaulthandler_timeout={HUNG}", "-ofaulthandler_exit_on_timeout=true"]
     session.run("python", "-m", "pytest", *junit, *quiet, *hung, *arguments, *session.posargs, env=TEST_ENVIRONMENT)
 
@@ -43,7 +45,10 @@ def survival(session: nox.Session) -> None:
 @nox.session(python=False, tags=["test"])
 def integration(session: nox.Session) -> None:
     """Whole playbooks."""
-    pytest(session, "-n3", "--dist=loadfile", f"{TESTS}/integration", "-m=not long", "--basetemp=.cache/integration")
+    files = sorted((ROOT / TESTS).glob("integration/test_*.py"), key=lambda file: (file.stem not in SLOW_FILES, file))
+    spread = ["-n4", "--dist=loadfile", "--no-loadscope-reorder"]
+    names = [str(file.relative_to(ROOT)) for file in files]
+    pytest(session, *spread, *names, "-m=not long", "--basetemp=.cache/integration")
 
 
 @nox.session(python=False, tags=["test"])
@@ -149,7 +154,7 @@ def ruff(session: nox.Session) -> None:
 def long(session: nox.Session) -> None:
     """The tests that take more than a minute."""
     folders = [f"{TESTS}/{name}" for name in ("contract", "integration", "survival")]
-    pytest(session, "-n2", "--dist=worksteal", *folders, "-m=long")
+    pytest(session, "-n4", "--dist=worksteal", *folders, "-m=long")
 
 
 @nox.session(python=False)

@@ -96,6 +96,7 @@ class Sandbox:
             extravars=self.variables | variables,
             envvars={
                 "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
+                "ANSIBLE_NOCOLOR": "1",
                 "ANSIBLE_HOST_PATTERN_MISMATCH": "error",
                 "ANSIBLE_CALLBACK_PLUGINS": str(ROOT / "plugins/callback"),
                 "ANSIBLE_CALLBACKS_ENABLED": "warren.load.junit,executions",

@@ -22,10 +22,10 @@ from typing import Any
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import namespaces, netns_hosts
-from ansible_collections.warren.load.tests.support.netns import HOSTS, Hosts, Machine, hosts, new, numbers, usable
+from ansible_collections.warren.load.tests.support.netns import HOSTS, Hosts, Machine, new, numbers, only_hosts, usable
 from ansible_collections.warren.load.tests.support.plays import ROOT
 
-__all__ = ["hosts"]  # the fixture
+__all__ = ["only_hosts"]  # the fixture
 FEW = {"manager-1": "managers", "worker-1": "workers"}
 pytestmark = pytest.mark.skipif(not usable(), reason="needs root on Linux, and network namespaces")
 

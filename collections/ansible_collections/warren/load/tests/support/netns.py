@@ -35,7 +35,7 @@ def usable() -> bool:
     return subprocess.run(words, check=False, capture_output=True).returncode == 0
 
 
-numbers = itertools.count(os.getpid() % 200)
+numbers = (number % 200 for number in itertools.count(os.getpid()))  # from 200 on: of tests that run side by side
 
 
 def namespace_of(pid: int) -> str:
@@ -65,7 +65,7 @@ class Hosts:
 
     @property
     def range(self) -> str:
-        return f"10.251.{self.number % 250}.0/24"
+        return f"10.251.{self.number}.0/24"
 
     def up(self, hosts: dict[str, str] | None = None, owner: str = "/test", **values: Any) -> netns_hosts.Outcome:
         wanted = netns_hosts.Wanted(**{"owner": owner, "range": self.range, "hosts": hosts or HOSTS} | values)
@@ -158,7 +158,7 @@ def new(hosts: Hosts, before: Machine) -> dict[str, Any]:
 
 @contextlib.contextmanager
 def alone() -> Iterator[None]:
-    """One such test at a time on this machine: two might take the same range."""
+    """One test at a time on this machine: networks share mount points, and the last one removes them."""
     with (Path(tempfile.gettempdir()) / "warren-load-tests-netns.lock").open("w") as file:
         fcntl.flock(file, fcntl.LOCK_EX)
         try:
@@ -167,14 +167,34 @@ def alone() -> Iterator[None]:
             fcntl.flock(file, fcntl.LOCK_UN)  # a fork that hangs would hold it
 
 
+@contextlib.contextmanager
+def _removed_afterwards(made: Hosts) -> Iterator[Hosts]:
+    before = Machine.now(made)
+    yield made
+    made.down()
+    left = new(made, before)
+    made.forget()
+    assert left == {}
+
+
+@pytest.fixture(name="hosts")
+def only_hosts(tmp_path: Path) -> Iterator[Hosts]:
+    """A network that is not up, and is gone afterwards with all it had. Other tests wait to make or remove theirs."""
+    with alone(), _removed_afterwards(Hosts(tmp_path, next(numbers))) as made:
+        yield made
+
+
 @pytest.fixture
 def hosts(tmp_path: Path) -> Iterator[Hosts]:
-    """A network that is not up, and is gone afterwards with all it had."""
+    """The same beside other tests. A second network reserves its range and keeps the mount points meanwhile."""
     with alone():
-        made = Hosts(tmp_path, next(numbers))
-        before = Machine.now(made)
-        yield made
-        made.down()
-        left = new(made, before)
-        made.forget()
-        assert left == {}
+        number = next(one for one in range(200, 250, 2) if not os.path.exists(f"/sys/class/net/wl-test-{one}"))
+        keeper = Hosts(tmp_path / "keeper", number)
+        keeper.up({"keeper": "managers"})
+    try:
+        with _removed_afterwards(Hosts(tmp_path, number + 1)) as made:
+            yield made
+    finally:
+        with alone():
+            keeper.down()
+        keeper.forget()

@@ -374,7 +374,7 @@ def test_it_ends_by_itself(folder, program):
 
 DOUBLE_OF_WARREN = """#!{python}
 import sys, time
-if "--help" in sys.argv:
+if "--help" in sys.argv or "--version" in sys.argv:
     print("cluster --data-dir {flag}")
 else:
     print("ready", flush=True)

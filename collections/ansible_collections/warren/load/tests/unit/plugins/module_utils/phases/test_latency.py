@@ -21,9 +21,8 @@ from ansible_collections.warren.load.plugins.module_utils.phases import calling,
 
 from .conftest import RUN_ID
 
-ROWS = load_rows(
-    yaml.safe_load((Path(__file__).parents[5] / "roles/load/files/objectives.yml").read_text(encoding="utf-8"))
-)
+OBJECTIVES = yaml.safe_load((Path(__file__).parents[5] / "roles/load/files/objectives.yml").read_text(encoding="utf-8"))
+ROWS = load_rows(OBJECTIVES)
 
 
 def refusal():
@@ -59,11 +58,9 @@ def test_a_window_that_misses_the_server_s_timers_says_so(run_phase):
     for times in (lambda measured: measured, lambda measured: measured["methods"][0]):
         complete = [times(measured)["response_time"]["p99"]["complete"] for measured in (short, enough)]
         assert complete == [False, True]
-    rows = {
-        row["id"]: row["verdict"]
-        for row in judge({"latency": short}, {}, ROWS, scale="small")["judgements"]
-        if row["id"].startswith("api-latency")
-    }
+    anywhere = {"limits": {"target": 1e6, "acceptable": 2e6, "critical": 3e6}}  # ms that the slowest machine meets
+    lenient = load_rows([row | anywhere for row in OBJECTIVES if row["id"].startswith("api-latency")])
+    rows = {row["id"]: row["verdict"] for row in judge({"latency": short}, {}, lenient, scale="small")["judgements"]}
     assert rows == {"api-latency-p50": "pass", "api-latency-p99": "not judged"}
 
 
