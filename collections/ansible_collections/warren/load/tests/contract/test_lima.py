@@ -148,6 +148,8 @@ def test_from_nothing_to_a_verdict(tmp_path: Path) -> None:
         "lima_hosts_memory": "1GiB",
         "warren_load_binary": os.environ.get("WARREN_BINARY", "simulator"),
         "warren_load_results_dir": str(tmp_path / "results"),
+        # Times say nothing on emulated VMs.
+        "warren_load_objectives_file": str(COLLECTION / "tests/integration/counts.yml"),
         "warren_load_worker_kind": "real" if archive else "hollow",
     } | ({"warren_load_image_archive": archive} if archive else {})
     root = COLLECTION.parents[3]

@@ -19,6 +19,7 @@ from unittest.mock import Mock
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import (
+    commands,
     identity,
     ports,
     process_table,
@@ -100,7 +101,7 @@ def test_only_a_program_that_computes_gets_more_time(
 ) -> None:
     """Warren searches for the primes of its CA, which can take minutes on a slow host."""
     used = itertools.count(step, step)
-    monkeypatch.setattr(supervision.process_table, "usage", lambda _pid: SimpleNamespace(cpu=next(used)))
+    monkeypatch.setattr(process_table, "usage", lambda _pid: SimpleNamespace(cpu=next(used)))
     with pytest.raises(SupervisionError, match=said):
         supervision.start(program(folder, "import time; time.sleep(60)", ready_timeout=0.05))
 
@@ -317,8 +318,8 @@ def test_without_proc_a_search_does_not_run_ps_for_each_process(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """A Mac has hundreds of processes."""
-    output = Mock(wraps=process_table.commands.output)
-    monkeypatch.setattr(process_table.commands, "output", output)
+    output = Mock(wraps=commands.output)
+    monkeypatch.setattr(commands, "output", output)
     monkeypatch.setattr(process_table, "PROC", str(tmp_path))
     assert identity.marked_nodes(str(tmp_path)) == []
     assert process_table.command_lines()[os.getpid()]
