@@ -78,11 +78,13 @@ class Limactl:
     def run(self, *arguments: str, timeout: float | None = None) -> Done:
         """Run it; stdout and stderr apart, no terminal. Raises LimactlError where it cannot be started."""
         limit = timeout or self.timeout
+        # Whatever --timeout says, Lima kills a VM that has no IP address after 2 minutes. This sets those minutes.
+        patience = {"LIMA_USERNET_RESOLVE_IP_ADDRESS_TIMEOUT": str(max(2, round(limit / 60)))}
         argv = [self.program, *arguments]
         try:
             process = subprocess.Popen(
                 argv,
-                env={**os.environ, "LIMA_HOME": self.home},
+                env={**patience, **os.environ, "LIMA_HOME": self.home},
                 stdin=subprocess.DEVNULL,
                 stdout=subprocess.PIPE,
                 stderr=subprocess.PIPE,
@@ -208,6 +210,8 @@ class Limactl:
 
 def _last_error(log: str) -> str:
     """The last error in lines of JSON, as logrus writes them."""
+    if re.search(r"dhcp/leases\W+context deadline exceeded|usernet unable to resolve IP", log):
+        return "the VM got no IP address in time (raise lima_hosts_start_timeout)"  # later errors only follow from it
     ended = ""
     for line in reversed(log.splitlines()):
         try:

@@ -192,6 +192,10 @@ def test_one_that_ran_before_is_never_made_again(lima: Lima) -> None:
 
 RECORDED = Path(__file__).parents[2] / "fixtures/limactl/v2.2.0"
 EMULATED = {"level": "debug", "msg": "qemu[stderr]: qemu-system-x86_64: warning: TCG doesn't support requested feature"}
+NO_LEASE = {
+    "level": "info",
+    "msg": 'Driver stopped due to error: `Get "http://lima/services/dhcp/leases": context deadline exceeded`',
+}
 KILLED = {"level": "info", "msg": "Driver stopped due to error: `signal: killed`"}
 
 
@@ -210,6 +214,11 @@ KILLED = {"level": "info", "msg": "Driver stopped due to error: `signal: killed`
         ("", [{"level": "fatal", "msg": "long " * 99}], "long " * 47 + "long…"),
         ("", [EMULATED, KILLED], "Driver stopped due to error: `signal: killed`"),
         ("", [EMULATED], ""),
+        (
+            "",
+            [NO_LEASE, {"level": "fatal", "msg": "signal: killed"}],
+            "the VM got no IP address in time (raise lima_hosts_start_timeout)",
+        ),
     ],
 )
 def test_one_that_does_not_start_is_said_with_its_last_error(
@@ -231,6 +240,11 @@ def test_one_that_does_not_start_is_said_with_its_last_error(
         f"{lima.home}) failed with exit code 1: exiting, status={{Running:false Degraded:false Exiting:true}}."
         f"{f' Its log says: {cause}.' if cause else ''} Fix that, then run hosts-up again. The full log is {log}."
     )
+
+
+def test_lima_waits_for_an_address_as_long_as_for_the_start(tmp_path: Path) -> None:
+    said = Limactl("/usr/bin/env", str(tmp_path)).run(timeout=660).stdout
+    assert "LIMA_USERNET_RESOLVE_IP_ADDRESS_TIMEOUT=11" in said.splitlines()
 
 
 def test_the_log_of_an_earlier_start_explains_nothing(lima: Lima) -> None:
