@@ -65,7 +65,8 @@ def main() -> int:
     done = subprocess.run(
         command, cwd=FOLDER, env=env, check=False, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
     )
-    print(done.stdout)
+    if done.returncode:
+        print(done.stdout)
     complaints += warnings(done.stdout)
     if done.returncode:
         complaints.append(f"galaxy-importer ended with exit code {done.returncode}.")
