@@ -111,7 +111,9 @@ def hundred(folder: Path) -> list[bool]:
         if "\nVerdict: " not in said:
             sys.exit(f"load-massive gave no verdict:\n{said[-4000:]}")
         print(f"  load-massive: {time.monotonic() - began:.0f} s", flush=True)
-        for line in re.findall(r"^ *((?:Total Duration:|Containers Running:|Cleanup:|✗|Verdict:) .*)", said, re.M):
+        for line in re.findall(
+            r"^ *((?:Total Duration:|Containers Running:|Cleanup:|✗|Verdict:) .*)", said, re.MULTILINE
+        ):
             print(f"    {line}", flush=True)
         for name in ("cleanup", "cluster-down"):
             print(f"  {name}: {play(hosts, name, confirm=True)[0]:.0f} s", flush=True)
