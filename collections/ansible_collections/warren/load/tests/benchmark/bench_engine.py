@@ -21,6 +21,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Awaitable
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api.channel import PLAINTEXT, Resolved
@@ -53,8 +54,8 @@ def engine(address: str, ca_file: str, dialect: Dialect, method: str, calls: int
         async with LeanClient(address, resolved(ca_file), dialect) as client:
             raw = client.raw(method, 10.0)
 
-            async def call(_index: int) -> None:
-                await raw(b"")
+            def call(_index: int) -> Awaitable[bytes]:  # as phases/calling.py does
+                return raw(b"")
 
             await closed_loop(call, 500, outstanding)  # warm
             with tempfile.TemporaryDirectory() as folder:
