@@ -170,17 +170,19 @@ def alone() -> Iterator[None]:
 @contextlib.contextmanager
 def _removed_afterwards(made: Hosts) -> Iterator[Hosts]:
     before = Machine.now(made)
-    yield made
-    made.down()
-    left = new(made, before)
-    made.forget()
+    try:
+        yield made
+    finally:
+        made.down()
+        left = new(made, before)
+        made.forget()
     assert left == {}
 
 
 @pytest.fixture(name="hosts")
 def only_hosts(tmp_path: Path) -> Iterator[Hosts]:
     """A network that is not up, and is gone afterwards with all it had. Other tests wait to make or remove theirs."""
-    with alone(), _removed_afterwards(Hosts(tmp_path, next(numbers))) as made:
+    with alone(), _removed_afterwards(Hosts(tmp_path, next(numbers, 0))) as made:
         yield made
 
 
@@ -188,7 +190,7 @@ def only_hosts(tmp_path: Path) -> Iterator[Hosts]:
 def hosts(tmp_path: Path) -> Iterator[Hosts]:
     """The same beside other tests. A second network reserves its range and keeps the mount points meanwhile."""
     with alone():
-        number = next(one for one in range(200, 250, 2) if not os.path.exists(f"/sys/class/net/wl-test-{one}"))
+        number = min(one for one in range(200, 250, 2) if not os.path.exists(f"/sys/class/net/wl-test-{one}"))
         keeper = Hosts(tmp_path / "keeper", number)
         keeper.up({"keeper": "managers"})
     try:
