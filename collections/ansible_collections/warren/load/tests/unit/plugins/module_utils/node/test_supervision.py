@@ -89,8 +89,9 @@ def test_the_usage_does_not_push_the_log_out_of_its_last_words(tmp_path: Path) -
     assert supervision.log_tail(str(tmp_path / "log")) == ["Starting", "Error: no manager"]
 
 
-def test_a_program_that_is_never_ready_is_ended(folder: Path) -> None:
-    with pytest.raises(SupervisionError, match=r"was not ready after [\d.]+ s: its log does not show"):
+def test_a_program_that_is_never_ready_is_ended(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(process_table, "usage", lambda _pid: None)  # Python's start would count as computing
+    with pytest.raises(SupervisionError, match=r"was not ready after 0\.2 s: its log does not show"):
         supervision.start(program(folder, "import time; time.sleep(60)", ready_timeout=0.2))
     assert supervision.running_record(str(folder / "n/pid.json")) is None
 
