@@ -65,10 +65,9 @@ def main() -> int:
     done = subprocess.run(
         command, cwd=FOLDER, env=env, check=False, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
     )
-    if done.returncode:
-        print(done.stdout)
     complaints += warnings(done.stdout)
     if done.returncode:
+        print(done.stdout)
         complaints.append(f"galaxy-importer ended with exit code {done.returncode}.")
     print("\n".join(complaints) or f"{file.name}: {len(names)} entries, no warning")
     return int(bool(complaints))
