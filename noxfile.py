@@ -1,6 +1,7 @@
 """The checks and tests of this repository.
 
-`make test` runs those with the tag `test` side by side (scripts/run_sessions.py). The longest stand first.
+`make test` runs those with the tag `test` side by side (scripts/run_sessions.py). Those that wait stand first, and
+those that only compute stand last, so that no core is idle at the end.
 """
 
 from __future__ import annotations
@@ -23,8 +24,7 @@ HUNG = 900  # seconds after which a test fails with its stack, and does not hold
 # These integration tests start first. One that started last would run on while the other cores are idle.
 SLOW_FILES = ("test_containers", "test_faults", "test_soak", "test_ssh_hosts", "test_ssh_journey", "test_standalone")
 NOT_AT_HAND = 77  # exit code of scripts/second-leg
-# A sitecustomize.py in scripts/ holds for all Python processes that a test starts.
-TEST_ENVIRONMENT = {"PYTHONPATH": str(ROOT / "scripts")} if (ROOT / "scripts/sitecustomize.py").exists() else {}
+TEST_ENVIRONMENT = {"PYTHONPATH": str(ROOT / "scripts")}  # for sitecustomize.py, which makes Ansible faster
 
 
 def pytest(session: nox.Session, *arguments: str) -> None:
@@ -52,17 +52,17 @@ def integration(session: nox.Session) -> None:
 
 
 @nox.session(python=False, tags=["test"])
+def contract(session: nox.Session) -> None:
+    """What the simulator must have in common with Warren; with WARREN_BINARY=PATH against the real program too."""
+    pytest(session, f"{TESTS}/contract", "-m=not long")
+
+
+@nox.session(python=False, tags=["test"])
 def sanity(session: nox.Session) -> None:
     """ansible-test sanity, without containers."""
     session.chdir(COLLECTION)
     version = f"{sys.version_info.major}.{sys.version_info.minor}"
     session.run("ansible-test", "sanity", "--python", version, "--color", "no", *session.posargs)
-
-
-@nox.session(python=False, tags=["test", "check"])
-def unit(session: nox.Session) -> None:
-    """Unit tests; with `-- --cov` their coverage."""
-    pytest(session, "-n3", "-q", "scripts", f"{TESTS}/unit")
 
 
 # Whole runs, one after another. Tests of survival and integration hold the same, a fault at a time.
@@ -75,16 +75,11 @@ def molecule(scenario: str) -> None:
     @nox.session(name=f"molecule-{scenario}", python=False, tags=tags)
     def session_of_scenario(session: nox.Session) -> None:
         command = ["molecule", "-c", ".config/molecule/config.yml", "test", "--scenario-name", scenario]
-        session.run(*command, env=TEST_ENVIRONMENT)
+        session.run(*command)  # without sitecustomize.py: Ansible as users have it
 
 
 for file in sorted(ROOT.glob("molecule/*/molecule.yml"), reverse=True):
     molecule(file.parent.name)
-
-
-@nox.session(name="ansible-lint", python=False, tags=["test", "lint"])
-def ansible_lint(session: nox.Session) -> None:
-    session.run("ansible-lint", "--offline")
 
 
 @nox.session(name="second-leg", python=False, tags=["test"])
@@ -98,10 +93,15 @@ def second_leg(session: nox.Session) -> None:
     session.run(python, "-m", "nox", "-s", "unit", "molecule-load-small", "--", *session.posargs, env=apart)
 
 
-@nox.session(python=False, tags=["test"])
-def contract(session: nox.Session) -> None:
-    """What the simulator must have in common with Warren; with WARREN_BINARY=PATH against the real program too."""
-    pytest(session, f"{TESTS}/contract", "-m=not long")
+@nox.session(python=False, tags=["test", "check"])
+def unit(session: nox.Session) -> None:
+    """Unit tests; with `-- --cov` their coverage."""
+    pytest(session, "-n3", "-q", "scripts", f"{TESTS}/unit")
+
+
+@nox.session(name="ansible-lint", python=False, tags=["test", "lint"])
+def ansible_lint(session: nox.Session) -> None:
+    session.run("ansible-lint", "--offline", env=TEST_ENVIRONMENT)
 
 
 @nox.session(python=False, tags=["test", "lint", "check"])

@@ -15,12 +15,14 @@ HOME = ROOT / ".cache/home"
 
 # ansible-test makes an environment for each of its checks. GET_PIP stands in for get-pip.py, which it would download,
 # and gives these environments a pip that is uv. ansible-test passes no variables on, so they stand in here. As
-# pip does, uv compiles what it installs: a warning of the compiler during a check would fail it.
+# pip does, uv compiles what it installs: a warning of the compiler during a check would fail it. Fewer garbage
+# collections make pylint faster.
 GET_PIP = """\
 import pathlib, sysconfig
 folder = pathlib.Path(sysconfig.get_path("purelib"), "pip")
 folder.mkdir(exist_ok=True)
 folder.joinpath("__main__.py").write_text({pip!r})
+folder.with_name("less_gc.pth").write_text("import atexit, gc; gc.set_threshold(10**6); atexit.register(gc.freeze)")
 """
 PIP = """\
 import os, sys

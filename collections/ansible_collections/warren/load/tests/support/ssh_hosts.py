@@ -5,8 +5,8 @@
 
 Each is a set of namespaces with a real sshd. It has its own users, home folders, /tmp and /var/lib. It reaches its
 neighbours and the controller, and nothing else. Its Python is the machine's /usr/bin/python3, without ensurepip, pip or
-any third-party library; like all tests it keeps the compiled code of Ansible's modules. All of it ends with the host:
-nothing is written to the machine's own folders.
+any third-party library. It uses scripts/sitecustomize.py if the caller does, so not in benchmarks. All of it ends with
+the host: nothing is written to the machine's own folders.
 """
 
 from __future__ import annotations
@@ -148,6 +148,8 @@ class SshHosts(netns.Hosts):
             (own / file).chmod(0o644 if file in ("passwd", "group", "authorized_keys") else 0o400)
         stdlib, packages = _python_folders()
         (ROOT / ".cache/compiled").mkdir(mode=0o700, parents=True, exist_ok=True)
+        caller_keeps = hasattr(sys.modules.get("sitecustomize"), "kept_code")
+        keep_code = f"ln -sf /run/host/scripts/sitecustomize.py {stdlib}" if caller_keeps else ""
         sshd = sshd_command("0.0.0.0:22", "/run/host/host_key", "/run/host/authorized_keys")
         said = self.run(
             name,
@@ -167,7 +169,7 @@ class SshHosts(netns.Hosts):
             mount -t tmpfs none {stdlib}
             ln -s /run/host/stdlib/* {stdlib}
             rm -f {stdlib}/ensurepip
-            ln -sf /run/host/scripts/sitecustomize.py {stdlib}
+            {keep_code}
             install -d -m 0700 -o {USER} -g {USER} /home/{USER}
             install -d /run/sshd
             umask {login.umask}

@@ -65,7 +65,7 @@ def environment(marks):
 
 
 def options(name, scale, services, marks, **changes):
-    rows = yaml.safe_load((COLLECTION / "roles/load/files/objectives.yml").read_text())
+    rows = yaml.load((COLLECTION / "roles/load/files/objectives.yml").read_text(), yaml.CSafeLoader)
     measured = measurements(name)
     audit = {"generator": {"valid": True, "reasons": [], "shares_host_with": []}}
     given = {
