@@ -104,7 +104,9 @@ def one(target: Target, draw: random.Random, folder: Path, world: World | None, 
     place = Place(folder, inventory, variables)
     try:
         play = place.start(target.playbook, **(FAULT if target.playbook == "leader-loss" else {}))
-        time.sleep(0.0 if target.lives else draw.uniform(0.0, lasts))
+        moment = time.monotonic() + (0.0 if target.lives else draw.uniform(0.0, lasts))
+        while time.monotonic() < moment and play.going_on:
+            time.sleep(0.01)
         while (pid := target.pid(place, play)) is None and play.going_on:
             time.sleep(0.05)
         time.sleep(draw.uniform(0.0, target.lives))
@@ -152,23 +154,24 @@ def main() -> int:
     path = folder / f"{given.seed}.jsonl"
     rows = [json.loads(line) for line in path.read_text(encoding="utf-8").splitlines()] if path.exists() else []
     print(f"seed {given.seed}: {len(rows)} of {given.runs} runs are done", flush=True)
-    lasts = {target.playbook: 20.0 for target in TARGETS}  # seconds; corrected by what runs take here
+    # Seconds that a run takes here. The first of each kind ends before its kill, and so measures them.
+    lasts = {(target.playbook, target.apart): 1e6 for target in TARGETS}
     with World(simulator(Dialect.TASKS, 10.0), managers=1) as world, world.fleet(2) as fleet, path.open("a") as kept:
         fleet.wait_registered()
         while len(rows) < given.runs:
             number = len(rows)
             target = TARGETS[number % len(TARGETS)]
             draw = random.Random(f"{given.seed} {number}")
-            row = None
+            kind, row = (target.playbook, target.apart), None
             while row is None:
                 place = folder / f"run-{number}"
                 shutil.rmtree(place, ignore_errors=True)
                 began = time.monotonic()
                 place.mkdir()
                 with (place / "log").open("w", encoding="utf-8") as log, contextlib.redirect_stdout(log):
-                    row = one(target, draw, place, world if target.apart else None, lasts[target.playbook])
+                    row = one(target, draw, place, world if target.apart else None, lasts[kind])
                 if row is None:
-                    lasts[target.playbook] = 0.9 * min(lasts[target.playbook], time.monotonic() - began)
+                    lasts[kind] = time.monotonic() - began
             rows.append(row)
             kept.write(f"{json.dumps(row)}\n")
             kept.flush()
