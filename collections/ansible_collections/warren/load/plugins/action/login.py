@@ -18,7 +18,7 @@ MARK = "--warren.load--"
 HOME = "--warren.load.home--"
 COMMAND = (
     f'echo "{HOME}$HOME"; '
-    f'if [ "$(id -u)" = 0 ]; then echo {MARK}{OF_ROOT}; '
+    f'if [ "$(id -u)" = 0 ] && [ -O /var ]; then echo {MARK}{OF_ROOT}; '
     f'else echo "{MARK}${{XDG_STATE_HOME:-$HOME/.local/state}}/warren-load"; fi'
 )
 TRIES = 3

@@ -170,7 +170,7 @@ class LookupModule(LookupBase):
             playbook_python=variables["ansible_playbook_python"],
             requirements=requirements(),
             results_home=results_home(),
-            root=os.geteuid() == 0,
+            root=state_folder.is_root(),
             folder=caller_folder(),
             running=running,
             lost=lost,

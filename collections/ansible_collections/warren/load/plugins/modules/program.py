@@ -188,11 +188,7 @@ def main() -> None:
     except (programs.ProgramError, state_folder.StateFolderError) as error:
         module.fail_json(msg=str(error))
     except OSError as error:
-        place = error.filename or module.params["dest"]
-        module.fail_json(
-            msg=f"The program cannot be written to {place} ({error.strerror}): set warren_load_state_dir to another "
-            "folder."
-        )
+        module.fail_json(msg=state_folder.not_written("The program", error.filename or module.params["dest"], error))
     module.exit_json(**result)
 
 

@@ -84,7 +84,6 @@ python:
   sample: /var/lib/warren-load/libraries/9f86d081884c7d65/python
 """
 
-import errno
 import subprocess
 import typing as t
 import zipfile
@@ -125,12 +124,7 @@ def main() -> None:
     except (pythons.PythonError, state_folder.StateFolderError) as error:
         module.fail_json(msg=str(error))
     except (OSError, subprocess.TimeoutExpired, zipfile.BadZipFile) as error:
-        reason = getattr(error, "strerror", None) or str(error)
-        free = "free space there, or " if getattr(error, "errno", None) in (errno.ENOSPC, errno.EDQUOT) else ""
-        module.fail_json(
-            msg=f"The libraries that send load cannot be written to {module.params['dest']} ({reason}): {free}"
-            "set warren_load_state_dir to another folder."
-        )
+        module.fail_json(msg=state_folder.not_written("The libraries that send load", module.params["dest"], error))
     module.exit_json(**result)
 
 

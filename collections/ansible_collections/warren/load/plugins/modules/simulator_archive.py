@@ -108,10 +108,7 @@ def main() -> None:
     except state_folder.StateFolderError as error:
         module.fail_json(msg=str(error))
     except OSError as error:
-        module.fail_json(
-            msg=f"The simulator cannot be written to {error.filename or dest} ({error.strerror}): set "
-            "warren_load_state_dir to another folder."
-        )
+        module.fail_json(msg=state_folder.not_written("The simulator", error.filename or dest, error))
     module.exit_json(changed=changed, dest=dest, sha256=hashlib.sha256(content).hexdigest(), size=len(content))
 
 

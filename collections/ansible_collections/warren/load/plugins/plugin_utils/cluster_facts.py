@@ -908,7 +908,9 @@ def _same(value: t.Any) -> str:
 
 def controller_state_dir(public: Public, environment: t.Mapping[str, str]) -> str:
     """Where the machine that runs the playbooks keeps its files."""
-    around = Surroundings("localhost", True, {}, {}, environment, "", root=os.geteuid() == 0, folder=caller_folder())
+    around = Surroundings(
+        "localhost", True, {}, {}, environment, "", root=state_folder.is_root(), folder=caller_folder()
+    )
     return _state_dir(public, around)
 
 

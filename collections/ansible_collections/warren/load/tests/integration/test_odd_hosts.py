@@ -7,12 +7,16 @@ from __future__ import annotations
 
 import json
 import os
+import subprocess
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-from ansible_collections.warren.load.tests.support.ssh_hosts import SUDOERS, Login, SshHosts, made
+from ansible_collections.warren.load.plugins.action import login as login_action
+from ansible_collections.warren.load.plugins.module_utils.node import state_folder
+from ansible_collections.warren.load.tests.support import netns
+from ansible_collections.warren.load.tests.support.ssh_hosts import PYTHON, SUDOERS, Login, SshHosts, made
 
 PROXY = "http://127.0.0.1:9"  # nothing listens there
 HARDENED = f"""set -e
@@ -85,3 +89,21 @@ def test_a_folder_that_cannot_be_used_gets_a_sentence_with_the_remedy(tmp_path: 
     for name, _mount, sentence in UNUSABLE:
         assert sentence in said.partition(f"FAILED    {name}: ")[2].splitlines()[1]
     assert "ansible_facts" not in said
+
+
+@pytest.mark.long  # not slow, but many CI machines forbid user namespaces
+@pytest.mark.skipif(not netns.usable(), reason="needs root on Linux, and namespaces")
+@pytest.mark.parametrize("own_var", [False, True])
+def test_rootless_root_has_roots_folder_only_with_a_var_that_it_owns(own_var: bool) -> None:
+    """A rootless container has one. `unshare -r` and rootlesskit see the machine's."""
+    said = subprocess.check_output(
+        ["unshare", "-Urm", "sh", "-c", f"{'mount -t tmpfs none /var;' * own_var} {login_action.COMMAND}; {PYTHON} -"],
+        input=Path(state_folder.__file__).read_text(encoding="utf-8") + "print(os.geteuid(), is_root())",
+        user=65534,
+        group=65534,
+        cwd="/",
+        env={"HOME": "/home/ada", "PATH": os.defpath},
+        text=True,
+    )
+    folder = state_folder.OF_ROOT if own_var else "/home/ada/.local/state/warren-load"
+    assert said.splitlines()[1:] == [login_action.MARK + folder, f"0 {own_var}"]

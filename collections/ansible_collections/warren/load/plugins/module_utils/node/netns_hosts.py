@@ -560,7 +560,7 @@ def _check(name: str, wanted: Wanted) -> None:
 def _check_machine(name: str) -> None:
     if os.uname().sysname != "Linux":
         raise NetnsError("Hosts in network namespaces need Linux: take inventories/lima on this machine.")
-    if os.geteuid() != 0:
+    if not state_folder.is_root():
         raise NetnsError(
             "Hosts in network namespaces need root: run the playbook as root (sudo), or take another inventory, "
             "such as inventories/lima."

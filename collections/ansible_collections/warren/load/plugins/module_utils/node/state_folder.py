@@ -46,6 +46,18 @@ class StateFolderError(Exception):
     """One sentence for the user, with path, owner and remedy."""
 
 
+def is_root() -> bool:
+    """Whether this user can have root's folder. Root of a user namespace cannot, unless it has a /var too."""
+    return os.geteuid() == 0 and (not os.path.exists("/var") or os.stat("/var").st_uid == 0)
+
+
+def not_written(what: str, place: str, error: Exception) -> str:
+    """A sentence for ``what``, which could not be written to ``place`` in a state folder."""
+    reason = getattr(error, "strerror", None) or str(error)
+    free = "free space there, or " if getattr(error, "errno", None) in (errno.ENOSPC, errno.EDQUOT) else ""
+    return f"{what} cannot be written to {place} ({reason}): {free}set warren_load_state_dir to another folder."
+
+
 def name_error(variable: str, name: str) -> str:
     """A sentence if ``name``, given by ``variable``, cannot be the name of a folder; else nothing."""
     return "" if NAME.fullmatch(name) else f"{variable} is {name!r}, which names a folder: {NAME_RULE}."
