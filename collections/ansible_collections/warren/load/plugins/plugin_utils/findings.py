@@ -383,7 +383,7 @@ def floor(evidence: Evidence) -> Iterator[Finding]:
             yield Finding(
                 "host-floor",
                 "warning",
-                f"Most of Warren's {name} of {number(response)} ms comes from the generator's host: just before, calls "
+                f"Most of the {name} of {number(response)} ms comes from the generator's host: just before, calls "
                 f"to a dummy server there took {number(alone)} ms",
             )
             return

@@ -121,7 +121,7 @@ def test_a_latency_that_is_the_host_s_own():
         return sentences({"latency": {**times, "calibration": {"response_time": {"p99": {"value": alone}}}}})
 
     (sentence,) = told(3.0)
-    assert sentence.startswith("Most of Warren's p99 of 4 ms comes from the generator's host")
+    assert sentence.startswith("Most of the p99 of 4 ms comes from the generator's host")
     assert told(1.0) == []
 
 
