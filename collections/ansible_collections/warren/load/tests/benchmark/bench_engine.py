@@ -17,6 +17,7 @@ import json
 import os
 import resource
 import shutil
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -121,7 +122,7 @@ def main() -> int:
     parser.add_argument("--calls", type=int, default=30_000)
     parser.add_argument("--outstanding", type=int, default=32)
     parser.add_argument("--method", default="ListNodes")
-    parser.add_argument("--rounds", type=int, default=3, help="how many times; the best counts")
+    parser.add_argument("--rounds", type=int, default=7, help="how many pairs; the median counts")
     parser.add_argument("--client", nargs=3, help=argparse.SUPPRESS)
     options = parser.parse_args()
     if options.client:
@@ -133,21 +134,20 @@ def main() -> int:
     program = real(binary) if binary else simulator(Dialect.TASKS)
     with World(program, managers=1) as world:
         print(f"{world}, {options.method}, {options.outstanding} outstanding, {options.calls} calls")
-        rounds = []
+        rounds, ratios = [], []
         for _round in range(options.rounds):
             rounds.append(in_a_process_of_its_own(world, options))
             print(
                 "engine {cpu_us:6.1f} µs CPU a call {rate:7.0f} calls/s; at {:.0f}/s send lag p50 {lag_p50_us:.0f} µs, "
                 "p99 {lag_p99_us:.0f} µs; others' load {:.1f}".format(LAG_RATE, os.getloadavg()[0], **rounds[-1])
             )
-        other = ghz(world, options.method, options.calls, options.outstanding)
-    best = min(measured["cpu_us"] for measured in rounds)
-    if other is None:
-        print("ghz is not on PATH")
-    else:
-        print(f"ghz    {other[0]:6.1f} µs CPU a call {other[1]:7.0f} calls/s; engine/ghz {best / other[0]:.2f}")
-    good = best <= LIMIT_US and (other is None or best <= GHZ_FACTOR * other[0])
-    print(f"{'met' if good else 'MISSED'}: best {best:.1f} µs a call, limits {LIMIT_US:.0f} µs and {GHZ_FACTOR} × ghz")
+            if other := ghz(world, options.method, options.calls, options.outstanding):
+                ratios.append(rounds[-1]["cpu_us"] / other[0])
+                print(f"ghz    {other[0]:6.1f} µs CPU a call {other[1]:7.0f} calls/s; engine/ghz {ratios[-1]:.2f}")
+    cpu, ratio = statistics.median(measured["cpu_us"] for measured in rounds), statistics.median(ratios or [0.0])
+    good = cpu <= LIMIT_US and ratio <= GHZ_FACTOR
+    paired = f"{ratio:.3f} × ghz (limit {GHZ_FACTOR})" if ratios else "ghz is not on PATH"
+    print(f"{'met' if good else 'MISSED'}: median {cpu:.1f} µs a call (limit {LIMIT_US:.0f}), {paired}")
     return 0 if good else 1
 
 

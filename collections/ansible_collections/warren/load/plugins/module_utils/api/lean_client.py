@@ -11,13 +11,16 @@ and the tests hold them against each other.
 from __future__ import annotations
 
 import asyncio
+import functools
 import math
 import typing as t
 from collections import Counter, deque
 
+from .call import Call, Request
 from .channel import Resolved, split_address, tls_context
 from .errors import Unreachable
-from .http2 import HPACK_IMPORT_ERROR, Call, Connection
+from .http2 import HPACK_IMPORT_ERROR, MESSAGE, Connection, request
+from .tls_layer import TlsLayer
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable
@@ -28,8 +31,19 @@ LOOK_PERIOD = 0.1  # seconds between two looks for calls that nobody waits for a
 FINEST = 0.001  # seconds; deadlines are kept that well
 TIMEOUT_MAX = 99_999_999  # ms; gRPC's protocol has eight digits for it
 REFUSALS = 4  # after which a call is sent again: after the first at once
+REQUESTS_KEPT = 1024  # framed ones of each method: a plan repeats its requests
 RECONNECT_PAUSE = 0.1  # seconds
 CONNECT_TIMEOUT = 5.0  # seconds
+# HPACK's short forms of whole fields and of names (RFC 7541, appendix A).
+STATIC: dict[object, bytes] = {
+    (":method", "POST"): b"\x83",
+    (":scheme", "http"): b"\x86",
+    (":scheme", "https"): b"\x87",
+    ":authority": b"\x01",
+    ":path": b"\x04",
+    "content-type": b"\x0f\x10",
+    "user-agent": b"\x0f\x2b",
+}
 
 
 def _text(value: str) -> bytes:
@@ -48,8 +62,11 @@ def _text(value: str) -> bytes:
 
 
 def _block(fields: dict[str, str]) -> bytes:
-    """A header block of literals that are never indexed, so that it is the same for every call."""
-    return b"".join(b"\x00" + _text(name) + _text(value) for name, value in fields.items())
+    """A header block that adds nothing to the server's table, so that it is the same for every call."""
+    return b"".join(
+        STATIC.get((name, value)) or STATIC.get(name, b"\x00" + _text(name)) + _text(value)
+        for name, value in fields.items()
+    )
 
 
 def _timeout(seconds: float) -> bytes:
@@ -105,26 +122,29 @@ class LeanClient:
     async def open(self) -> None:
         """Connect; raises Unreachable where nobody answers, or the two sides do not fit."""
         host, port = split_address(self.address)
-        name = self._resolved.server_name if self._context else None
         connection = Connection(self)
+        protocol = (
+            TlsLayer(connection, self._context, self._resolved.server_name or host) if self._context else connection
+        )
+        socket = None
         try:
             async with asyncio.timeout(CONNECT_TIMEOUT):
-                await connection.loop.create_connection(
-                    lambda: connection, host, port, ssl=self._context, server_hostname=name
-                )
+                socket, _protocol = await connection.loop.create_connection(lambda: protocol, host, port)
                 await connection.answered.wait()  # its settings limit what may be sent
             if connection.why:
                 raise ConnectionError(connection.why)
             self._failed = ""
             self._connection = connection
             self._connections.append(connection)
-        except OSError as error:  # a TimeoutError and an ssl.SSLError are OSErrors too
+        except OSError as error:  # a TimeoutError is one too
             self._failed = f"failed to connect to {self.address} ({str(error) or 'no answer in time'})"
             self._fail_waiting(self._failed)
             raise Unreachable(self._failed, sent=False) from error
         finally:
             if self._connection is not connection:
                 connection.end(self._failed)
+                if socket:  # which the connection does not know before the handshake is done
+                    socket.abort()
         self.room()
 
     def _reconnect(self) -> None:
@@ -138,12 +158,8 @@ class LeanClient:
             except Unreachable:
                 await asyncio.sleep(RECONNECT_PAUSE)
 
-    def raw(self, method: str, timeout: float) -> Callable[[bytes], asyncio.Future[bytes]]:
-        """``method`` (canonical name) as a callable: encoded request in, future of the encoded reply out.
-
-        ``timeout`` in s. Refusals are the future's exception, as the WarrenError that fits. Where the request did not
-        leave at once, the future's ``sent_at`` says when it did (http2.Call).
-        """
+    def raw(self, method: str, timeout: float) -> Callable[[bytes], Call]:
+        """``method`` (canonical name) as a callable that sends an encoded request at once. ``timeout`` is in s."""
         fields = _block(
             {
                 ":method": "POST",
@@ -155,19 +171,21 @@ class LeanClient:
                 "user-agent": "warren.load",
             }
         )
-        headers = fields + _timeout(timeout)
+        clock, whole_time = asyncio.get_running_loop().time, _timeout(timeout)
 
-        def send(request: bytes) -> asyncio.Future[bytes]:
-            loop = asyncio.get_running_loop()
-            future: asyncio.Future[bytes] = loop.create_future()
-            deadline = loop.time() + timeout
-            call = Call(future, method, fields, headers, b"\x00" + len(request).to_bytes(4) + request, deadline)
+        @functools.lru_cache(maxsize=REQUESTS_KEPT)
+        def framed(encoded: bytes) -> Request:
+            return request(method, fields, whole_time, MESSAGE.pack(0, len(encoded)) + encoded)
+
+        def send(encoded: bytes) -> Call:
+            deadline = clock() + timeout
+            call = Call(framed(encoded), deadline)
             connection = self._connection
             if connection is None or self.waiting or not connection.send(call):
                 self._hold(call)
             if deadline < self._look_at:
                 self._look_by(deadline)
-            return future
+            return call
 
         return send
 
@@ -178,32 +196,32 @@ class LeanClient:
         if self._connection is None:
             self._reconnect()
             if self._failed:
-                call.fail(Unreachable(self._failed, method=call.method, sent=False))
+                call.end(Unreachable(self._failed, method=call.method, sent=False))
                 return
-        call.leaves(math.inf)
+        call.sent_at = math.inf
         (self.waiting.appendleft if first else self.waiting.append)(call)
 
     def room(self) -> None:
         """Send waiting calls, as far as the server takes them."""
         while self.waiting and self._connection is not None:
             call = self.waiting[0]
-            if not call.future.done():
+            if not call.over:
                 now = self._connection.loop.time()
-                call.headers = call.fields + _timeout(call.deadline - now)
+                old = call.request
+                call.request = request(old.method, old.fields, _timeout(call.deadline - now), old.message)
                 if not self._connection.send(call):
                     return
                 if not call.left:
-                    call.leaves(now)
+                    call.sent_at = now
             self.waiting.popleft()
 
     def again(self, call: Call, why: str, *, refused: bool) -> None:
         """Send a call again that the server has not begun with, unless it has refused too often."""
         call.refusals += refused
         if call.refusals > REFUSALS:
-            call.fail(Unreachable(why, method=call.method, sent=False))
+            call.end(Unreachable(why, method=call.method, sent=False))
             return
-        call.left = 0
-        call.reply.clear()
+        call.left, call.granted, call.reply = 0, 0, b""
         self._hold(call, first=True)
 
     def closing(self, connection: Connection) -> None:
@@ -217,7 +235,7 @@ class LeanClient:
     def _fail_waiting(self, why: str) -> None:
         while self.waiting:
             call = self.waiting.popleft()
-            call.fail(Unreachable(why, method=call.method, sent=False))
+            call.end(Unreachable(why, method=call.method, sent=False))
 
     # --- deadlines
 

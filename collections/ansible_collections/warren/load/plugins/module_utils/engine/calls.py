@@ -18,7 +18,7 @@ from __future__ import annotations
 import array
 import asyncio
 import contextlib
-import operator
+import struct
 import time
 import typing as t
 from collections import Counter
@@ -32,6 +32,7 @@ LEAD = 0.02  # seconds from the call of open_loop() to its offset 0, so that the
 WATCH_PERIOD = 0.25  # seconds between two looks at progress and stop
 AGAIN = 0.01  # seconds after a failed call: where nobody can be reached calls fail at once, and would go on for ever
 UNANSWERED = 1.0  # seconds without an answer from which on a full house of calls is the server's doing, not ours
+BATCH = 512  # calls that are converted at a time: more would take new memory each time
 CUT_OFF = "cut off: the phase ended before the reply came"
 
 
@@ -60,6 +61,7 @@ class Recording:
         self.origin = 0.0  # the same as Unix time
         self.sending = 0.0  # seconds until the last call was sent
         self.duration = 0.0
+        self.queued: list[float] = []  # index, sent and done of answered calls of a closed loop, until flush()
         self._positions: dict[str, int] = {}
 
     def add(
@@ -72,6 +74,8 @@ class Recording:
         ready: float | None = None,
     ) -> None:
         """Call number ``index``; ``failure`` None where it was answered, ``ready`` None where it was sent at once."""
+        if self.queued:
+            self.flush()
         position = 0
         if failure is not None:
             self.failed += 1
@@ -84,6 +88,17 @@ class Recording:
         self.sent.append(sent)
         self.done.append(done)
         self.outcome.append(position)
+
+    def flush(self) -> None:
+        """Move the queued calls to the columns. That is much faster for many calls than add() is for each."""
+        count = len(self.queued) // 3
+        index, sent, done = (struct.pack(f"{count}{kind}", *self.queued[at::3]) for at, kind in enumerate("ldd"))
+        self.queued.clear()
+        self.index.frombytes(index)
+        for column in (self.intended, self.ready, self.sent):
+            column.frombytes(sent)
+        self.done.frombytes(done)
+        self.outcome.frombytes(bytes(len(index)))
 
     def __len__(self) -> int:
         return len(self.sent)
@@ -215,6 +230,7 @@ class _Watch:
 
     async def _look(self, recording: Recording) -> None:
         while True:
+            recording.flush()
             if self._hopeless is not None and self._hopeless(recording):
                 recording.gave_up = True
             self.stop = recording.gave_up or bool(self._ended())
@@ -246,13 +262,42 @@ class _Clocked:
         self._describe = describe
         self._clock = asyncio.get_running_loop().time
 
-    async def make(self, index: int, intended: float | None = None) -> None:
-        """Call number ``index``, intended for that time, or for when it is sent."""
-        ready = self._clock() - self._start
-        reply: Awaitable[object] | None = None
+    async def make(self, index: int, intended: float | None = None, following: Iterator[int] | None = None) -> None:
+        """Call number ``index``, intended for that time, or for when it is sent.
+
+        A call of the lean client (api.call.Call) starts the next of ``following`` itself, for as long as calls leave at
+        once and are answered. To wake this task for each would cost a turn of the loop.
+        """
+        call, clock, start, queued = self._call, self._clock, self._start, self._recording.queued
+        ready = clock() - start
+        reply: t.Any = None
         failure: str | None = None
+
+        def go_on() -> None:
+            nonlocal index, ready, reply, failure
+            if reply.error is None and reply.sent_at is None and (after := next(numbers, None)) is not None:
+                now = clock() - start
+                queued.extend((index, ready, now))
+                index, ready = after, now
+                try:
+                    then, reply = reply.then, call(index)
+                    reply.then = then  # to name go_on here would make a cycle that keeps every reply alive
+                    if not reply.over:
+                        return
+                except Exception as error:
+                    failure = self._describe(error)
+            if not chain.done():
+                chain.set_result(None)
+
         try:
-            reply = self._call(index)
+            reply = call(index)
+            if following and hasattr(reply, "then") and not reply.over:
+                numbers, chain, reply.then = following, asyncio.get_running_loop().create_future(), go_on
+                try:
+                    await chain
+                finally:
+                    reply.then = None
+                    reply.cancel()  # it is over, unless this task was cancelled
             await reply
         except asyncio.CancelledError:
             failure = CUT_OFF
@@ -349,14 +394,20 @@ async def closed_loop(
     recording = Recording()
     clock = asyncio.get_running_loop().time
     watch = _Watch(ended, progress, keep)
-    indices = iter(range(calls))
+
+    def until_stop() -> Iterator[int]:
+        for first in range(0, calls, BATCH):
+            recording.flush()
+            for index in range(first, min(first + BATCH, calls)):
+                if watch.stop:
+                    return
+                yield index
+
+    indices = until_stop()
 
     async def worker() -> None:
         for index in indices:
-            if watch.stop:
-                recording.left_out += 1
-                break
-            await clocked.make(index)
+            await clocked.make(index, following=indices)
             if recording.outcome[-1]:
                 await asyncio.sleep(AGAIN)
 
@@ -373,7 +424,7 @@ async def closed_loop(
                 if clock() >= until:
                     await _cancel(pending)
                     break
-        recording.left_out += operator.length_hint(indices)
+        recording.left_out = calls - len(recording)
         recording.sending = recording.duration = clock() - start
     progress(len(recording))
     keep(recording)

@@ -13,6 +13,7 @@ import gc
 import selectors
 import signal
 import sys
+import time
 import typing as t
 
 if t.TYPE_CHECKING:
@@ -58,7 +59,9 @@ def tighten_timers() -> bool:
 
 def new_loop() -> asyncio.AbstractEventLoop:
     """A loop on select(): epoll rounds timers up to the next ms, which is half of a send lag."""
-    return asyncio.SelectorEventLoop(selectors.SelectSelector())
+    loop = asyncio.SelectorEventLoop(selectors.SelectSelector())
+    loop.time = time.monotonic  # type: ignore[method-assign]  # the same clock, without a Python call around it
+    return loop
 
 
 @contextlib.contextmanager

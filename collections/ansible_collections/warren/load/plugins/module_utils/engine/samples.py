@@ -15,6 +15,8 @@ import shutil
 import typing as t
 from pathlib import Path
 
+from .calls import BATCH
+
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
 
@@ -100,18 +102,21 @@ def calls_into(table: Table, what: Callable[[int], str], before: str = "") -> Ca
 
     def keep(recording: Recording) -> None:
         nonlocal kept
-        begin, kept = kept, len(recording)
         failures = [_cell(text) for text in recording.texts]
-        row = f"{before}{',' if before else ''}{recording.origin:.6f},%.6f,%.6f,%.6f,%s,%s\n"
-        columns = (recording.index, recording.intended, recording.sent, recording.done, recording.outcome)
-        new = zip(*(column[begin:kept] for column in columns), strict=True)
-        table.append(
-            "".join(
-                [
-                    row % (intended, sent, done, failures[position], what(index))  # faster than an f-string
-                    for index, intended, sent, done, position in new
-                ]
-            )
-        )
+        front = f"{before}{',' if before else ''}{recording.origin:.6f}"
+        columns = (recording.intended, recording.sent, recording.done)
+        for begin in range(kept, len(recording), BATCH):
+            part = slice(begin, begin + BATCH)
+            intended, sent, done = (column[part] for column in columns)
+            left = _seconds(sent)
+            times = (left if intended == sent else _seconds(intended), left, _seconds(done))
+            new = zip(*times, recording.outcome[part], recording.index[part], strict=True)
+            table.append("".join([f"{front},{a},{b},{c},{failures[how]},{what(at)}\n" for a, b, c, how, at in new]))
+        kept = len(recording)
 
     return keep
+
+
+def _seconds(column: Sequence[float]) -> list[str]:
+    """Its cells. One format for all is faster than one for each."""
+    return ("%.6f " * len(column) % tuple(column)).split()

@@ -4,8 +4,6 @@
 
 """Frames as they come, without a socket: cut anywhere, odd, wrong, and wild."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import struct
@@ -18,8 +16,9 @@ from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.api import http2
+from ansible_collections.warren.load.plugins.module_utils.api.call import Call
 from ansible_collections.warren.load.plugins.module_utils.api.errors import ReplyTooLarge, Unreachable, WarrenError
-from ansible_collections.warren.load.plugins.module_utils.api.http2 import Call, Connection, frame
+from ansible_collections.warren.load.plugins.module_utils.api.http2 import Connection, frame
 from ansible_collections.warren.load.tests.support import http2_server as server
 
 EMPTY = bytes(5)  # a framed message
@@ -50,37 +49,33 @@ class Alone:
         return
 
     def again(self, call: Call, why: str, *, refused: bool) -> None:
-        call.fail(Unreachable(why, method=call.method, sent=False))
+        call.end(Unreachable(why, method=call.method, sent=False))
 
     def closing(self, connection: Connection) -> None:
         assert connection.why
 
 
 def _call(connection: Connection, message: bytes = EMPTY, timeout: float = 1000.0) -> Call:
-    call = Call(connection.loop.create_future(), "ListNodes", b"", b"", message, connection.loop.time() + timeout)
+    call = Call(http2.request("ListNodes", b"", b"", message), connection.loop.time() + timeout)
     assert connection.send(call)
     return call
 
 
-def _connected(calls: int = 2) -> tuple[Connection, Wire, list[asyncio.Future[bytes]]]:
+def _connected(calls: int = 2) -> tuple[Connection, Wire, list[Call]]:
     """A connection with that many calls under way, on streams 1, 3, …"""
     connection, wire = Connection(Alone()), Wire()
     connection.connection_made(wire)
-    return connection, wire, [_call(connection).future for _number in range(calls)]
+    return connection, wire, [_call(connection) for _number in range(calls)]
 
 
 async def _outcome(chunks: t.Iterable[bytes], calls: int) -> tuple[list[t.Any], bytes]:
     """What the calls ended in, and what was written, when the server's bytes arrive in these chunks."""
-    connection, wire, futures = _connected(calls)
+    connection, wire, sent = _connected(calls)
     for chunk in chunks:
         connection.data_received(chunk)
     await asyncio.sleep(0)
-    outcomes = [
-        "pending" if not future.done() else repr(future.exception() or future.result().hex()) for future in futures
-    ]
+    outcomes = ["pending" if not call.over else repr(call.error or (await call).hex()) for call in sent]
     connection.end("the test is over")
-    for future in futures:
-        future.exception()  # looked at, so that asyncio does not complain
     return outcomes, wire.written
 
 
@@ -149,6 +144,35 @@ def test_the_same_wherever_the_stream_is_cut(source: t.Callable[[], bytes]) -> N
     asyncio.run(scenario())
 
 
+@settings(deadline=None, max_examples=300)
+@given(st.lists(st.sampled_from([1, 3, 5, 7, 9]), max_size=4), st.integers(0, 400), st.integers(0, 255), st.booleans())
+def test_the_shortcut_for_usual_replies_changes_nothing(streams: list[int], at: int, bits: int, begun: bool) -> None:
+    """Replies that arrive byte by byte never take it. One byte is damaged, and one call has part of a reply."""
+    said = bytearray(b"".join(server.reply(stream, b"to %d" % stream) for stream in streams))
+    said[at : at + 1] = bytes(byte ^ bits for byte in said[at : at + 1])
+    first = server.reply(1, b"to 1") + (frame(http2.DATA, 0, 5, b"\0") if begun else b"")
+    whole = asyncio.run(_outcome([first, bytes(said)], 4))
+    assert whole[0] == asyncio.run(_outcome([first, *(bytes([byte]) for byte in said)], 4))[0]
+
+
+def test_the_shortcut_is_taken_and_keeps_deadlines_and_windows(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(http2, "WINDOW_GIVEN", 1 << 16)
+
+    async def scenario() -> None:
+        connection, wire, sent = _connected(3)
+        late = _call(connection, timeout=-1.0)
+        connection.data_received(server.reply(1, bytes(12_000)))
+        with monkeypatch.context() as without_handlers:
+            without_handlers.setattr(connection, "_frames", {})
+            connection.data_received(server.reply(5, b"5" * 12_000) + server.reply(3, b"3" * 12_000))
+        assert [call.reply[-1:] for call in sent] == [b"\0", b"3", b"5"]
+        assert frame(http2.WINDOW_UPDATE, 0, 0, (3 * 12_005).to_bytes(4)) in wire.written
+        connection.data_received(server.reply(7, bytes(12_000)))
+        assert "Deadline Exceeded" in str(late.error)
+
+    asyncio.run(scenario())
+
+
 _FRAMES = st.builds(
     frame,
     st.integers(0, 10),
@@ -167,15 +191,15 @@ def test_no_bytes_make_it_raise(chunks: list[bytes]) -> None:
 
     async def scenario() -> None:
         asyncio.get_running_loop().set_exception_handler(lambda _loop, context: problems.append(context))
-        connection, wire, futures = _connected()
+        connection, wire, sent = _connected()
         for chunk in chunks:
             connection.data_received(chunk)
             assert wire.aborted is connection.lost
             assert not (connection.lost and connection.calls)
-            assert all(future.done() for future in futures) or not connection.lost
+            assert all(call.over for call in sent) or not connection.lost
         connection.connection_lost(None)
-        for future in futures:
-            assert future.exception() is None or isinstance(future.exception(), WarrenError)
+        for call in sent:
+            assert call.error is None or isinstance(call.error, WarrenError)
         await asyncio.sleep(0)
 
     asyncio.run(scenario())
@@ -227,14 +251,14 @@ _BLOCK = server.block(status="200")
 )
 def test_a_server_that_breaks_the_protocol_loses_the_connection(said: bytes) -> None:
     async def scenario() -> None:
-        connection, wire, futures = _connected()
+        connection, wire, sent = _connected()
         connection.data_received(server.settings())
         assert not connection.why
         connection.data_received(said)
         assert wire.aborted
         assert server.goaway(0, http2.PROTOCOL_ERROR) in wire.written
-        for future in futures:
-            error = future.exception()
+        for call in sent:
+            error = call.error
             assert isinstance(error, Unreachable)
             assert (error.sent, error.method) == (True, "ListNodes")
             assert "does not keep to HTTP/2" in error.details
@@ -248,13 +272,13 @@ def test_a_reply_without_end_is_read_no_further_than_its_budget(capsys: pytest.C
     async def scenario() -> None:
         connection, _wire, (reply,) = _connected(1)
         sent = 0
-        while not reply.done():
+        while not reply.over:
             connection.data_received(frame(http2.DATA, 0, 1, bytes(16384)))
             sent += 16384
         with capsys.disabled():
             print(f"\nan endless reply is refused after {sent / (1 << 20):.2f} MB")
         assert sent <= untrusted.REPLY + 2 * 16384
-        assert isinstance(reply.exception(), ReplyTooLarge)
+        assert isinstance(reply.error, ReplyTooLarge)
         connection.end("done")
 
     asyncio.run(scenario())
@@ -281,8 +305,8 @@ def test_a_request_leaves_in_the_parts_that_the_windows_let_pass() -> None:
         large, small = _call(connection, bytes(70_000)), _call(connection, bytes(5000))
         await asyncio.sleep(0)
         assert (_sent(wire, 1), _sent(wire, 3)) == ([16384, 3616], [5000, 0])
-        assert large.future.sent_at == math.inf  # type: ignore[attr-defined]
-        assert not hasattr(small.future, "sent_at")
+        assert large.sent_at == math.inf
+        assert small.sent_at is None
         connection.data_received(server.settings(http2.INITIAL_WINDOW_SIZE, 30_000))
         connection.data_received(frame(http2.WINDOW_UPDATE, 0, 1, (1 << 20).to_bytes(4)))
         await asyncio.sleep(0)
@@ -291,7 +315,7 @@ def test_a_request_leaves_in_the_parts_that_the_windows_let_pass() -> None:
         connection.data_received(frame(http2.WINDOW_UPDATE, 0, 0, (1 << 20).to_bytes(4)))
         await asyncio.sleep(0)
         assert _sent(wire, 1)[-2:] == [70_000 - 60_535, 0]
-        assert before <= large.future.sent_at <= connection.loop.time()  # type: ignore[attr-defined]
+        assert before <= large.sent_at <= connection.loop.time()
         connection.end("the test is over")
 
     asyncio.run(scenario())
@@ -299,12 +323,12 @@ def test_a_request_leaves_in_the_parts_that_the_windows_let_pass() -> None:
 
 def test_a_connection_whose_numbers_run_out_takes_no_new_calls() -> None:
     async def scenario() -> None:
-        connection, wire, (future,) = _connected(1)
+        connection, wire, (call,) = _connected(1)
         connection._next_stream = http2.STREAM_LAST + 2
         connection.expire(0.0)
         assert "no numbers left" in connection.why
         connection.data_received(server.reply(1, b"hello"))
-        assert future.result() == b"hello"
+        assert (await call) == b"hello"
         assert wire.aborted
 
     asyncio.run(scenario())

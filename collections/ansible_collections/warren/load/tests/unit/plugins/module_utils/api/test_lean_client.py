@@ -328,7 +328,7 @@ def test_a_call_that_still_waits_for_its_turn_ends_at_its_deadline() -> None:
             assert isinstance(error, DeadlineExceeded)
             assert "before it could be sent" in error.details
             assert len(manager.calls) <= 1
-            assert not first.done()
+            assert not first.over
             first.cancel()
 
     asyncio.run(scenario())
@@ -737,7 +737,7 @@ def test_deadlines_need_no_look(monkeypatch: pytest.MonkeyPatch) -> None:
                 long, sent = lean.raw("ListNodes", 1000.0)(b""), clock()
                 assert isinstance(await _error(lean.raw("ListNodes", timeout)), DeadlineExceeded)
                 assert clock() - sent >= timeout
-                assert not long.done()
+                assert not long.over
                 long.cancel()
 
     asyncio.run(scenario())
@@ -819,3 +819,39 @@ def test_the_headers_are_read_back_by_hpack(name: str, timeout: float) -> None:
     headers = {str(key): str(value) for key, value in hpack.Decoder().decode(block)}
     assert (headers[":path"], headers[":authority"]) == (f"/{name}", "a" * 127)
     assert int(headers["grpc-timeout"].removesuffix("m")) >= max(1, timeout * 1000)
+
+
+def test_calls_that_start_one_another_are_each_recorded_once() -> None:
+    """The server refuses call 3 and never answers call 8, and call 6 cannot be made."""
+
+    def answer(peer: Peer, stream: int) -> None:
+        if stream == 7:
+            peer.say(frame(http2.RST_STREAM, 0, stream, http2.PROTOCOL_ERROR.to_bytes(4)))
+        elif stream < 15:
+            peer.say(reply(stream))
+
+    made, tasks = [], []
+
+    async def scenario() -> Recording:
+        server = Http2Server(answer)
+        async with server.running(), LeanClient(server.address, PLAINTEXT, Dialect.CONTAINERS) as lean:
+            send = lean.raw("ListNodes", 1000.0)
+
+            def call(index: int) -> t.Awaitable[bytes]:
+                tasks.append(asyncio.current_task())
+                if index == 6:
+                    raise ValueError("no request")
+                made.append(send(b""))
+                return made[-1]
+
+            recording = await closed_loop(call, 20, 1, drain=0.0, ended=lambda: len(tasks) == 9)
+            assert isinstance(made[-1].error, asyncio.CancelledError)
+            return recording
+
+    recording = asyncio.run(scenario())
+    assert (list(recording.index), recording.left_out) == (list(range(9)), 11)
+    failures = {index: row[-1][:10] for index, row in enumerate(recording.rows()) if row[-1]}
+    assert failures == {3: "ListNodes:", 6: "no request", 8: "cut off: t"}
+    assert [index for index, task in enumerate(tasks) if task] == [0, 4, 7]  # a task wakes only after a failure
+    clocks = [moment for pair in zip(recording.sent, recording.done, strict=True) for moment in pair]
+    assert clocks == sorted(clocks)
