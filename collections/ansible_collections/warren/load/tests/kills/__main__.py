@@ -87,7 +87,7 @@ FAULT = {
 def newest(work_dir: Path, status: Row) -> float:
     """Unix time of the newest thing that is known of the phase that was under way."""
     samples = work_dir / f"{status['phase']}-samples.csv"
-    if samples.exists():
+    if samples.exists() and status["phase"] == "latency":  # the other phases have their results in the journal
         rows = samples.read_text(encoding="ascii").splitlines()
         calls = [row for row in csv.DictReader(rows) if row["done_s"]]
         # Without a row, all is lost that the status counts. In the warm-up it counts none.

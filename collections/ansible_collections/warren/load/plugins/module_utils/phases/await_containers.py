@@ -32,7 +32,7 @@ NODES_EVERY = 10.0  # seconds between two looks at the nodes
 HOPELESS = 60.0  # seconds without a ready worker after which nothing will run any more: Warren takes 40 to lose one
 CLOCKS = 5.0  # seconds by which clocks may differ, and be no finding
 ATTEMPTS = 3  # of each container, after which another one will not do better
-COLUMNS = ("container", "service", "node", "scheduling_latency_s", "create_to_running_s", "state")
+COLUMNS = ("container", "service", "node", "scheduling_latency_s", "create_to_running_s", "state", "placed_unix_s")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -358,7 +358,7 @@ def _sample(
     seen, sent = sightings.running_at.get(record.id), wanted[name].sent if name in wanted else None
     latency = (nanoseconds(record.created_at) - stamps[name]) / 1e9 if name in stamps else ""
     taken = "" if seen is None or sent is None else seen - sent
-    return record.id, name, record.node_id, latency, taken, record.actual_state
+    return record.id, name, record.node_id, latency, taken, record.actual_state, nanoseconds(record.created_at) / 1e9
 
 
 def _times(wanted: dict[str, _Wanted], stamps: dict[str, int], sightings: _Sightings) -> _Times:

@@ -33,7 +33,7 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
 STATUSES = ("created", "found", "failed", "ambiguous")
-COLUMNS = ("service", "sent_s", "done_s", "status", "attempts", "id", "error")
+COLUMNS = ("origin_unix_s", "service", "sent_s", "done_s", "status", "attempts", "id", "error")
 LEAST_DEADLINE = 0.1
 DRAIN = 30.0  # seconds that creates under way are waited for once no more are sent
 
@@ -124,7 +124,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         if created.status in ("created", "found"):
             acknowledged.add(index)
         rows.append(_Row(name, sent, done, created.status, created.attempts, service_id, error))
-        table.append(lines(rows[-1:]))
+        table.append(lines([(start_wall, *rows[-1])]))
 
     def progress(_done: int) -> None:
         elapsed = max(time.monotonic() - start, 1e-6)
