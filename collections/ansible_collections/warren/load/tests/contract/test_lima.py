@@ -5,17 +5,19 @@
 """What the collection takes for granted of limactl, asked of a real one, where there is one and this user is not root.
 
 A few bytes stand in for an image. With LIMA_IMAGE, the path of a real one, VMs are started too, and do all that the
-README says. WARREN_BINARY is the program that they run, and LIMA_IMAGES an archive for the containers of real workers;
-without these it is the simulator, and hollow workers.
+README says. WARREN_BINARY is the program that they run (default: the simulator), and LIMA_MANAGERS the number of
+managers (default: 1). The workers are hollow. With LIMA_IMAGES, an image archive, real workers follow on the same VMs.
 """
 
 from __future__ import annotations
 
 import json
 import os
+import re
 import shutil
 import subprocess
 import tempfile
+import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -150,13 +152,16 @@ def test_from_nothing_to_a_verdict(tmp_path: Path) -> None:
         "warren_load_results_dir": str(tmp_path / "results"),
         # Times say nothing on emulated VMs.
         "warren_load_objectives_file": str(COLLECTION / "tests/integration/counts.yml"),
-        "warren_load_worker_kind": "real" if archive else "hollow",
-    } | ({"warren_load_image_archive": archive} if archive else {})
+    }
+    clusters = [["warren_load_worker_kind=hollow"]]
+    if archive:
+        clusters.append(["warren_load_worker_kind=real", f"warren_load_image_archive={archive}"])
     root = COLLECTION.parents[3]
 
     with tempfile.TemporaryDirectory(prefix="l", dir="/tmp") as home:
 
-        def play(playbook: str, *words: str) -> str:
+        def play(playbook: str, *words: str, codes: tuple[int, ...] = (0,)) -> str:
+            began = time.monotonic()
             done = subprocess.run(
                 ["ansible-playbook", "-i", "inventories/lima", f"playbooks/{playbook}.yml", f"-e{json.dumps(settings)}"]
                 + [f"-e{word}" for word in words],
@@ -168,16 +173,24 @@ def test_from_nothing_to_a_verdict(tmp_path: Path) -> None:
                 check=False,
                 timeout=HOURS,
             )
-            print(f"--- {playbook}: exit code {done.returncode}\n{done.stdout}")
-            assert done.returncode == 0, playbook
+            print(f"--- {playbook}: exit code {done.returncode} after {time.monotonic() - began:.0f} s\n{done.stdout}")
+            assert done.returncode in codes, playbook
             return done.stdout
 
         try:
-            play("hosts-up", "managers=1", "workers=2")
-            play("cluster-up")
-            assert "Verdict: ✓ PASS" in play("load-small", "services=10", "replicas=2", "warren_load_profile=true")
-            assert "✗" not in play("diagnose")
-            play("cluster-down")
+            play("hosts-up", f"managers={os.environ.get('LIMA_MANAGERS', '1')}", "workers=2")
+            for cluster in clusters:
+                play("cluster-up", *cluster)
+                said = play("load-small", *cluster, "services=10", "replicas=2", "warren_load_profile=true")
+                assert "Verdict: ✓ PASS" in said
+                assert "Not all samples were fetched" not in said
+                assert list((tmp_path / "results/latest/profiles").glob("*cpu*"))
+                said = play("diagnose", *cluster, codes=(0, 2))
+                assert "✓ Containers are placed and run" in said
+                # Emulated managers stall for longer than Raft's lease, and diagnose is right to report that.
+                problems = re.findall(r"^✗ .*\n.*", said, re.MULTILINE)
+                assert [each for each in problems if "lost and regained the leadership" not in each] == []
+                play("cluster-down", *cluster, "wipe=true")
         finally:
             play("hosts-down", "confirm=yes")
         assert Limactl(str(LIMACTL), home).instances() == ([], [])
