@@ -21,7 +21,9 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from typing import Any
 
-FOLDER = os.path.join(os.path.dirname(os.path.dirname(os.path.realpath(__file__))), ".cache", "compiled")
+ROOT = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))
+FOLDER = os.path.join(ROOT, ".cache", "compiled")
+FILTERS = "collections/ansible_collections/*/*/plugins/filter/*.py"  # a compiled template knows how to call them
 NEW_OBJECTS = 200_000  # between two garbage collections; in a fork, each copies the pages that it visits
 
 
@@ -73,7 +75,7 @@ def keep_imports(module: Any) -> None:
     """To pack a module, Ansible parses a hundred files. Their import statements are enough."""
     import ast
 
-    parse = module._compile_module_ast
+    parse, version = module._compile_module_ast, b"%f" % os.path.getmtime(__file__)
 
     def imports(tree: ast.Module) -> str:
         found = [node for node in ast.walk(tree) if isinstance(node, ast.Import | ast.ImportFrom)]
@@ -83,15 +85,18 @@ def keep_imports(module: Any) -> None:
     def parse_imports(name: str, source: bytes | str) -> object:
         if isinstance(source, str) or b"METADATA" in source or b"EmbedManager" in source:  # Ansible reads these too
             return parse(name, source)
-        return ast.parse(kept("imports", source, lambda: imports(parse(name, source))))
+        return ast.parse(kept("imports", version + source, lambda: imports(parse(name, source))))
 
     module._compile_module_ast = parse_imports
 
 
 def keep_templates(module: Any) -> None:
     """Ansible compiles a template each time that it evaluates it."""
+    import glob
+
     compile_template = module.AnsibleEnvironment.compile
-    versions = [os.path.getmtime(each.__file__) for each in (module, module.jinja2)]
+    filters = sorted(glob.glob(os.path.join(glob.escape(ROOT), FILTERS)))
+    versions = [os.path.getmtime(file) for file in (__file__, module.__file__, module.jinja2.__file__, *filters)]
     options = sorted(module._TEMPLATE_OVERRIDE_FIELD_NAMES)
 
     def compile_once(environment: Any, *arguments: object) -> object:
