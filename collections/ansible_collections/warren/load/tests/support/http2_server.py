@@ -109,7 +109,7 @@ class Http2Server:
     async def _serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         peer = Peer(len(self.peers), writer)
         self.peers.append(peer)
-        with contextlib.suppress(asyncio.IncompleteReadError, ConnectionError):
+        with contextlib.suppress(asyncio.IncompleteReadError, ConnectionError, ssl.SSLError):
             await reader.readexactly(PREFACE)
             peer.say(self._greeting)
             while True:

@@ -63,7 +63,7 @@ class TlsLayer(asyncio.BufferedProtocol):
             pass
         except ssl.SSLError as error:
             self._error, ended = error, True
-        if self._outgoing.pending:
+        if self._outgoing.pending > 0:
             self._socket.write(self._outgoing.read())
         if ended:
             self.abort()  # connection_lost() follows in the next turn of the loop
@@ -72,8 +72,14 @@ class TlsLayer(asyncio.BufferedProtocol):
 
     def write(self, data: bytes) -> None:
         """Send bytes, unless the connection is ending."""
-        if not self._socket.is_closing():
+        if self._socket.is_closing():
+            return
+        try:
             self._tls.write(data)
+        except ssl.SSLError as error:
+            self._error = error
+            self.abort()
+        else:
             self._socket.write(self._outgoing.read())
 
     def abort(self) -> None:

@@ -275,6 +275,8 @@ class _Clocked:
 
         def go_on() -> None:
             nonlocal index, ready, reply, failure
+            if chain.done():  # the task was cancelled
+                return
             if reply.error is None and reply.sent_at is None and (after := next(numbers, None)) is not None:
                 now = clock() - start
                 queued.extend((index, ready, now))
@@ -286,8 +288,7 @@ class _Clocked:
                         return
                 except Exception as error:
                     failure = self._describe(error)
-            if not chain.done():
-                chain.set_result(None)
+            chain.set_result(None)
 
         try:
             reply = call(index)
@@ -304,6 +305,7 @@ class _Clocked:
             raise
         except Exception as error:
             failure = self._describe(error)
+            error.__traceback__ = None  # a cycle: the collector would run just when the server fails
         finally:
             done = self._clock() - self._start
             sent_at = getattr(reply, "sent_at", None)
@@ -397,7 +399,7 @@ async def closed_loop(
 
     def until_stop() -> Iterator[int]:
         for first in range(0, calls, BATCH):
-            recording.flush()
+            asyncio.get_running_loop().call_soon(recording.flush)  # not here, where a call's clock runs
             for index in range(first, min(first + BATCH, calls)):
                 if watch.stop:
                     return

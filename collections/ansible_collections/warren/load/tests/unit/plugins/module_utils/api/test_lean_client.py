@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import os
 import shutil
 import socket
 import ssl
@@ -337,6 +338,14 @@ def test_a_call_that_still_waits_for_its_turn_ends_at_its_deadline() -> None:
 # --- TLS
 
 
+def _serving(certificates: Certificates, folder: Path) -> ssl.SSLContext:
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    (folder / "both.pem").write_bytes(certificates.key + certificates.leaf)
+    context.load_cert_chain(folder / "both.pem")
+    context.set_alpn_protocols(["h2"])
+    return context
+
+
 def _over_tls(resolved: Resolved, certificates: Certificates, *, mutual: bool = False) -> None:
     async def scenario() -> None:
         manager = _echo(certificates=certificates, mutual=mutual)
@@ -611,13 +620,7 @@ def test_a_proxy_is_asked_for_the_same_host_as_by_grpc(tls: bool, certificates: 
     async def scenario() -> None:
         context, resolved = None, PLAINTEXT
         if tls:
-            context, resolved = (
-                ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER),
-                Resolved(True, "pinned", root_pem=certificates.leaf),
-            )
-            (tmp_path / "both.pem").write_bytes(certificates.key + certificates.leaf)
-            context.load_cert_chain(tmp_path / "both.pem")
-            context.set_alpn_protocols(["h2"])
+            context, resolved = _serving(certificates, tmp_path), Resolved(True, "pinned", root_pem=certificates.leaf)
         server = Http2Server(lambda peer, stream: peer.say(reply(stream)), tls=context)
         async with server.running(), _both(server, resolved) as (client, lean):
             await client.raw("ListNodes")(b"", timeout=TIMEOUT)
@@ -855,3 +858,27 @@ def test_calls_that_start_one_another_are_each_recorded_once() -> None:
     assert [index for index, task in enumerate(tasks) if task] == [0, 4, 7]  # a task wakes only after a failure
     clocks = [moment for pair in zip(recording.sent, recording.done, strict=True) for moment in pair]
     assert clocks == sorted(clocks)
+
+
+@pytest.mark.parametrize(("end", "why"), [("close_notify", "closed by the server"), ("forged", "SSL")])
+def test_tls_that_ends_fails_the_calls_that_have_no_reply(
+    end: str, why: str, certificates: Certificates, tmp_path: Path
+) -> None:
+    def answer(peer: Peer, stream: int) -> None:
+        if stream == 3:
+            peer.say(reply(1, b"in time"))
+            if end == "forged":
+                os.write(peer._writer.get_extra_info("socket").fileno(), b"\x17\x03\x03\x00\x20" + bytes(32))
+            else:
+                peer.hang_up()
+
+    async def scenario() -> None:
+        server = Http2Server(answer, tls=_serving(certificates, tmp_path))
+        pinned = Resolved(True, "pinned", root_pem=certificates.leaf)
+        async with server.running(), LeanClient(server.address, pinned, Dialect.CONTAINERS) as lean:
+            first, second = (lean.raw("ListNodes", TIMEOUT)(b"") for _call in range(2))
+            assert await first == b"in time"
+            with pytest.raises(Unreachable, match=why):
+                await second
+
+    asyncio.run(scenario())
