@@ -14,7 +14,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.diagnosis import Picture, diagnose, text, unseen
+from ansible_collections.warren.load.plugins.plugin_utils.diagnosis import Picture, diagnose, journals, text, unseen
 from ansible_collections.warren.load.plugins.plugin_utils.redaction import known_to
 from ansible_collections.warren.load.plugins.plugin_utils.results import plain
 
@@ -48,7 +48,7 @@ class ActionModule(ControllerAction):
             provider=options["provider"],
         )
         found = diagnose(picture)
-        said, folder = text(found, unseen(picture)), Path(options["folder"])
+        said, folder = "\n".join([text(found, unseen(picture)), *journals(picture)]), Path(options["folder"])
         archive = f"{folder}.tar.gz"
         result = {
             "changed": False,

@@ -12,6 +12,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.node import journal
+
 BUSY = 90.0  # percent of a core from which on a manager may be the bottleneck
 DISK_LEFT = 1 << 30  # bytes below which a disk counts as full
 MEMORY = {"manager": 512 << 20, "worker": 256 << 20}  # the guide's critical limits
@@ -496,3 +498,12 @@ def text(found: dict[str, list[Finding]], hidden: dict[str, str]) -> str:
         for one in findings:
             lines += [f"    {one.what}", f"      Evidence: {one.how}", f"      What to do: {one.remedy}"]
     return "\n".join(lines)
+
+
+def journals(picture: Picture) -> list[str]:
+    """A line for each service whose log was read in systemd's journal."""
+    readers: dict[str, list[str]] = {}
+    for _host, row in picture.rows():
+        if (row.get("log_file") or "").startswith(journal.PREFIX):
+            readers.setdefault(journal.shown(row["log_file"]), []).append(row["name"])
+    return [f"- Read in the journal ({command}): the log of {_names(names)}" for command, names in readers.items()]

@@ -9,6 +9,7 @@ import json
 import os
 import sys
 
+from ansible_collections.warren.load.plugins.plugin_utils.diagnosis import Picture, journals
 from ansible_collections.warren.load.tests.support import systemd_host
 from ansible_collections.warren.load.tests.support.plays import eventually
 from ansible_collections.warren.load.tests.support.worlds import python_environment
@@ -17,7 +18,7 @@ UNIT = f"warren-load-test-{os.getpid()}"
 # A service that logs each line that it gets.
 PROGRAM = f"echo 'Scheduler error: before'; mkfifo /run/{UNIT}; exec cat <>/run/{UNIT}"
 LOOK = """
-import json, subprocess, sys
+import json, subprocess, sys, tarfile, tempfile
 from ansible_collections.warren.load.plugins.module_utils.node import evidence, journal, log_lines
 
 pid, pipe = int(sys.argv[1]), sys.argv[2]
@@ -34,7 +35,10 @@ say("Scheduler error: one", "2026-11-23T15:12:05Z WRN slow")
 subprocess.run(["journalctl", "--rotate"], check=True)
 say("API server error: bind: address already in use")
 (row,) = evidence.look([{"name": "manager-1", "kind": "manager", "pid": pid}], "/")["processes"]
-print(json.dumps([place, log_lines.since(begin).row(), row["log_file"], row["signs"]]))
+with tempfile.NamedTemporaryFile() as archive:
+    evidence.pack([], {"processes": [row]}, archive.name, only_logs=True)
+    packed = tarfile.open(archive.name).extractfile("manager-1.log").read().decode()
+print(json.dumps([place, log_lines.since(begin).row(), row, packed]))
 """
 
 
@@ -48,11 +52,16 @@ def test_the_journal_is_read_from_a_mark_on_and_across_its_rotation() -> None:
             environment = os.environ | python_environment()
             done = host.run(sys.executable, "-c", LOOK, pid, f"/run/{UNIT}", env=environment, timeout=60)
             print(done.stdout)
-            place, counts, log, signs = json.loads(done.stdout)
+            place, counts, row, packed = json.loads(done.stdout)
         finally:
             host.run("systemctl", "stop", UNIT)
             host.run("rm", "-f", f"/run/{UNIT}")
-    assert place == log == f"journal:{UNIT}.service"
+    assert place == row["log_file"] == f"journal:{UNIT}.service"
     assert (counts["place"], counts["error"], counts["warning"]) == (f"journalctl -u {UNIT}.service", 2, 1)
     assert counts["first_error"] == "Scheduler error: one"
-    assert signs["in_use"]["count"] == 1
+    assert row["signs"]["in_use"]["count"] == 1
+    assert "Scheduler error: before" in packed
+    assert "address already in use" in packed
+    assert journals(Picture([], [], {"host": {"processes": [row, row | {"name": "b", "log_file": "/log"}]}}, {})) == [
+        f"- Read in the journal (journalctl -u {UNIT}.service): the log of manager-1"
+    ]

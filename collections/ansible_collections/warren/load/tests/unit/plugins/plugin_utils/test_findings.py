@@ -452,3 +452,8 @@ def test_growth_is_a_warning_where_it_misses_its_objective(scenario, rate, sever
     measured = {"resources": {"managers": [{"name": "manager-1", "growth": growth}], "memory_growth": growth["rate"]}}
     (found,) = find({"measurements": measured, "run": {"scenario": scenario}})
     assert (found.id, found.severity) == ("memory-grows", severity)
+
+
+def test_a_log_in_the_journal_is_named():
+    rows = [{"name": "m1", "log": {"place": "/var/log/warren"}}, {"name": "m2", "log": {"place": "journalctl -u w"}}]
+    assert sentences(watched(*rows)) == ["The sampler read 1 log in the journal, that of m2 with journalctl -u w."]
