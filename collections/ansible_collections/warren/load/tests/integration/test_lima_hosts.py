@@ -26,8 +26,9 @@ TWO = ("-e", "managers=1", "-e", "workers=1")
 class Lima:
     """A LIMA_HOME of a test's own, with a stub of limactl and stand-ins for QEMU on PATH."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, wrapper: list[str] | None = None) -> None:
         self.folder = folder
+        self.wrapper = wrapper or []  # a command that runs ansible-playbook
         self.home = folder / "lima"
         self.stub = folder / "stub"
         self.stub.mkdir()
@@ -57,7 +58,7 @@ class Lima:
         fixed = {"ansible_connection": "local", "warren_load_results_dir": str(self.folder / "results")}
         given = settings or {"lima_hosts_emulation": True, "lima_hosts_memory": "64MiB"}
         path = ROOT / "playbooks" / f"{playbook}.yml"
-        argv = ["ansible-playbook", "-i", str(ROOT / "inventories" / inventory), str(path)]
+        argv = [*self.wrapper, "ansible-playbook", "-i", str(ROOT / "inventories" / inventory), str(path)]
         done = subprocess.run(
             [*argv, "-e", json.dumps(fixed | given), *arguments],
             cwd=ROOT,

@@ -22,7 +22,7 @@ COLLECTION = ROOT / "collections/ansible_collections/warren/load"
 @pytest.fixture(scope="module")
 def alone(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A directory with a venv that holds pip and ansible-core alone, and the collection from its tarball."""
-    folder = tmp_path_factory.mktemp("alone")
+    folder = tmp_path_factory.mktemp("all alone")  # a space must not break a command
     subprocess.run([sys.executable, "-m", "venv", "--without-pip", folder / "venv"], check=True)
     requirements = (ROOT / "requirements.txt").read_text(encoding="utf-8").splitlines()
     (core,) = [line for line in requirements if line.startswith("ansible-core")]
@@ -129,6 +129,11 @@ def test_load_small_without_an_inventory(alone: Path) -> None:
 
     # On ansible-core alone, too.
     report = (empty / "results/latest/report.txt").read_text(encoding="utf-8")
+    for line in ("Create Latency: p50 ", "Where the Time Goes: create ", "Warm-Up: "):
+        assert f"\n  {line}" in report
+    markdown = (empty / "results/latest/report.md").read_text(encoding="utf-8")
+    assert "Calls to a dummy server on its own host took: p50 " in markdown
+    assert "| Step | | Takes | Timer |" in markdown
     rc = 0 if results["judgement"]["green"] else 2
     assert report.strip() in run(alone, "ansible-playbook", "warren.load.report", cwd=empty, rc=rc)
     same = f"base and new are the same run, {results['run']['id']}"

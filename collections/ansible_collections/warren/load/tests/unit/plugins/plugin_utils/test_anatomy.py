@@ -86,3 +86,8 @@ def test_the_truth_lies_within_the_bounds(start, resolution, factor, watched):
     for step, truth in (("worker poll", poll), ("start", start), ("heartbeat", heartbeat), ("look", look)):
         low, high = bounds[step]
         assert low - 1e-5 <= truth <= high + 1e-5
+
+
+def test_steps_stand_beside_their_timers():
+    timers = {row["step"]: row["timer"] for row in anatomy(measured(), HOLLOW, {}) if row["timer"]}
+    assert timers == {"scheduler tick": 5, "worker poll": 3, "heartbeat": 5, "look": 1}

@@ -168,3 +168,9 @@ def test_what_cannot_be_answered_is_one_sentence(asked, sentence):
 def test_the_action_asks_what_the_question_has():
     expected = {field: Question.__dataclass_fields__[field].default for field in Question.__dataclass_fields__}
     assert {name: option["default"] for name, option in profile_view.SPEC.items()} == {**expected, "file": ""}
+
+
+def test_a_heap_that_is_a_difference_has_no_intervals_and_says_why():
+    lines, rows = shown(file=str(HERE / "served-heap-delta.pb.gz"))
+    assert "which has no error bars" in " ".join(" ".join(lines).split())
+    assert {row.get("low") for row in rows} == {None}

@@ -318,3 +318,16 @@ def test_a_host_that_cannot_be_reached_is_a_failure(screen, monkeypatch):
     result = plain.run(task_vars={"inventory_hostname": "generator-1"})
     assert result["failed"]
     assert result["msg"].startswith("generator-1: the host cannot be reached (no route to host).")
+
+
+@pytest.mark.parametrize("writable", [True, False])
+def test_a_job_needs_no_home(screen, monkeypatch, tmp_path, writable):
+    monkeypatch.setenv("HOME", str(tmp_path) if writable else os.devnull)
+    work = str(tmp_path / "work")
+    action = Action([seen("", '{"changed": true}')], args={"work_dir": work, "deadline": "10"})
+    options: dict[str, str] = {}
+    played = action._low_level_execute_command
+    monkeypatch.setattr(action._connection._shell, "set_option", options.__setitem__)
+    monkeypatch.setattr(action, "_low_level_execute_command", lambda text: (shell if "umask" in text else played)(text))
+    assert action.run() == {"changed": True}
+    assert options == ({} if writable else {"async_dir": work})

@@ -16,6 +16,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import lock as locks
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
+from ansible_collections.warren.load.plugins.module_utils.node.lock import owner_name
 from ansible_collections.warren.load.tests.support.plays import eventually
 
 NOW = 1_795_430_000.0
@@ -231,3 +232,10 @@ def test_an_owner_in_another_pid_namespace_counts_as_one_elsewhere(path: str) ->
     with pytest.raises(locks.Locked):
         locks.acquire(path, lock("two"), NOW + 59)
     assert locks.acquire(path, lock("two"), NOW + 61) == "The lock of run one was taken over: it expired 1 s ago."
+
+
+def test_a_user_without_a_name_is_known_by_number(monkeypatch):
+    for name in ("LOGNAME", "USER", "LNAME", "USERNAME"):
+        monkeypatch.delenv(name, raising=False)
+    monkeypatch.setattr("os.getuid", lambda: 987654)
+    assert owner_name(7).startswith("987654@")

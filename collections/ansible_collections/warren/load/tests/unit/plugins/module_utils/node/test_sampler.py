@@ -228,6 +228,7 @@ def test_a_page_that_falls_silent_is_marked_once(tmp_path, monkeypatch, watch):
         watching.tick(float(now), pages=True)
     changes = sampler.read_metric(str(tmp_path / "s/metrics.csv"), sampling.GOROUTINES)
     assert changes["m"] == {0.0: 9, 1.0: None, 3.0: 9, 4.0: None}
+    assert watching.scrapes_failed == 3
 
 
 def test_containers_of_a_host_are_looked_for_once_a_round(tmp_path, monkeypatch, watch):

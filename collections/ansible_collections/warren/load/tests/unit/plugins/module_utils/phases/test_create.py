@@ -38,7 +38,8 @@ def test_services_are_created_and_every_step_journaled(run_phase, cluster, tmp_p
     assert ran.reporter.ended_early is None
     with gzip.open(tmp_path / "create-samples.csv.gz", "rt") as file:
         sent = [float(row["origin_unix_s"]) + float(row["sent_s"]) for row in csv.DictReader(file)]
-    assert (len(sent), sent[0]) == (5, pytest.approx(measured["first_sent"], abs=0.002))
+    assert len(sent) == 5
+    assert sent[0] == pytest.approx(measured["first_sent"], abs=0.002)
 
 
 def test_failures_are_counted_by_cause_and_are_in_no_time(run_phase, cluster):

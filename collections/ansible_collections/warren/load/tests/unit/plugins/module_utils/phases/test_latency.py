@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.judging imp
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.module_utils.phases import calling, latency, methods
 
-from .conftest import RUN_ID
+from .conftest import RUN_ID, DoubleLeanClient
 
 OBJECTIVES = yaml.safe_load((Path(__file__).parents[5] / "roles/load/files/objectives.yml").read_text(encoding="utf-8"))
 ROWS = load_rows(OBJECTIVES)
@@ -290,3 +290,15 @@ def test_refusals(more, message):
 def test_an_unknown_manager_is_refused(run_phase):
     with pytest.raises(ValueError, match="manager: nobody"):
         run_phase(latency, latency.Options(RUN_ID, manager="nobody"))
+
+
+def test_why_the_server_closed_a_connection_is_reported(run_phase, cluster, monkeypatch):
+    why = "the server closed the connection (NO_ERROR: max_age)"
+
+    async def closed_twice(client):
+        client.closed[why] = 2
+        return client
+
+    monkeypatch.setattr(DoubleLeanClient, "__aenter__", closed_twice)
+    ran = run_phase(latency, latency.Options(RUN_ID, calls=5, rate=1000.0))
+    assert f"{why} 2 times while calls were made" in ran.reporter.problems
