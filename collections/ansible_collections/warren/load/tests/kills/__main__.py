@@ -123,9 +123,13 @@ def one(target: Target, draw: random.Random, folder: Path, world: World | None, 
         os.kill(pid, signal.SIGKILL)
         code = play.wait()
         row: Row = {"target": target.name, "phase": status.get("phase", ""), "exit": code, "lost": 0.0}
+        over = status.get("phase") == "cleanup" and status["done"] >= status["total"]
         if target.name == "engine":
             work_dir = max(place.state.rglob("runs/2*"))
             row["lost"] = round(max(0.0, struck - newest(work_dir, status)), 2)
+            # A phase that has delivered its result only has to exit.
+            ends = [event for event in journal.read(work_dir / "journal.jsonl") if event["event"] == "phase-ended"]
+            over = any(event["phase"] == status["phase"] and event["t"] <= struck for event in ends)
         if target.name == "controller":
             place.wait_for_engines()
             begun = list(place.results.glob("2*/begun.json"))
@@ -133,7 +137,6 @@ def one(target: Target, draw: random.Random, folder: Path, world: World | None, 
             code = report.wait() if report else code
             row["report"] = code
         # Before preflight it is started again, and after the last phase nobody needs it: that takes nothing from a run.
-        over = status.get("phase") == "cleanup" and status["done"] >= status["total"]
         row["green"] = code == 0 and target.needed and checked and not over
         cleaned = place.start("cleanup").wait() == 0
         with contextlib.suppress(AssertionError):  # what is left then is counted
