@@ -194,6 +194,7 @@ def test_a_profile_is_a_protobuf_with_its_strings():
 
 
 def test_the_heap_profile_finds_what_is_held():
+    gc.collect()  # the buffers that earlier tests left would be in the profile too
     held = [bytearray(1000) for _number in range(2000)]
     fields = fields_of(gzip.decompress(profiles.heap()))
     strings = [value.decode() for number, value in fields if number == 6]
