@@ -13,7 +13,6 @@ from __future__ import annotations
 
 import json
 import os
-import re
 import shutil
 import subprocess
 import tempfile
@@ -160,7 +159,7 @@ def test_from_nothing_to_a_verdict(tmp_path: Path) -> None:
 
     with tempfile.TemporaryDirectory(prefix="l", dir="/tmp") as home:
 
-        def play(playbook: str, *words: str, codes: tuple[int, ...] = (0,)) -> str:
+        def play(playbook: str, *words: str) -> str:
             began = time.monotonic()
             done = subprocess.run(
                 ["ansible-playbook", "-i", "inventories/lima", f"playbooks/{playbook}.yml", f"-e{json.dumps(settings)}"]
@@ -174,7 +173,7 @@ def test_from_nothing_to_a_verdict(tmp_path: Path) -> None:
                 timeout=HOURS,
             )
             print(f"--- {playbook}: exit code {done.returncode} after {time.monotonic() - began:.0f} s\n{done.stdout}")
-            assert done.returncode in codes, playbook
+            assert done.returncode == 0, playbook
             return done.stdout
 
         try:
@@ -185,11 +184,9 @@ def test_from_nothing_to_a_verdict(tmp_path: Path) -> None:
                 assert "Verdict: ✓ PASS" in said
                 assert "Not all samples were fetched" not in said
                 assert list((tmp_path / "results/latest/profiles").glob("*cpu*"))
-                said = play("diagnose", *cluster, codes=(0, 2))
+                said = play("diagnose", *cluster)
                 assert "✓ Containers are placed and run" in said
-                # Emulated managers stall for longer than Raft's lease, and diagnose is right to report that.
-                problems = re.findall(r"^✗ .*\n.*", said, re.MULTILINE)
-                assert [each for each in problems if "lost and regained the leadership" not in each] == []
+                assert "✗" not in said
                 play("cluster-down", *cluster, "wipe=true")
         finally:
             play("hosts-down", "confirm=yes")
