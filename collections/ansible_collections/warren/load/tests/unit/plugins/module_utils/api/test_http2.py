@@ -4,6 +4,8 @@
 
 """Frames as they come, without a socket: cut anywhere, odd, wrong, and wild."""
 
+from __future__ import annotations
+
 import asyncio
 import math
 import struct
@@ -153,6 +155,13 @@ def test_the_shortcut_for_usual_replies_changes_nothing(streams: list[int], at: 
     first = server.reply(1, b"to 1") + (frame(http2.DATA, 0, 5, b"\0") if begun else b"")
     whole = asyncio.run(_outcome([first, bytes(said)], 4))
     assert whole[0] == asyncio.run(_outcome([first, *(bytes([byte]) for byte in said)], 4))[0]
+
+
+@pytest.mark.parametrize(("kind", "flags"), [(http2.DATA, 0), (http2.HEADERS, http2.END_HEADERS | http2.END_STREAM)])
+def test_the_shortcut_does_not_join_frames_of_two_streams(kind: int, flags: int) -> None:
+    mixed = server.reply(3, b"to 5").replace(frame(kind, flags, 3)[3:], frame(kind, flags, 5)[3:])
+    outcomes, _written = asyncio.run(_outcome([server.reply(1, b"to 1"), mixed], 3))
+    assert outcomes[1] != repr(b"to 5".hex())
 
 
 def test_the_shortcut_is_taken_and_keeps_deadlines_and_windows(monkeypatch: pytest.MonkeyPatch) -> None:
