@@ -383,7 +383,7 @@ class Connection(asyncio.Protocol):
         if call.deadline <= self.loop.time():
             call.expire()
         elif status == "0":
-            if call.reply[:5] == b"\x00" + max(0, len(call.reply) - 5).to_bytes(4):  # one whole message
+            if call.reply[:5] == MESSAGE.pack(0, max(0, len(call.reply) - 5)):  # one whole message
                 self._usual = _usual(self._head, len(call.reply), block)
                 call.reply = call.reply[5:]
                 call.end()

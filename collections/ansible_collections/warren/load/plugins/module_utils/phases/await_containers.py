@@ -356,9 +356,10 @@ def _sample(
     """A container's row in COLUMNS."""
     name = record.service_name
     seen, sent = sightings.running_at.get(record.id), wanted[name].sent if name in wanted else None
-    latency = (nanoseconds(record.created_at) - stamps[name]) / 1e9 if name in stamps else ""
+    placed = nanoseconds(record.created_at)
+    latency = (placed - stamps[name]) / 1e9 if name in stamps else ""
     taken = "" if seen is None or sent is None else seen - sent
-    return record.id, name, record.node_id, latency, taken, record.actual_state, nanoseconds(record.created_at) / 1e9
+    return record.id, name, record.node_id, latency, taken, record.actual_state, placed / 1e9
 
 
 def _times(wanted: dict[str, _Wanted], stamps: dict[str, int], sightings: _Sightings) -> _Times:

@@ -829,7 +829,7 @@ def test_calls_that_start_one_another_are_each_recorded_once() -> None:
 
     def answer(peer: Peer, stream: int) -> None:
         if stream == 7:
-            peer.say(frame(http2.RST_STREAM, 0, stream, http2.PROTOCOL_ERROR.to_bytes(4)))
+            peer.say(http2_server.reset(stream, http2.PROTOCOL_ERROR))
         elif stream < 15:
             peer.say(reply(stream))
 

@@ -16,7 +16,6 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import lock as locks
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
-from ansible_collections.warren.load.plugins.module_utils.node.lock import owner_name
 from ansible_collections.warren.load.tests.support.plays import eventually
 
 NOW = 1_795_430_000.0
@@ -238,4 +237,4 @@ def test_a_user_without_a_name_is_known_by_number(monkeypatch):
     for name in ("LOGNAME", "USER", "LNAME", "USERNAME"):
         monkeypatch.delenv(name, raising=False)
     monkeypatch.setattr("os.getuid", lambda: 987654)
-    assert owner_name(7).startswith("987654@")
+    assert locks.owner_name(7).startswith("987654@")
