@@ -506,4 +506,4 @@ def journals(picture: Picture) -> list[str]:
     for _host, row in picture.rows():
         if (row.get("log_file") or "").startswith(journal.PREFIX):
             readers.setdefault(journal.shown(row["log_file"]), []).append(row["name"])
-    return [f"- Read in the journal ({command}): the log of {_names(names)}" for command, names in readers.items()]
+    return [f"- The log of {_names(names)} came from the journal: {command}" for command, names in readers.items()]

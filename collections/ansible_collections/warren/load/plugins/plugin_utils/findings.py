@@ -705,8 +705,8 @@ def logs(evidence: Evidence) -> Iterator[Finding]:
             who = f"{len(told)} processes logged {lines}, the most of them ({most}) {row.get('name')}; its first"
         yield Finding(f"log-{level}", severity, f"{who}: {lookup(row, f'log.first_{level}')}", because)
     if read := [row for row in _processes(evidence) if str(lookup(row, "log.place")).startswith("journalctl ")]:
-        first = f"that of {read[0].get('name')} with {lookup(read[0], 'log.place')}"
-        yield Finding("log-journal", "note", f"The sampler read {many(len(read), 'log')} in the journal, {first}")
+        first = f"For {read[0].get('name')}, see {lookup(read[0], 'log.place')}"
+        yield Finding("log-journal", "note", f"The sampler read {many(len(read), 'log')} from the journal. {first}")
 
 
 def memory(evidence: Evidence) -> Iterator[Finding]:

@@ -63,5 +63,5 @@ def test_the_journal_is_read_from_a_mark_on_and_across_its_rotation() -> None:
     assert "Scheduler error: before" in packed
     assert "address already in use" in packed
     assert journals(Picture([], [], {"host": {"processes": [row, row | {"name": "b", "log_file": "/log"}]}}, {})) == [
-        f"- Read in the journal (journalctl -u {UNIT}.service): the log of manager-1"
+        f"- The log of manager-1 came from the journal: journalctl -u {UNIT}.service"
     ]

@@ -456,4 +456,4 @@ def test_growth_is_a_warning_where_it_misses_its_objective(scenario, rate, sever
 
 def test_a_log_in_the_journal_is_named():
     rows = [{"name": "m1", "log": {"place": "/var/log/warren"}}, {"name": "m2", "log": {"place": "journalctl -u w"}}]
-    assert sentences(watched(*rows)) == ["The sampler read 1 log in the journal, that of m2 with journalctl -u w."]
+    assert sentences(watched(*rows)) == ["The sampler read 1 log from the journal. For m2, see journalctl -u w."]
