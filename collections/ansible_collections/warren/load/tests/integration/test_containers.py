@@ -92,7 +92,7 @@ def test_what_runs_on_without_its_worker_or_its_containerd(hosts: Hosts, tmp_pat
     plays.settings["workers"] = 2
     with plays.up():
         # Warren replaces the containers of a lost worker, and forgets those that run there.
-        said = plays.run("worker-loss", services=12, warren_load_create_rate=1, warren_load_fault_after=9)
+        said = plays.run("worker-loss", services=12, replicas=1, warren_load_create_rate=1, warren_load_fault_after=9)
         assert re.search(
             r"Warren left (\d+) containers of the run on the hosts: \1 ran, 0 had ended; \1 were removed", said
         )

@@ -149,22 +149,23 @@ def pull(address: str, image: str, patience: float) -> None:
 
 
 def left_of(address: str, ids: Iterable[str], patience: float) -> dict[str, str]:
-    """Those of the containers that Warren leaves, as in present(): it gets ``patience`` s to end those that run.
+    """Those of the containers that Warren leaves, as in present(), once none has changed for ``patience`` s.
 
-    Raises ContainerdError.
+    A slow host thus gets the time that it needs. Raises ContainerdError.
     """
     wanted = set(ids)
     if patience:
         _await_pulls(address, wanted)
-    end = time.monotonic() + patience
-    before: dict[str, str] = {}
+    seen: set[tuple[str, str | None]] = set()
+    moved = 0.0
     while True:
         found = {container: state for container, state in present(address).items() if container in wanted}
-        # One that has just ended may be about to be deleted.
-        at_rest = RUNNING not in found.values() and found == before
-        if not found or at_rest or time.monotonic() > end:
+        states = {(container, found.get(container)) for container in wanted}
+        if states - seen:  # a state that comes back is no progress
+            seen |= states
+            moved = time.monotonic()
+        if not found or time.monotonic() >= moved + patience:
             return found
-        before = found
         time.sleep(PAUSE)
 
 

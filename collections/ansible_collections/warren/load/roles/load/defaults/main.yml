@@ -133,7 +133,7 @@ load_lives: >-
 load_removed_rows: >-
   {{ load_reporting | map('extract', hostvars, 'load_removed_containers') | map('default', {}) | map(attribute='results', default=[])
      | flatten(levels=1) }}
-# A worker sees within 3 s that a container is to stop, gives it 10 s, and deletes it.
+# A worker sees within 3 s that a container is to stop, gives it 10 s, and deletes it. A clock factor does not make containerd faster.
 load_stop_time: 15
 load_told: >-
   {{ (load_watched_rows | rejectattr('pid', 'defined') | list + load_seen_rows)

@@ -2,7 +2,7 @@
 - name: Remove what Warren left of the run's containers
   warren.load.containers:
     ids: "{{ load_run.load_cleanup.containers.services | map(attribute='ids') | flatten }}"
-    patience: "{{ load_stop_time / load_cluster.clock_factor }}"
+    patience: "{{ load_stop_time }}"
   register: load_removed_containers
   loop: "{{ load_watched.results | default([]) | selectattr('pid', 'defined') | map(attribute='item') | list }}"
   loop_control: {label: "{{ item.host }}"}

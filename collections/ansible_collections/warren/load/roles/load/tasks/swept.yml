@@ -20,7 +20,7 @@
           {{ [load_records[''] | default([]), load_runs | selectattr('key', 'in', load_going_on) | map(attribute='value') | list] | flatten
              if load_asked.container_ids is defined else omit }}
         # Where nothing had to go from the cluster, Warren had its time long ago.
-        patience: "{{ load_stop_time / load_cluster.clock_factor if (load_run.load_cleanup | default({})).measurements is defined else 0 }}"
+        patience: "{{ load_stop_time if (load_run.load_cleanup | default({})).measurements is defined else 0 }}"
       register: load_swept
 
     - name: Report the containers of earlier runs

@@ -222,17 +222,29 @@ def test_who_removes_hears_that_containerd_is_silent(monkeypatch):
         containerd.remove("", [str(number) for number in range(100)])
 
 
-def test_warren_has_time_to_end_its_containers(monkeypatch):
-    monkeypatch.setattr(containerd, "PAUSE", 0.0)
+@pytest.mark.parametrize("step", [1, 10])
+@pytest.mark.parametrize("stays", [{}, {"left": "running"}, {"left": "stopped"}])
+def test_what_warren_still_removes_is_not_left(monkeypatch, step, stays):
+    """In each step one of five containers ends. Then they are deleted, one in each step."""
+    clock = Clock(monkeypatch)
+
+    def look(_address, _patience):
+        done = clock.now // step
+        ours = {str(one): "stopped" if one < done else "running" for one in range(5) if one >= done - 5}
+        return ours | stays | {"others": "running"}
+
     monkeypatch.setattr(containerd, "_pulls", lambda _address: [])
-    others = {"others": "running"}
-    looks = [{"a": "running", "b": "running"}, {"a": "stopped", "b": "running"}, {"b": "stopped"}, {"b": "stopped"}]
-    seen = iter(looks)
-    monkeypatch.setattr(containerd, "look", lambda _address, _patience=0.0: next(seen) | others)
-    assert containerd.left_of("", ["a", "b", "c"], patience=60) == {"b": "stopped"}
-    assert next(seen, None) is None
-    monkeypatch.setattr(containerd, "look", lambda _address, _patience=0.0: looks[0] | others)
-    assert containerd.left_of("", ["a"], patience=0) == {"a": "running"}
+    monkeypatch.setattr(containerd, "look", look)
+    assert containerd.left_of("", ["0"], patience=0) == {"0": "running"}
+    assert containerd.left_of("", [*"01234", "left"], patience=15) == stays
+    assert clock.now == 10 * step + (15 if stays else 0)
+
+
+def test_a_container_that_restarts_for_ever_is_left(monkeypatch):
+    clock = Clock(monkeypatch)
+    states = ["running", "stopped"] * 10
+    monkeypatch.setattr(containerd, "look", lambda _address, _patience: {"a": states[int(clock.now)]})
+    assert list(containerd.left_of("", ["a"], patience=15)) == ["a"]
 
 
 @pytest.mark.parametrize("order", [1, -1])
