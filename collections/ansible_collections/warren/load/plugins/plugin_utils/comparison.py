@@ -160,7 +160,10 @@ def _objectives(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[Row]:
             style = "fail" if verdicts[1] == "fail" else "pass"
         old, now = (_value(entry, str(shown["unit"])) for entry in pair)
         signs = " → ".join(SIGNS.get(verdict, _GONE) for verdict in verdicts)
-        texts = [value_text({**shown, "value": value}) for value in (old, now)]
+        texts = [
+            value_text({**shown, "value": value, "at_least": entry and entry.get("at_least")})
+            for entry, value in zip(pair, (old, now), strict=True)
+        ]
         percent = "≈" if _within(*pair) else _percent(old, now)
         yield Row(clean(shown["label"]), texts[0], texts[1], _change(old, now), percent, signs, style)
 

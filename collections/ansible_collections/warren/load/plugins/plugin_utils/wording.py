@@ -26,7 +26,13 @@ def value_text(entry: t.Mapping[str, t.Any]) -> str:
     value, unit = entry.get("value"), str(entry.get("unit", ""))
     if not isinstance(value, (int, float)):
         return "–"
-    return number(value) if _dimension(unit) == "count" else quantity(value, unit)
+    text = number(value) if _dimension(unit) == "count" else quantity(value, unit)
+    for limit in (entry.get("limits") or {}).values():
+        if value != limit and number(value) == number(limit):  # "5 s" could not pass "< 5"
+            digits = next((digits for digits in range(1, 9) if round(value, digits) != round(limit, digits)), 9)
+            text = text.replace(number(value), f"{value:.{digits}f}", 1)
+            break
+    return f"≥ {text}" if entry.get("at_least") else text
 
 
 def worth_text(entry: t.Mapping[str, t.Any]) -> str:

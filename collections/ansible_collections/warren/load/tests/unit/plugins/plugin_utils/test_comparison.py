@@ -177,3 +177,9 @@ def test_runs_of_different_services_files_differ(runs):
     for run, digest in zip(runs, "ab", strict=True):
         run["measurements"]["create"]["workload"] = digest
     assert compare(*runs).differences == ["Not the same services file: a, now b."]
+
+
+def test_a_lower_bound_is_marked_in_its_run_only(runs):
+    objective(runs[1], "manager-memory")["at_least"] = True
+    found = row(compare(*runs), "Manager memory")
+    assert (found.base, found.new) == ("61.4 MB", "≥ 61.4 MB")
