@@ -24,7 +24,7 @@ DOCUMENTATION:
       description: RV(warren.load.recovery#module:measurements). Without it nothing is said of workers.
       type: dict
     role:
-      description: Whom the faults were meant for, C(leader), C(follower) or C(worker).
+      description: The role that the faults were meant for, C(leader), C(follower) or C(worker).
       type: str
       default: ""
     generator:

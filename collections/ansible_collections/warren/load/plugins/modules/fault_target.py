@@ -3,13 +3,13 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Choose whom a fault hits."""
+"""Choose the target of a fault."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: fault_target
-short_description: Choose by its role whom a fault is to hit
+short_description: Choose the target of a fault by its role
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:

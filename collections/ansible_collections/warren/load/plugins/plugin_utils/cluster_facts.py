@@ -317,7 +317,7 @@ def derive(public: Public, around: Surroundings) -> dict[str, t.Any]:
     found: dict[str, t.Any] = next((node["labels"] for node in running if node["labels"].get("role") == "manager"), {})
     fleet: dict[str, t.Any] = next((node["labels"] for node in running if "workers" in node["labels"]), {})
     found = found | {name: fleet[name] for name in ("workers", "workers_apart") if name in fleet}
-    # Whom a fault run hits, if this is one: its sandbox has somebody to take over, and workers that can fail alone.
+    # The role that a fault hits, if any. The sandbox then needs a successor, and workers that can fail alone.
     victim = public.text("warren_load_fault_target")
     if victim:
         victim = public.choice("warren_load_fault_target", CHOICES["warren_load_fault_target"], "leader")

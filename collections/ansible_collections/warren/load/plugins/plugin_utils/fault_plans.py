@@ -120,9 +120,9 @@ def recovering(fault: dict[str, t.Any], factor: float, scheduling: float) -> tup
 
 
 def what(fault: dict[str, t.Any]) -> str:
-    """The fault in words, for the plan: whom, what, when and for how long."""
-    whom = {"leader": "who leads by then", "follower": "a follower", "worker": "the worker that holds most containers"}
-    one = whom[fault["role"]]
+    """The fault in words, for the plan: kind, target, start and duration."""
+    targets = {"leader": "the leader", "follower": "a follower", "worker": "the worker that holds most containers"}
+    one = targets[fault["role"]]
     if fault["count"] > 1:
         one = f"{fault['count']} {fault['role']}s, one after another"
     lasts = "for good" if fault["kind"] in FATAL else f"for {fault['seconds']:g} s"
@@ -150,8 +150,8 @@ def meaning(fault: dict[str, t.Any]) -> list[str]:
         )
     if fault["kind"] in FATAL:
         found.append(
-            "Who is killed comes back at the end of the run if the cluster is ours and stays: a manager joins again "
-            "with a clean directory, and workers start again."
+            "If these playbooks started the cluster and it stays up, the run repairs it at the end: a killed manager "
+            "joins again with a clean directory, and workers restart."
         )
     else:
         found.append(
@@ -197,7 +197,7 @@ def candidates(
 
 
 def unfair(fault: dict[str, t.Any], generator: str) -> t.Iterator[str]:
-    """A sentence if the load would be hit with whom the fault is for: it would be the generator that is measured."""
+    """A sentence if the fault would also hit the generator: the run would then measure the generator."""
     names = [one["name"] for one in fault["candidates"] if one["host"] == generator]
     if names and fault["kind"] in OF_THE_HOST and not fault["anyway"]:
         yield (

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The way to a manager: what its port speaks, whom it proves to be, and the gRPC channel to it."""
+"""The way to a manager: its protocol, its identity, and the gRPC channel to it."""
 
 from __future__ import annotations
 

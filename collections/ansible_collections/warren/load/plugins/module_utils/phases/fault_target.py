@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whom a fault hits: chosen by role when the time has come, and refused where the cluster would not recover."""
+"""The target of a fault: chosen by role when the fault is due, and refused where the cluster would not recover."""
 
 from __future__ import annotations
 
@@ -70,7 +70,7 @@ class Choice:
 
 
 def choose(found: Mapping[str, t.Any], options: Options) -> Choice:
-    """Whom to hit, from what cluster_info.look() found; ValueError where there is nobody of the role."""
+    """The target, from what cluster_info.look() found; ValueError where there is nobody of the role."""
     choice = _worker(found, options) if options.role == "worker" else _manager(found, options)
     if options.anyway:
         return Choice(choice.targets, [], [*choice.refusals, *choice.notes])

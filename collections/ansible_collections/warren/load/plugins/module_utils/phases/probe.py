@@ -29,6 +29,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine import calls as
 from ansible_collections.warren.load.plugins.module_utils.engine.audit import Audit
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import collected
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into, lines
+from ansible_collections.warren.load.plugins.module_utils.objectives.units import many
 from ansible_collections.warren.load.plugins.module_utils.stats.outages import blindness, outages, resolution, terms
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 
@@ -192,7 +193,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 views.see(clock() - start, line.name, reply)
 
         def progress(done: int) -> None:
-            reporter.progress(done, rounds * width, "probes", f"{done} probes of {len(managers)} managers")
+            reporter.progress(done, rounds * width, "probes", f"{done} probes of {many(len(managers), 'manager')}")
 
         # Spread over the period: no two are sent at the same time.
         offsets = [index / (options.rate * width) for index in range(rounds * width)]

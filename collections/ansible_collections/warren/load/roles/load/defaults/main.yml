@@ -51,19 +51,19 @@ load_fault_refused: "{{ (load_fault_refusals + ['']) | first if load_cluster.fau
 load_fault_refusals: >-
   {{ groups['all'] | map('extract', hostvars) | selectattr('load_fault_asked', 'defined') | map(attribute='load_fault_asked')
      | map(attribute='results', default=[]) | flatten(levels=1) | selectattr('reason', 'defined') | map(attribute='reason') | select | list }}
-# Who is dead, and what became of him.
+# The processes that were killed, and what became of them.
 load_killed: >-
   {{ (hostvars['faults'] | default({})).load_fault_rows | default([]) | selectattr('kind', 'equalto', 'kill') | map(attribute='target') | list }}
 load_restore_trouble: >-
   {{ groups['all'] | map('extract', hostvars) | selectattr('bring_up_trouble', 'defined') | map(attribute='bring_up_trouble') | first | default('') }}
 load_fault_notes: >-
-  {{ (['The workers were started again, so that all work for who leads now.']
+  {{ (['The workers were restarted to connect them to the current leader.']
       if load_restores | default(false) and load_cluster.fault.role != 'worker' and load_restore_trouble == '' else []) if load_killed | length == 0
      else [load_killed | join(' and ') ~ ' could not be brought back: ' ~ load_restore_trouble
            ~ ' Run playbook cluster-up with -e wipe=true.'] if load_restores | default(false) and load_restore_trouble
      else [load_killed | join(' and ') ~ (' runs' if load_killed | length == 1 else ' run') ~ ' again'
            ~ (', joined again with a clean directory under the old name' if load_cluster.fault.role != 'worker' else '')
-           ~ ', and all workers work for who leads now.']
+           ~ ', and all workers are connected to the current leader.']
           if load_restores | default(false)
      else [load_killed | join(' and ') ~ (' was' if load_killed | length == 1 else ' were')
            ~ (' not brought back, as the cluster was made for this run and ends with it.' if load_cluster.ours

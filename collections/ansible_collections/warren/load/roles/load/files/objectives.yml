@@ -681,7 +681,7 @@
 
 - id: wrong-target
   label: Wrong target
-  sentence: Whom the fault hit was the leader at that moment.
+  sentence: The fault hit the manager that was the leader at that moment.
   source: "load testing guide, Raft Consensus Under Load: kill leader"
   statistic: count
   path: failover.wrong_target
@@ -701,6 +701,7 @@
   source: "Warren's docs/raft-tuning.md: failover 2-3 s; test/e2e/ha_failover_test.go: at most 10 s"
   statistic: max
   path: failover.election
+  samples: elections
   unit: s
   direction: below
   inclusive: true
@@ -720,6 +721,7 @@
   source: "Warren's docs/raft-tuning.md and docs/e2e-validation.md: failover below 10 s, 2-3 s claimed; measured 1.0 s"
   statistic: max
   path: failover.write_outage
+  samples: outages
   unit: s
   direction: below
   inclusive: true
@@ -750,6 +752,7 @@
   source: "facts of Warren: reads are local on any manager; Warren's docs/concepts/high-availability.md"
   statistic: max
   path: failover.read_outage
+  samples: outages
   unit: s
   direction: below
   inclusive: true
@@ -785,6 +788,7 @@
   source: "Warren's reconciler: no heartbeat for 30 s, looked at every 10 s, so 30 to 40 s"
   statistic: max
   path: loss.detection
+  samples: workers
   timers: 30
   unit: s
   direction: below
@@ -807,6 +811,7 @@
   source: "Warren's timers: 30 to 53 s after the loss; more for what the scheduler takes at this scale"
   statistic: max
   path: loss.restored
+  samples: services
   timers: 30
   unit: s
   direction: below

@@ -75,9 +75,9 @@ def test_what_is_done_all_the_same():
 
 def test_the_plan_says_what_will_be():
     plan, _errors = planned()
-    assert what(plan) == "kill of who leads by then, 30 s after the first create, for good"
+    assert what(plan) == "kill of the leader, 30 s after the first create, for good"
     assert "Workers stay with the manager that they know" in meaning(plan)[0]
-    assert "a manager joins again with a clean directory" in meaning(plan)[1]
+    assert "a killed manager joins again with a clean directory" in meaning(plan)[1]
     assert recovering(plan, 1.0, 1.0) == (30.0, 59.0)
     rolling, _errors = planned("worker", 5, count=3, seconds=15)
     assert (rolling["last"], recovering(rolling, 1.0, 1.0)[0]) == (90.0, 30.0)
