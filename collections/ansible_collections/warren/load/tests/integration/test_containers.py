@@ -147,7 +147,10 @@ def test_images_that_do_not_run_beside_the_containers_of_others(plays: Plays, ho
     assert "on worker-1 ended with exit code 1" in plays.run("load-small", code=2, warren_load_await_deadline=30)
     assert verdicts(plays, "containers-running", "containers-died", "left-on-hosts") == ["fail", "fail", "pass"]
 
-    assert "no known run: nobodys running. Run this playbook with -e orphans=remove" in plays.run("cleanup")
+    # Containers of the crash loop that came and went between two phases are listed, too.
+    said = plays.run("cleanup")
+    assert [one for one, state in container_worlds.orphans(said).items() if state == "running"] == ["nobodys"]
+    assert "Run this playbook with -e orphans=remove" in said
     assert running() == sorted([*theirs, "nobodys"])
     plays.run("cleanup", orphans="remove")
     assert running() == theirs

@@ -39,7 +39,8 @@ def test_a_burst_on_a_sound_cluster(sandbox: Sandbox) -> None:
 
 
 def test_a_burst_is_told_tick_by_tick_and_a_late_scheduler_is_found(sandbox: Sandbox) -> None:
-    run = sandbox.play("scheduler-burst", **FEW, warren_load_defects="late-schedule=12")
+    # The delay alone misses all three limits, on a machine of any speed.
+    run = sandbox.play("scheduler-burst", **FEW, warren_load_defects="late-schedule=16")
     assert run.rc == 2
     assert sandbox.processes() == {}
 
@@ -54,7 +55,8 @@ def test_a_burst_is_told_tick_by_tick_and_a_late_scheduler_is_found(sandbox: San
     assert {name for row in scheduler["rows"] for name in row["nodes"]} == {"worker-1"}
     assert results["measurements"]["cleanup"]["containers_left"] == 0
     verdicts = {row["id"]: row["verdict"] for row in results["judgement"]["objectives"]}
-    assert [name for name, verdict in verdicts.items() if verdict == "fail"] == ["schedule-p95", "schedule-rate"]
+    failed = [name for name, verdict in verdicts.items() if verdict == "fail"]
+    assert failed == ["schedule-p95", "schedule-rate", "start-p99"]
     assert any("more than one scheduler tick" in found["sentence"] for found in results["findings"])
     assert "api-latency-p99" not in verdicts
     assert "latency" not in {phase["name"] for phase in results["run"]["phases"]}

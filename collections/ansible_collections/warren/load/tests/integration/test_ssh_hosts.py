@@ -107,6 +107,7 @@ def test_real_containers_are_watched_and_removed_as_root(ssh_hosts: SshHosts) ->
         "warren_load_image_archive": str(container_worlds.write_image(ssh_hosts.folder / "image.tar", "exit 3")),
         "warren_load_clock_factor": 10,
         "warren_load_latency_seconds": 1,
+        "warren_load_latency_calls": 10,
         "services": 2,
         "replicas": 2,
     }
@@ -118,7 +119,10 @@ def test_real_containers_are_watched_and_removed_as_root(ssh_hosts: SshHosts) ->
     assert (told["hosts"], told["silent_hosts"]) == (["worker-1"], 0)
     assert told["died"] >= 4
     ctr = "ctr --namespace warren containers list --quiet"
-    left = ssh_hosts.run("worker-1", ctr).split()
+    there = set(ssh_hosts.run("worker-1", ctr).split())
+    # A record that came and went between two phases is in no journal. Its container is an orphan.
+    journal = (ssh_hosts.folder / "results/latest/samples/journal.jsonl").read_text()
+    left = {one for one in there if one in journal}
     assert told["left"] == told["left_stopped"] == len(left) >= 4
 
     assert (
@@ -126,5 +130,6 @@ def test_real_containers_are_watched_and_removed_as_root(ssh_hosts: SshHosts) ->
     )
     said = " ".join(ssh_hosts.play("cleanup", **settings, orphans="remove").split())
     assert f"Earlier runs left 0 running and {len(left)} stopped containers; 0 remain." in said
-    assert "These containers belong to no service and no known run: one stopped. They are being removed." in said
+    assert container_worlds.orphans(said) == dict.fromkeys({"one"} | (there - left), "stopped")
+    assert "They are being removed." in said
     assert ssh_hosts.run("worker-1", f"{ctr}; ps -C containerd-shim -o args=") == ""

@@ -70,6 +70,12 @@ def start_containerd(hosts: Hosts, host: str) -> None:
     )
 
 
+def orphans(said: str) -> dict[str, str]:
+    """The state of each container that playbook cleanup lists as unknown; ``said`` is its output in one line."""
+    (listed,) = re.findall(r"These containers belong to no service and no known run: (.*?)\. ", said)
+    return dict(re.findall(r"(\S+) (running|stopped)", listed))
+
+
 class Plays:
     """Runs the repository's playbooks on a test's own hosts."""
 
