@@ -22,6 +22,7 @@ import json
 import multiprocessing
 import os
 import re
+import shlex
 import signal
 import time
 import typing as t
@@ -224,6 +225,16 @@ class ProgressAction(ReachingAction):
             raise
         except AnsibleConnectionFailure as error:
             return self._failure(unreached(error))
+
+    def _configure_module(self, *args: t.Any, **words: t.Any) -> tuple[t.Any, str]:
+        """Start a Python whose path needs quoting through sh: ansible-core 2.19 splits that path in async tasks."""
+        built, path = super()._configure_module(*args, **words)
+        python = (built.shebang or "").removeprefix("#!")
+        if self._task.async_val and shlex.quote(python) != python:
+            # sh runs these lines, and Python reads them as a string. pip's scripts start in the same way.
+            head = f"#!/bin/sh\n''':'\nexec {shlex.quote(python)} \"$0\" \"$@\"\n'''\n"
+            built = dataclasses.replace(built, shebang="#!/bin/sh", b_module_data=head.encode() + built.b_module_data)
+        return built, path
 
     def _follow(self, work_dir: str, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         limit = _seconds(self._task.args.get("deadline")) + GRACE
