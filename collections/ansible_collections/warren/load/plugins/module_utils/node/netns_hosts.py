@@ -218,8 +218,12 @@ def overlap(wanted: str, interfaces: list[dict[str, Any]], routes: list[dict[str
             used = f"{address['local']}/{address['prefixlen']}"
             if interface.get("ifname") != own and network.overlaps(ipaddress.ip_network(used, strict=False)):
                 return f"interface {interface.get('ifname')} ({used})"
+    names = {interface.get("ifname") for interface in interfaces}
     for route in routes:
-        if route.get("dst", "default") != "default" and route.get("dev") != own:
+        device = route.get("dev", "")
+        # ip shows the index of an interface that has just been removed. Its routes go with it.
+        gone = device not in names and re.fullmatch(r"if\d+", device)
+        if route.get("dst", "default") != "default" and device != own and not gone:
             used = route["dst"]
             if network.overlaps(ipaddress.ip_network(used, strict=False)):
                 return f"the route to {used} over {route.get('dev', 'another machine')}"

@@ -55,6 +55,8 @@ def test_a_range_that_is_too_small_is_said() -> None:
         ([("wl-us", "10.9.255.254", 16)], [{"dst": "10.9.0.0/16", "dev": "wl-us"}], ""),
         ([("eth0", "10.8.0.1", 16)], [{"dst": "default", "dev": "eth0"}], ""),
         ([], [{"dst": "10.9.7.1", "dev": "tun0"}], "the route to 10.9.7.1 over tun0"),
+        ([], [{"dst": "10.9.0.0/16", "dev": "if1024"}], ""),  # its interface went while ip listed the routes
+        ([("if1", "10.8.0.1", 16)], [{"dst": "10.9.7.1", "dev": "if1"}], "the route to 10.9.7.1 over if1"),
         ([], [{"dst": "10.0.0.0/8", "gateway": "192.0.2.1"}], "the route to 10.0.0.0/8 over another machine"),
     ],
 )

@@ -1,0 +1,3 @@
+---
+bugfixes:
+  - netns_hosts - the route of an interface that is being removed no longer counts as a range in use.
