@@ -23,7 +23,6 @@ from ansible_collections.warren.load.plugins.module_utils.node import evidence, 
 
 pid, pipe = int(sys.argv[1]), sys.argv[2]
 place = log_lines.place(None, pid, "manager")
-begin = log_lines.mark(place)
 
 def say(*lines):
     with open(pipe, "w") as stream:
@@ -31,6 +30,14 @@ def say(*lines):
     while lines[-1].encode() not in log_lines.tail(place, 1 << 20):
         pass
 
+say("started")
+# The last entry at the mark is another program's.
+subprocess.run(["systemd-cat", "--identifier=echo", "echo", pipe, "other"], check=True)
+while f"{pipe} other" not in subprocess.check_output([*journal.READ, "--identifier=echo", "--lines=9"], text=True):
+    pass
+begin = log_lines.mark(place)
+unused = log_lines.mark("journal:never-logged.service")
+assert log_lines.since(log_lines.Mark(place, [], unused.cursor)).first["error"] == "Scheduler error: before"
 say("Scheduler error: one", "2026-11-23T15:12:05Z WRN slow")
 subprocess.run(["journalctl", "--rotate"], check=True)
 say("API server error: bind: address already in use")

@@ -22,6 +22,7 @@ PREFIX = "journal:"
 OF_GUIDE = f"{PREFIX}warren.service"  # Warren's own guide calls it so
 READ = ("journalctl", "--quiet", "--no-pager", "--output=cat")
 CURSOR = re.compile(r"^-- cursor: (\S+)$", re.MULTILINE)
+START = "start"  # in place of a cursor: before the first entry
 PATIENCE = 20.0  # seconds: the first look at a large journal takes its time
 
 
@@ -47,17 +48,22 @@ def has(where: str) -> bool:
     return commands.output([*READ, f"--unit={where[len(PREFIX) :]}", "--lines=1"], PATIENCE) != ""
 
 
-def cursor() -> str:
-    """Where the journal stands now; empty where we may not read it."""
-    found = CURSOR.search(commands.output([*READ, "--lines=1", "--show-cursor"], PATIENCE))
-    return found[1] if found else ""
+def cursor(where: str) -> str:
+    """The cursor of the unit's last entry; START if it has none, and empty where we may not read the journal.
+
+    After the cursor of another unit's entry, journalctl 252 skips the first entry of this one.
+    """
+    last = [*READ, "--lines=1", "--show-cursor"]
+    if found := CURSOR.search(commands.output([*last, f"--unit={where[len(PREFIX) :]}"], PATIENCE)):
+        return found[1]
+    return START if CURSOR.search(commands.output(last, PATIENCE)) else ""
 
 
 @contextmanager
 def reading(where: str, after: str = "", lines: int = 0) -> Iterator[IO[bytes]]:
     """What the unit logged after the cursor, or its last ``lines``. Rotated files are read, too. OSError."""
     words = [*READ, f"--unit={where[len(PREFIX) :]}"]
-    words += [f"--after-cursor={after}"] if after else []
+    words += [f"--after-cursor={after}"] if after not in ("", START) else []
     words += [f"--lines={lines}"] if lines else []
     # A log of a long run is too long to hold.
     with subprocess.Popen(  # pylint: disable=ansible-bad-function

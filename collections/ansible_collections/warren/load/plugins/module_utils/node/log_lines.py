@@ -121,7 +121,7 @@ def place(log_file: str | None, pid: int | None, kind: str) -> str | None:
 def mark(path: str) -> Mark:
     """Where the log stands now; ``path`` may be a place in the journal."""
     if path.startswith(journal.PREFIX):
-        return Mark(path, [], journal.cursor())
+        return Mark(path, [], journal.cursor(path))
     held = []
     for file in rotated(path):
         with contextlib.suppress(OSError, EOFError, zlib.error):
