@@ -35,7 +35,7 @@ help:
 	@echo "make load-medium  load-large, load-massive: the same with more; make load-custom ARGS='-e services=500 -e replicas=5'"
 	@echo "make setup        only set up .venv"
 	@echo "make check        lint and unit tests, for the work at hand (4 minutes on 2 cores)"
-	@echo "make test         all tests (about 20 minutes on 2 cores)"
+	@echo "make test         all tests (19 to 25 minutes on 2 cores)"
 	@echo "make test ONLY=unit,molecule   some of them: $(AREAS) second-leg"
 	@echo "make contract WARREN_BINARY=PATH   the contract suite against the real Warren program"
 	@echo "make test-long    what takes too long for make test"
