@@ -45,7 +45,7 @@ def place(pid: int) -> str | None:
 
 def has(where: str) -> bool:
     """Whether the journal holds anything of the unit."""
-    return commands.output([*READ, f"--unit={where[len(PREFIX) :]}", "--lines=1"], PATIENCE) != ""
+    return commands.output([*READ, _unit_option(where), "--lines=1"], PATIENCE) != ""
 
 
 def cursor(where: str) -> str:
@@ -54,7 +54,7 @@ def cursor(where: str) -> str:
     After the cursor of another unit's entry, journalctl 252 skips the first entry of this one.
     """
     last = [*READ, "--lines=1", "--show-cursor"]
-    if found := CURSOR.search(commands.output([*last, f"--unit={where[len(PREFIX) :]}"], PATIENCE)):
+    if found := CURSOR.search(commands.output([*last, _unit_option(where)], PATIENCE)):
         return found[1]
     return START if CURSOR.search(commands.output(last, PATIENCE)) else ""
 
@@ -62,7 +62,7 @@ def cursor(where: str) -> str:
 @contextmanager
 def reading(where: str, after: str = "", lines: int = 0) -> Iterator[IO[bytes]]:
     """What the unit logged after the cursor, or its last ``lines``. Rotated files are read, too. OSError."""
-    words = [*READ, f"--unit={where[len(PREFIX) :]}"]
+    words = [*READ, _unit_option(where)]
     words += [f"--after-cursor={after}"] if after not in ("", START) else []
     words += [f"--lines={lines}"] if lines else []
     # A log of a long run is too long to hold.
@@ -78,3 +78,7 @@ def reading(where: str, after: str = "", lines: int = 0) -> Iterator[IO[bytes]]:
 def shown(where: str) -> str:
     """A place as a person would look there."""
     return f"journalctl -u {where[len(PREFIX) :]}" if where.startswith(PREFIX) else where
+
+
+def _unit_option(where: str) -> str:
+    return f"--unit={where[len(PREFIX) :]}"
