@@ -45,7 +45,7 @@ options:
     default: false
   patience:
     description:
-      - Seconds that Warren gets to end or delete the next of them itself. It takes up to 15.
+      - Seconds without progress after which the module stops waiting for Warren to remove them. Warren needs up to 15.
       - With O(pull), how long that may take.
     type: float
     default: 0
