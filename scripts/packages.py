@@ -28,6 +28,7 @@ ROOT = Path(__file__).resolve().parent.parent
 COLLECTION = "collections/ansible_collections/warren/load"
 CONSTRAINTS = ROOT / "constraints.txt"
 OLDEST_PYTHON = "3.11"
+OLDEST_ON_HOSTS = "3.10"
 # ansible-core imports what current versions of cryptography warn about, in every run.
 NO_WARNING = 'import warnings; warnings.filterwarnings("ignore", "DSA is deprecated")\n'
 OTHER_HASH = re.compile(r"Hash mismatch|DO NOT MATCH THE HASHES")
@@ -98,18 +99,26 @@ def install_uv(pip: list[str]) -> bool:
 
 def update(uv: list[str], env: dict[str, str]) -> int:
     """Writes constraints.txt, and of that what the collection copies to hosts."""
-    command = [*uv, "pip", "compile", "--quiet", "--universal", "--python-version", OLDEST_PYTHON, "--upgrade"]
+    command = [*uv, "pip", "compile", "--quiet", "--upgrade"]
     # By then a version that does harm is mostly known and withdrawn, and mirrors have the others.
     command += ["--exclude-newer", "7 days"]
     command += ["--generate-hashes", "--no-annotate", "--custom-compile-command", "make constraints"]
     tests = [f"{COLLECTION}/tests/{name}requirements.txt" for name in ("", "lint-")]
-    code = subprocess.call([*command, "--output-file", str(CONSTRAINTS), "requirements.txt", *tests], cwd=ROOT, env=env)
+    everything = ["--universal", "--python-version", OLDEST_PYTHON, "--output-file", str(CONSTRAINTS)]
+    code = subprocess.call([*command, *everything, "requirements.txt", *tests], cwd=ROOT, env=env)
+    return code or pin_host_libraries(command, env)
+
+
+def pin_host_libraries(command: list[str], env: dict[str, str]) -> int:
+    """Writes libraries.txt: the tested versions of what hosts need, and dependencies that suit every host's Python."""
     # The others of its requirements are a controller's.
     own = (ROOT / COLLECTION / "requirements.txt").read_text(encoding="utf-8")
-    copied = "".join(re.findall(r"^(?!#|ansible|junit).*\n", own, re.MULTILINE))
+    names = "|".join(re.findall(r"^(?!ansible|junit)[\w-]+", own, re.MULTILINE))
+    copied = "\n".join(re.findall(rf"^(?:{names})==\S+", CONSTRAINTS.read_text(encoding="utf-8"), re.MULTILINE))
     file = f"{COLLECTION}/roles/generator/files/libraries.txt"
-    command += ["--constraint", str(CONSTRAINTS), "--output-file", file, "-"]
-    return code or subprocess.run(command, cwd=ROOT, env=env, input=copied, text=True, check=False).returncode
+    # Not --universal: pip evaluates markers with the controller's Python, not the host's.
+    options = ["--python-version", OLDEST_ON_HOSTS, "--output-file", file, "-"]
+    return subprocess.run([*command, *options], cwd=ROOT, env=env, input=copied, text=True, check=False).returncode
 
 
 def main(arguments: list[str]) -> int:

@@ -25,11 +25,14 @@ CreateTLSCertificate DeleteTLSCertificate GetTLSCertificate ListTLSCertificates
 _NOT_IN_TASKS = frozenset(_SINCE_V1_1.split())
 
 
-class Dialect(enum.StrEnum):
+class Dialect(str, enum.Enum):
     """``tasks``: plaintext servers before v1.1; ``containers``: v1.1 and later, TLS on the API port."""
 
     TASKS = "tasks"
     CONTAINERS = "containers"
+
+    def __str__(self) -> str:
+        return str(self.value)
 
     def wire_name(self, method: str) -> str:
         """The name a server of this dialect gives to ``method`` (canonical): ListContainers is ListTasks in `tasks`."""

@@ -195,7 +195,7 @@ class Connection(asyncio.Protocol):
         self.transport.write(
             b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
             + frame(SETTINGS, 0, 0, b"".join(_SETTING.pack(*setting) for setting in settings))
-            + frame(WINDOW_UPDATE, 0, 0, (WINDOW_GIVEN - WINDOW_DEFAULT).to_bytes(4))
+            + frame(WINDOW_UPDATE, 0, 0, (WINDOW_GIVEN - WINDOW_DEFAULT).to_bytes(4, "big"))
         )
 
     def connection_lost(self, exc: Exception | None) -> None:
@@ -230,7 +230,7 @@ class Connection(asyncio.Protocol):
             self._read(data)
         except Exception as error:  # whatever it was: what follows can no longer be told apart
             if self.transport:
-                self.transport.write(frame(GOAWAY, 0, 0, bytes(4) + PROTOCOL_ERROR.to_bytes(4)))
+                self.transport.write(frame(GOAWAY, 0, 0, bytes(4) + PROTOCOL_ERROR.to_bytes(4, "big")))
             self.end(f"the server does not keep to HTTP/2 ({type(error).__name__}: {error})")
         self._flush()
 
@@ -295,7 +295,7 @@ class Connection(asyncio.Protocol):
         size = len(call.request.message)
         if size <= self._window and size <= self._stream_window and size <= FRAME_MAX:
             self._window -= size
-            self._out.append(stream.to_bytes(4).join(call.request.frames))
+            self._out.append(stream.to_bytes(4, "big").join(call.request.frames))
             if not self._flushing:
                 self._write()
         else:
@@ -354,7 +354,7 @@ class Connection(asyncio.Protocol):
     def _cancel(self, stream: int) -> None:
         """Tell the server that nobody waits for a call any more."""
         self._take(stream)
-        self._write(frame(RST_STREAM, 0, stream, CANCEL.to_bytes(4)))
+        self._write(frame(RST_STREAM, 0, stream, CANCEL.to_bytes(4, "big")))
 
     def expire(self, now: float) -> float:
         """End the calls whose deadline has passed or for which nobody waits; when the next one is due."""
@@ -372,7 +372,7 @@ class Connection(asyncio.Protocol):
             self._take(stream)
             if call is None:
                 return
-            self._write(frame(RST_STREAM, 0, stream, CANCEL.to_bytes(4)))
+            self._write(frame(RST_STREAM, 0, stream, CANCEL.to_bytes(4, "big")))
         else:
             del self.calls[stream]
         if self._waiting or self.why:
@@ -401,7 +401,7 @@ class Connection(asyncio.Protocol):
     def _acknowledge(self, received: int) -> None:
         self._unacknowledged += received
         if self._unacknowledged > WINDOW_GIVEN // 2:
-            self._write(frame(WINDOW_UPDATE, 0, 0, self._unacknowledged.to_bytes(4)))
+            self._write(frame(WINDOW_UPDATE, 0, 0, self._unacknowledged.to_bytes(4, "big")))
             self._unacknowledged = 0
 
     def _data(self, flags: int, stream: int, payload: bytes) -> None:
@@ -463,7 +463,7 @@ class Connection(asyncio.Protocol):
         call = self._take(stream)
         if call is None:
             return
-        code = int.from_bytes(payload)
+        code = int.from_bytes(payload, "big")
         name = _name(code)
         why = f"Received RST_STREAM with error code {code} ({name})"  # as gRPC says it
         if name == "REFUSED_STREAM":  # not begun (RFC 9113, 8.7)
@@ -505,9 +505,9 @@ class Connection(asyncio.Protocol):
 
     def _goaway(self, _flags: int, stream: int, payload: bytes) -> None:
         _demand(not stream and len(payload) >= 8, "a wrong GOAWAY")
-        last = int.from_bytes(payload[:4]) & STREAM_MAX
+        last = int.from_bytes(payload[:4], "big") & STREAM_MAX
         text = untrusted.line(payload[8:200].decode(errors="replace"))
-        code = _name(int.from_bytes(payload[4:8]))
+        code = _name(int.from_bytes(payload[4:8], "big"))
         self._close(f"the server closed the connection ({code}{text and ': '}{text})")
         for number in [number for number in reversed(self.calls) if number > last]:
             call = self._take(number)
@@ -516,7 +516,7 @@ class Connection(asyncio.Protocol):
         self._room()
 
     def _window_update(self, _flags: int, stream: int, payload: bytes) -> None:
-        more = int.from_bytes(payload)
+        more = int.from_bytes(payload, "big")
         if len(payload) != 4 or not 0 < more <= WINDOW_MAX:
             raise ValueError(f"a window that grows by {more} bytes")
         if stream:

@@ -16,6 +16,8 @@ import math
 import typing as t
 from collections import Counter, deque
 
+from ansible_collections.warren.load.plugins.module_utils.api import asyncio_compat
+
 from .call import Call, Request
 from .channel import Resolved, split_address, tls_context
 from .errors import Unreachable
@@ -128,7 +130,7 @@ class LeanClient:
         )
         socket = None
         try:
-            async with asyncio.timeout(CONNECT_TIMEOUT):
+            async with asyncio_compat.timeout(CONNECT_TIMEOUT):
                 socket, _protocol = await connection.loop.create_connection(lambda: protocol, host, port)
                 await connection.answered.wait()  # its settings limit what may be sent
             if connection.why:

@@ -18,7 +18,7 @@ _CLAIM = re.compile(rf"{PREFIX}({_RUN_ID})-claim")
 
 def new_run_id(now: datetime.datetime | None = None) -> str:
     """A new run id such as ``20261123-120102-4f1a``: UTC start time, and four hex digits against collisions."""
-    now = now or datetime.datetime.now(datetime.UTC)
+    now = now or datetime.datetime.now(datetime.timezone.utc)
     return f"{now:%Y%m%d-%H%M%S}-{secrets.token_hex(2)}"
 
 

@@ -16,6 +16,8 @@ import sys
 import time
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api import asyncio_compat
+
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Coroutine, Iterator
 
@@ -43,7 +45,8 @@ class Stop:
             await asyncio.sleep(0)
             return
         with contextlib.suppress(TimeoutError):
-            await asyncio.wait_for(self._event.wait(), seconds)
+            async with asyncio_compat.timeout(seconds):
+                await self._event.wait()
 
 
 def tighten_timers() -> bool:
@@ -90,5 +93,4 @@ def run(main: Callable[[Stop], Coroutine[t.Any, t.Any, T]]) -> T:
                 loop.remove_signal_handler(number)
 
     tighten_timers()
-    with asyncio.Runner(loop_factory=new_loop) as runner:
-        return runner.run(guarded())
+    return asyncio_compat.run(guarded(), new_loop)

@@ -22,7 +22,7 @@ from dataclasses import dataclass
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node import commands, process_table, programs, state_folder
 
-OLDEST = (3, 11)
+OLDEST = (3, 10)
 NAMES = ("python3", *(f"python3.{minor}" for minor in range(OLDEST[1], 20)))
 USUAL_PLACES = ("/usr/local/bin", "/usr/bin")  # which the PATH of a task need not have
 PATIENCE = 120.0  # seconds for the first import, which compiles

@@ -18,6 +18,7 @@ import time
 import typing as t
 from collections import Counter
 
+from ansible_collections.warren.load.plugins.module_utils.api import asyncio_compat
 from ansible_collections.warren.load.plugins.module_utils.api.client import decoded
 from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     DeadlineExceeded,
@@ -95,7 +96,8 @@ class Line:
     async def __aenter__(self) -> Line:
         self._opening = asyncio.create_task(self._open())
         with contextlib.suppress(TimeoutError):  # one that is down already is probed all the same
-            await asyncio.wait_for(asyncio.shield(self._opening), ATTEMPT_LIFE)
+            async with asyncio_compat.timeout(ATTEMPT_LIFE):
+                await asyncio.shield(self._opening)
         return self
 
     async def __aexit__(self, *_exc: object) -> None:
@@ -138,7 +140,7 @@ class Line:
     async def _attempt(self) -> None:
         client = LeanClient(*self._target)
         try:
-            async with asyncio.timeout(ATTEMPT_LIFE):
+            async with asyncio_compat.timeout(ATTEMPT_LIFE):
                 await client.open()
         except (WarrenError, OSError) as error:
             self._why = str(getattr(error, "details", "")) or self._why

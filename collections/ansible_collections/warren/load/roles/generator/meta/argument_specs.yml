@@ -7,7 +7,7 @@ argument_specs:
         there.
     options:
       generator_base_python:
-        description: Which Python of the host is used, by name or path. By default the first one that is 3.11 or newer.
+        description: Which Python of the host is used, by name or path. By default the first one that is 3.10 or newer.
         type: str
         default: ""
       generator_requirements:

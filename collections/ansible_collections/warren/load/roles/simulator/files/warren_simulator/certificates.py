@@ -91,7 +91,7 @@ class Authority:
 
     def __init__(self) -> None:
         self._key = _key()
-        now = datetime.datetime.now(datetime.UTC)
+        now = datetime.datetime.now(datetime.timezone.utc)
         self._root = (
             self._builder(ROOT_NAME, self._key, now, ROOT_LIFETIME)
             .add_extension(_usage(sign=True), critical=True)
@@ -123,7 +123,7 @@ class Authority:
         """A leaf with a new 2048-bit key; takes some tens of ms."""
         key = _key()
         builder = (
-            self._builder(common_name, key, datetime.datetime.now(datetime.UTC), LEAF_LIFETIME)
+            self._builder(common_name, key, datetime.datetime.now(datetime.timezone.utc), LEAF_LIFETIME)
             .add_extension(_usage(sign=False), critical=True)
             .add_extension(
                 x509.ExtendedKeyUsage([ExtendedKeyUsageOID.CLIENT_AUTH, ExtendedKeyUsageOID.SERVER_AUTH]),

@@ -22,6 +22,8 @@ import asyncio
 import contextlib
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api import asyncio_compat
+
 from .hollow import COMPLETE, FAILED, RUNNING, Behaviour, Held, HollowWorker
 
 if t.TYPE_CHECKING:
@@ -62,7 +64,8 @@ class Containerd:
     async def dial(self) -> None:
         """See that it answers."""
         try:
-            await asyncio.wait_for(self.ask("version"), DIAL)
+            async with asyncio_compat.timeout(DIAL):
+                await self.ask("version")
         except (RuntimeTrouble, TimeoutError) as error:
             raise RuntimeTrouble(
                 f"failed to initialize containerd runtime: failed to connect to containerd: failed to dial "

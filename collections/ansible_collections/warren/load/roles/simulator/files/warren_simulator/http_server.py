@@ -49,7 +49,7 @@ class Health:
     def _body(self, status: str, components: dict[str, str], text: str = "") -> dict[str, t.Any]:
         body: dict[str, t.Any] = {
             "status": status,
-            "timestamp": datetime.datetime.now(datetime.UTC).isoformat().replace("+00:00", "Z"),
+            "timestamp": datetime.datetime.now(datetime.timezone.utc).isoformat().replace("+00:00", "Z"),
             "components": components,
         }
         if text:

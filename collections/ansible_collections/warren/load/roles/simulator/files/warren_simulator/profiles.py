@@ -150,11 +150,15 @@ def heap_text() -> bytes:
     return ("\n".join(lines) + "\n").encode()
 
 
+def _name(code: types.CodeType) -> str:
+    return getattr(code, "co_qualname", code.co_name)  # Python 3.10 has no qualified names
+
+
 def _stack(frame: types.FrameType | None) -> Stack:
     stack: list[tuple[str, str, int]] = []
     while frame is not None and len(stack) < DEEPEST:
         code = frame.f_code
-        stack.append((code.co_qualname, code.co_filename, frame.f_lineno or 0))
+        stack.append((_name(code), code.co_filename, frame.f_lineno or 0))
         frame = frame.f_back
     return tuple(stack)
 
@@ -196,9 +200,7 @@ def _running(loop: asyncio.AbstractEventLoop) -> list[Stack]:
     me = threading.get_ident()
     stacks = [_stack(frame) for thread_id, frame in sys._current_frames().items() if thread_id != me]
     for task in asyncio.all_tasks(loop):
-        frames = [
-            (frame.f_code.co_qualname, frame.f_code.co_filename, frame.f_lineno or 0) for frame in task.get_stack()
-        ]
+        frames = [(_name(frame.f_code), frame.f_code.co_filename, frame.f_lineno or 0) for frame in task.get_stack()]
         stacks.append(tuple(reversed(frames)) or ((task.get_name(), "", 0),))
     return stacks
 

@@ -18,6 +18,7 @@ import secrets
 import struct
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api import asyncio_compat
 from ansible_collections.warren.load.plugins.module_utils.api.channel import split_address
 
 if t.TYPE_CHECKING:
@@ -236,7 +237,7 @@ class Network:
     async def find(self, address: str) -> str:
         """Connect to the manager on ``address`` and return its name; OSError if none has this cluster's key."""
         host, port = split_address(address)
-        async with asyncio.timeout(HANDSHAKE_TIMEOUT):
+        async with asyncio_compat.timeout(HANDSHAKE_TIMEOUT):
             _transport, link = await asyncio.get_running_loop().create_connection(
                 lambda: _Caller(self, address), host, port
             )

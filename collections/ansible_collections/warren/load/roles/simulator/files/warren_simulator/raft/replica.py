@@ -14,6 +14,8 @@ import sys
 import time
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api import asyncio_compat
+
 from .core import LEADER, Core
 from .messages import Appended, Voted, decode, encode
 from .network import Network, address_of
@@ -242,7 +244,7 @@ class Replica:
     async def joined(self, timeout: float) -> bool:
         """Wait until this manager is a member and has all earlier entries; False after ``timeout`` s."""
         try:
-            async with asyncio.timeout(timeout):
+            async with asyncio_compat.timeout(timeout):
                 await self._member.wait()
         except TimeoutError:
             return False

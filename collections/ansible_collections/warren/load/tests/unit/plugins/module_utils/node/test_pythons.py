@@ -35,7 +35,7 @@ def test_a_newer_python_has_another_name(tmp_path: Path, monkeypatch: pytest.Mon
     monkeypatch.setattr(pythons, "_version", pythons._asked)
     with pytest.raises(PythonError) as caught:
         pythons.find()
-    assert f"need Python 3.11 or newer, and {old} is Python 3.9 on " in str(caught.value)
+    assert f"need Python 3.10 or newer, and {old} is Python 3.9 on " in str(caught.value)
     newer = make_python(tmp_path, "python3.12", "3 12")
     assert pythons.find() == Python(newer, (3, 12))
     with pytest.raises(PythonError, match="and python4 is no Python on "):
