@@ -41,6 +41,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
     state_folder,
     supervision,
     systemd,
+    unmarked_state,
 )
 from ansible_collections.warren.load.plugins.module_utils.node.fault_kinds import Ask, FaultError, Kind
 
@@ -58,6 +59,7 @@ PARTS = (
     supervision,
     identity,
     state_folder,
+    unmarked_state,
     process_table,
     commands,
     systemd,

@@ -121,9 +121,16 @@ def read(path: str) -> Lock | None:
     try:
         with state_folder.reading(path) as stream:
             raw: Any = json.load(stream)
-        return Lock(**raw)
-    except (FileNotFoundError, NotADirectoryError, ValueError, TypeError):
+        return _migrated(raw) if "host" in raw else Lock(**raw)
+    except (FileNotFoundError, NotADirectoryError, ValueError, TypeError, KeyError):
         return None
+
+
+def _migrated(raw: dict[str, Any]) -> Lock:
+    """A lock of commit 2c78807, which named its machine by host name and had only the wall clock."""
+    if raw.pop("host") != socket.gethostname():
+        raw["pid"] = 0
+    return Lock(**raw, machine=process_table.machine(), clock=uptime() - (time.time() - raw["since"]))
 
 
 def acquire(path: str, lock: Lock, now: float, runs_dir: str | None = None, dead: str | None = None) -> str | None:

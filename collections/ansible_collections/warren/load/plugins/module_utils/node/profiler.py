@@ -31,6 +31,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
     standalone,
     state_folder,
     supervision,
+    unmarked_state,
 )
 
 # What the program is made of.
@@ -39,6 +40,7 @@ PARTS = (
     sampling,
     identity,
     state_folder,
+    unmarked_state,
     containerd,
     containers,
     process_table,

@@ -5,7 +5,8 @@
 
 Every way to such a folder leads through this module. It walks from the root by descriptors, so that nothing can be
 exchanged meanwhile. Once a folder has passed, no other user can change what its path leads to, and ordinary calls with
-that path are safe. A folder that was made here holds a marker, and only what has one is ever removed.
+that path are safe. A folder that was made here holds a marker, and only what has one is ever removed. One
+from before there were markers (see unmarked_state.py) gets its marker before the first change to it.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -22,6 +23,8 @@ import shutil
 import stat
 from contextlib import contextmanager
 from typing import IO, TYPE_CHECKING
+
+from ansible_collections.warren.load.plugins.module_utils.node import unmarked_state
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -86,6 +89,8 @@ def make(path: str, marked: bool = True) -> None:
     Raises StateFolderError, OSError.
     """
     os.close(_opened(path, make=True))
+    if marked:
+        _migrate(path)
     if marked and not _is_marked(path) and _holds_only_ours(path):
         write(os.path.join(path, MARKER), MARKER_TEXT)
 
@@ -97,11 +102,10 @@ def foreign(path: str) -> str:
 
 def made_here(path: str) -> bool:
     """Whether the folder, by its real path, or one that it lies in was made by this collection."""
-    place = asked = os.path.realpath(path)
-    while place != os.path.dirname(place):
-        if _is_marked(place):
-            return True
-        place = os.path.dirname(place)
+    asked = os.path.realpath(path)
+    # The markers again at the end: another task may have migrated the folder, and changed it, in the meantime.
+    if _in_marked(asked) or _unmarked_home(asked) or _in_marked(asked):
+        return True
     return _holds_only_ours(asked) and bool(os.listdir(asked))
 
 
@@ -116,6 +120,8 @@ def check_removal(path: str) -> None:
 def remove(path: str) -> None:
     """Remove a file, a link or a folder that was made here; nothing where none is. StateFolderError, OSError."""
     check_removal(path)
+    if os.path.lexists(path):
+        _migrate(os.path.dirname(path))  # what goes may be the proof that the rest is ours
     if os.path.isdir(path) and not os.path.islink(path):
         shutil.rmtree(path, ignore_errors=True)
         if os.path.lexists(path):
@@ -262,14 +268,44 @@ def _is_marked(path: str) -> bool:
     return os.path.isfile(os.path.join(path, MARKER))
 
 
+def _upwards(path: str) -> Iterator[str]:
+    """The folder and those above it, without the root."""
+    while path != os.path.dirname(path):
+        yield path
+        path = os.path.dirname(path)
+
+
+def _in_marked(path: str) -> bool:
+    return any(map(_is_marked, _upwards(path)))
+
+
+def _unmarked_home(path: str) -> str:
+    """The folder from before there were markers that ``path`` is, or lies in; empty if there is none."""
+    return next((place for place in _upwards(path) if unmarked_state.recognised(place, _is_ours)), "")
+
+
+def _migrate(path: str) -> None:
+    """Mark the folder from before there were markers that ``path`` is, or lies in. StateFolderError, OSError."""
+    real = os.path.realpath(path)
+    home = "" if _in_marked(real) else _unmarked_home(real)
+    if home and check(home):
+        write(os.path.join(home, MARKER), MARKER_TEXT)
+
+
+def _is_ours(entry: os.DirEntry[str]) -> bool:
+    """Whether it is a marked folder, a marker or our pins. OSError, ValueError."""
+    if entry.is_dir(follow_symlinks=False):
+        return _is_marked(entry.path)
+    return entry.name.startswith(MARKER) or (entry.name == PIN and _holds_pins(entry.path))
+
+
 def _holds_only_ours(path: str, depth: int = 2) -> bool:
     """Whether every file below a folder, but for our pins, is in a marked one: it was made on the way to those."""
     try:
         with os.scandir(path) as entries:
             return all(
-                _is_marked(entry.path) or (depth > 0 and _holds_only_ours(entry.path, depth - 1))
-                if entry.is_dir(follow_symlinks=False)
-                else entry.name.startswith(MARKER) or (entry.name == PIN and _holds_pins(entry.path))
+                _is_ours(entry)
+                or (depth > 0 and entry.is_dir(follow_symlinks=False) and _holds_only_ours(entry.path, depth - 1))
                 for entry in entries
             )
     except (OSError, ValueError):
