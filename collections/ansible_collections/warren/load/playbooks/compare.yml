@@ -1,5 +1,9 @@
 ---
 # Puts two runs side by side: -e base=<run id> -e new=<run id>, latest, previous or paths. Needs no cluster.
+- name: Check the inventory
+  ansible.builtin.import_playbook: _inventory.yml
+  vars: {settings_needs_hosts: false}
+
 - name: Compare two runs
   hosts: localhost
   strategy: ansible.builtin.linear

@@ -1,5 +1,9 @@
 ---
 # Removes hosts by the role of the inventory's provider.
+- name: Check the inventory
+  ansible.builtin.import_playbook: _inventory.yml
+  vars: {settings_needs_hosts: false}
+
 - name: Remove hosts
   hosts: localhost
   strategy: ansible.builtin.linear

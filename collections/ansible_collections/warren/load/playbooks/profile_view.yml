@@ -1,5 +1,9 @@
 ---
 # What a profile says, without Go: -e file=..., and as wanted view, function, base, diff_base, sample_type, rows. Needs no cluster.
+- name: Check the inventory
+  ansible.builtin.import_playbook: _inventory.yml
+  vars: {settings_needs_hosts: false}
+
 - name: Show what a profile says
   hosts: localhost
   strategy: ansible.builtin.linear

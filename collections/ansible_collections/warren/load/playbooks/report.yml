@@ -1,5 +1,9 @@
 ---
 # Regenerates the reports of a run: -e run=<run id>, latest or a path. Needs no cluster; of a run that was killed, its generator.
+- name: Check the inventory
+  ansible.builtin.import_playbook: _inventory.yml
+  vars: {settings_needs_hosts: false}
+
 - name: Print the report of a run again
   hosts: localhost
   strategy: ansible.builtin.linear

@@ -6,10 +6,31 @@
   gather_facts: false
   tags: [always]
   tasks:
-    - name: Check that no option leaves out the load
-      warren.load.new_run:
-        results_dir: "{{ warren_load_results_dir | default(omit, true) }}"
+    # A run that is refused or killed keeps these stats and this report.
+    - name: Publish the verdict error until there is another
+      ansible.builtin.set_stats:
+        aggregate: false
+        data:
+          warren_load: {verdict: error, green: false, run_id: "", results: ""}
       run_once: true
+      when: not ansible_check_mode
+
+    - name: Replace the results of the previous run
+      run_once: true
+      block:
+        - name: Check that no option leaves out the load
+          warren.load.new_run:
+            results_dir: "{{ warren_load_results_dir | default(omit, true) }}"
+        - &begin_junit
+          name: Write a pending JUnit report
+          warren.load._begin_junit:
+            results_dir: "{{ warren_load_results_dir | default(omit, true) }}"
+          register: load_junit
+      rescue:
+        - *begin_junit
+        - &refuse
+          name: Record why the run was refused
+          warren.load._fail:
 
 - name: Check the settings
   ansible.builtin.import_playbook: settings.yml
@@ -20,22 +41,26 @@
   gather_facts: false
   tags: [load]
   tasks:
-    - name: Check the conditions for the run
-      ansible.builtin.import_role:
-        name: warren.load.load
-        tasks_from: beforehand
-        rolespec_validate: false
+    - name: Prepare the run
+      block:
+        - name: Check the conditions for the run
+          ansible.builtin.import_role:
+            name: warren.load.load
+            tasks_from: beforehand
+            rolespec_validate: false
 
-    - name: Install the libraries of the generator
-      ansible.builtin.import_role:
-        name: warren.load.generator
-        rolespec_validate: false
+        - name: Install the libraries of the generator
+          ansible.builtin.import_role:
+            name: warren.load.generator
+            rolespec_validate: false
 
-    - name: Begin the run
-      ansible.builtin.import_role:
-        name: warren.load.load
-        tasks_from: begin
-        rolespec_validate: false
+        - name: Begin the run
+          ansible.builtin.import_role:
+            name: warren.load.load
+            tasks_from: begin
+            rolespec_validate: false
+      rescue:
+        - *refuse
 
 - name: Start the cluster if it is ours
   ansible.builtin.import_playbook: bring_up.yml

@@ -1,5 +1,8 @@
 ---
-# First in every playbook: checks the settings, and makes the sandbox's hosts where there is no inventory.
+# First in every playbook: checks inventory and settings, and makes the sandbox's hosts where there is no inventory.
+- name: Check the inventory
+  ansible.builtin.import_playbook: _inventory.yml
+
 - name: Check the settings
   hosts: localhost
   strategy: ansible.builtin.linear
@@ -63,7 +66,7 @@
   tags: [always]
   tasks:
     - name: Check that --limit includes generator and managers
-      ansible.builtin.fail:
+      warren.load._fail:
         msg: >-
           --limit {{ ansible_limit }} leaves out {{ settings_left_out[:3] | join(', ') }}{{ ' and others' if settings_left_out | length > 3 else '' }}, and
           no part of a cluster can be tested, started or stopped without its managers and the host that sends the load: leave out --limit.
@@ -88,7 +91,7 @@
       register: cluster_login
 
     - name: Check the user that tasks run as
-      ansible.builtin.fail:
+      warren.load._fail:
         msg: "{{ lookup('warren.load.cluster').refusals | join('\n') }}"
       run_once: true
       when: lookup('warren.load.cluster').refusals | length > 0

@@ -18,7 +18,7 @@ from ansible.release import __version__ as ansible_version
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import MARKS
-from ansible_collections.warren.load.plugins.plugin_utils import reports, unfinished
+from ansible_collections.warren.load.plugins.plugin_utils import pending_junit, reports, unfinished
 from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.fetching import fetch
 from ansible_collections.warren.load.plugins.plugin_utils.junit import MISSING, callback_writes
@@ -90,6 +90,8 @@ class ActionModule(ControllerAction):
             document = assemble(options, secrets)
             files, _again = _written(document, folder, junit=junit)
         try:
+            if "junit.xml" in files and not self.of_killed and (newest := pending_junit.path_of(task_vars)):
+                write(newest, (folder / "junit.xml").read_bytes())
             with whole(folder / "results.json"):
                 show(reports.screen_lines(document, folder))
         except ResultsError as error:

@@ -111,7 +111,7 @@ PHASE_OF = {
 """Module of this collection -> phase."""
 
 LOAD_ROLE = "warren.load.load"
-_VERDICT_ACTIONS = ("ansible.builtin.fail", "ansible.builtin.assert", "fail", "assert")
+_VERDICT_ACTIONS = ("ansible.builtin.fail", "ansible.builtin.assert", "fail", "assert", "_fail")
 _LONG = 10_000  # characters of one text
 
 
@@ -145,6 +145,9 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_play_start(self, play: t.Any) -> None:
         self._play = play
+
+    def v2_playbook_on_no_hosts_matched(self) -> None:
+        self._safely(self._find_folder)
 
     def v2_runner_on_start(self, host: t.Any, task: t.Any) -> None:
         self._safely(self._task_begins, host, task)
@@ -249,7 +252,7 @@ class CallbackModule(CallbackBase):
                 self._learn(action, data)
                 self._write()
             return
-        if ignore_errors:
+        if ignore_errors or data.get("reraised"):
             return
         red = [case.message for case in self._cases.values() if case.state in RED and case is not self._playbook]
         if action in _VERDICT_ACTIONS and red and (self._green is False or message in red):

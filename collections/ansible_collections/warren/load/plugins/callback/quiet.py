@@ -18,6 +18,38 @@ description:
 extends_documentation_fragment:
   - default_callback
   - result_format_callback
+options:
+  # Ansible's options with other defaults, so that this callback needs no further settings.
+  display_skipped_hosts:
+    description: Whether to show skipped tasks.
+    type: bool
+    default: false
+    env:
+      - name: ANSIBLE_DISPLAY_SKIPPED_HOSTS
+    ini:
+      - section: defaults
+        key: display_skipped_hosts
+    vars:
+      - name: ansible_display_skipped_hosts
+  check_mode_markers:
+    description: Whether to print C(DRY RUN) at the start and end of a run in check mode.
+    type: bool
+    default: true
+    env:
+      - name: ANSIBLE_CHECK_MODE_MARKERS
+    ini:
+      - section: defaults
+        key: check_mode_markers
+  result_format:
+    description: The format of task results.
+    type: str
+    default: yaml
+    choices: [json, yaml]
+    env:
+      - name: ANSIBLE_CALLBACK_RESULT_FORMAT
+    ini:
+      - section: defaults
+        key: callback_result_format
 requirements:
   - choosing it, C(stdout_callback = warren.load.quiet) in C(ansible.cfg)
 """
@@ -61,6 +93,8 @@ TALKING = tuple(
     )
 )
 COLOURS = re.compile(r"(\x1b\[[\d;]*m)")
+# Without `interpreter_python = auto_silent`, Ansible prints this once for every host.
+DISCOVERED = re.compile(r"\[WARNING\]: Host \S+ is using the discovered Python interpreter")
 SIGNS = (3.0, 10.0, 30.0)  # seconds after which a waiting task is named; then each minute
 FEW = 3  # hosts that are named; of more only the number is
 # What Ansible keeps beside a failure's own words, and what our tasks return for each other.
@@ -90,6 +124,8 @@ class CallbackModule(Default):
         show = self._display.display
 
         def display(msg: Any, *args: Any, **options: Any) -> None:
+            if DISCOVERED.search(str(msg)) and not self._display.verbosity:
+                return
             # Ansible's own colours stay; whatever else moves a terminal is of somebody else.
             parts = [part if part[:1] == "\x1b" else untrusted.lines(part) for part in COLOURS.split(str(msg))]
             show(self._secrets.out_of("".join(parts)), *args, **options)
@@ -220,6 +256,8 @@ class CallbackModule(Default):
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         self._ended(result)
         self._learn(result)
+        if result.result.get("reraised") and not self._display.verbosity:
+            return
         if self._display.verbosity or (result.task.loop and "results" in result.result):
             super().v2_runner_on_failed(result, ignore_errors)
             return

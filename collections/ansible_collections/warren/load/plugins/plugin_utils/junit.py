@@ -13,10 +13,12 @@ judged or not decided. Names are the same in every run: no numbers, no run id.
 from __future__ import annotations
 
 import dataclasses
+import os
 import re
 import sys
 import typing as t
 import xml.etree.ElementTree as ET
+from pathlib import Path
 
 from ansible import constants as C  # noqa: N812, Ansible's own name for it
 
@@ -44,6 +46,7 @@ STATES = ("passed", "skipped", "failure", "error")
 RED = ("failure", "error")
 
 _ILLEGAL = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\x7f-\x84\x86-\x9f\ud800-\udfff\ufdd0-\ufdef\ufffe\uffff]")
+_ATTACHMENT = re.compile(r"^\[\[ATTACHMENT\|.+\]\]$", re.MULTILINE)
 _STATE_OF_VERDICT = {
     "pass": "passed",
     "fail": "failure",
@@ -103,7 +106,7 @@ def build(
         raise RuntimeError(MISSING)
     suite = StrictSuite(
         _clean(name),
-        [_test_case(case) for case in cases],
+        [_test_case(case) for case in _with_report(cases)],
         timestamp=_clean(timestamp) or None,
         hostname=_clean(hostname) or None,
         properties={_clean(key): _clean(value) for key, value in (properties or {}).items()} or None,
@@ -183,8 +186,25 @@ def report_output(document: t.Mapping[str, t.Any], folder: str) -> str:
     lines = [str(document["judgement"]["summary"]), f"Generator: {audit_text(document)}"]
     lines += [str(finding["sentence"]) for finding in document["findings"]]
     if folder:
-        lines += [f"[[ATTACHMENT|{folder.rstrip('/')}/{name}]]" for name in ATTACHED]
+        path = Path(folder)
+        project = os.environ.get("CI_PROJECT_DIR")
+        if project and path.is_relative_to(project):  # GitLab looks the path up in the job's artifacts
+            path = path.relative_to(project)
+        lines += [f"[[ATTACHMENT|{path / name}]]" for name in ATTACHED]
     return "\n".join(lines)
+
+
+def _with_report(cases: t.Sequence[Case]) -> t.Sequence[Case]:
+    """Attach the report to every red case too: GitLab shows one attachment per case, and none of a passing case."""
+    report = _ATTACHMENT.search("\n".join(case.output for case in cases))
+    if not report:
+        return cases
+    return [
+        dataclasses.replace(case, output=f"{case.output}\n{report[0]}".lstrip())
+        if case.state in RED and report[0] not in case.output
+        else case
+        for case in cases
+    ]
 
 
 def objective_case(judgement: t.Mapping[str, t.Any]) -> Case:

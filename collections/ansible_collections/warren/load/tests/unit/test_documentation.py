@@ -161,7 +161,7 @@ def imported(tree):
 def test_the_readme_names_everything():
     text = (COLLECTION / "README.md").read_text(encoding="utf-8")
     files = [file for folder in KINDS for file in (COLLECTION / "plugins" / folder).glob("[!_]*.py")]
-    files += (COLLECTION / "playbooks").glob("*.yml")
+    files += (COLLECTION / "playbooks").glob("[!_]*.yml")
     names = {file.stem for file in files} | {folder.name for folder in (COLLECTION / "roles").iterdir()}
     assert not sorted(name for name in names if f"`{name}`" not in text)
 

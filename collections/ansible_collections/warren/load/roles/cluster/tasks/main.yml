@@ -1,6 +1,6 @@
 ---
 - name: Check the settings
-  ansible.builtin.fail:
+  warren.load._fail:
     msg: "{{ cluster_settings.errors | join('\n') }}"
   vars:
     cluster_settings: "{{ lookup('warren.load.cluster') }}"

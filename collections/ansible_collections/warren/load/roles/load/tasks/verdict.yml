@@ -45,6 +45,7 @@
   block:
     - name: Pass the verdict to ansible-runner and AWX
       ansible.builtin.set_stats:
+        aggregate: false
         data:
           warren_load:
             verdict: "{{ load_verdict }}"
@@ -56,7 +57,7 @@
         msg: "warren.load verdict: {{ load_verdict }}"
 
 - name: Check the verdict
-  ansible.builtin.fail:
+  warren.load._fail:
     msg: "{{ load_trouble or load_report.summary | default(load_judged.msg | default('The run ended without a verdict.')) }}"
   # In check mode there is none, only what is wrong already.
   when: load_trouble != '' if ansible_check_mode else not load_report.green | default(false)

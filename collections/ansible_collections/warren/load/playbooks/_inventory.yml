@@ -1,0 +1,18 @@
+---
+# Private. Ansible only warns about an inventory that it cannot parse, and the run would then test the simulator.
+- name: Check the inventory
+  # With --limit and an empty inventory no task would run, and Ansible would exit with 0.
+  hosts: >-
+    {{ 'all:localhost' if groups['all'] or 'localhost' in ansible_limit | default('localhost')
+       else undef(hint='The inventory has no hosts, so --limit matches nothing: correct -i, or leave out --limit.') }}
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tags: [always]
+  tasks:
+    - name: Check that every inventory was parsed
+      warren.load._fail:
+        msg: "{{ settings_inventory_errors | join('\n') }}"
+      run_once: true
+      when: settings_inventory_errors | length > 0
+      vars:
+        settings_inventory_errors: "{{ query('warren.load._inventory_errors', needs_hosts=settings_needs_hosts | default(true)) }}"

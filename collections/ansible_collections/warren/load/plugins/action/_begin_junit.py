@@ -1,0 +1,28 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Write a pending junit.xml. Documented in plugins/modules/_begin_junit.py."""
+
+from __future__ import annotations
+
+import typing as t
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.plugin_utils import pending_junit
+from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.places import results_home
+
+SPEC: dict[str, dict[str, t.Any]] = {"results_dir": {"type": "path"}}
+
+
+class ActionModule(ControllerAction):
+    spec = SPEC
+
+    def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+        """Write the report, and return its path for the tasks that replace it."""
+        if self._task.check_mode:
+            return {"changed": False, "path": ""}
+        path = Path(options["results_dir"] or results_home()).absolute() / "junit.xml"
+        pending_junit.begin(path)
+        return {"changed": False, "path": str(path)}

@@ -1,0 +1,32 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Fail, and record why in junit.xml. Documented in plugins/modules/_fail.py."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.plugin_utils import pending_junit
+from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.junit import MISSING
+from ansible_collections.warren.load.plugins.plugin_utils.redaction import known_to
+
+SPEC: dict[str, dict[str, t.Any]] = {"msg": {"type": "str"}}
+
+
+class ActionModule(ControllerAction):
+    spec = SPEC
+
+    def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+        """Fail with the given message, or else with that of the rescued task."""
+        result: dict[str, t.Any] = {"changed": False, "failed": True, "msg": options["msg"]}
+        if options["msg"] is None:
+            rescued = task_vars.get("ansible_failed_result") or {}
+            result |= {"msg": rescued.get("msg") or "A task failed without a message.", "reraised": True}
+        if path := pending_junit.path_of(task_vars):
+            pending_junit.refuse(path, known_to(task_vars, self._templar.template).out_of(str(result["msg"])))
+            if MISSING:
+                result["warnings"] = [MISSING]
+        return result

@@ -1,0 +1,107 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Write the files of a new project. Documented in plugins/modules/_init.py."""
+
+from __future__ import annotations
+
+import os
+import re
+import textwrap
+import typing as t
+from pathlib import Path
+
+from ansible import constants as C  # noqa: N812, Ansible's own name for it
+
+from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.places import COLLECTION, caller_folder
+
+STARTER = Path(COLLECTION) / "starter"
+
+
+class ActionModule(ControllerAction):
+    def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+        """Create the files that are missing in the current directory, and list them."""
+        result = init(Path(caller_folder()), check=self._task.check_mode)
+        if "summary" in result:
+            self._display.display(result["summary"])
+        return result
+
+
+def init(project: Path, *, check: bool = False) -> dict[str, t.Any]:
+    """Copy the starter files that ``project`` lacks, and return the task's result."""
+    names = sorted(path.relative_to(STARTER) for path in STARTER.rglob("*") if path.is_file())
+    theirs = _own_inventories(project, names)
+    names = [name for name in names if theirs.isdisjoint(name.parents)]
+    missing = [name for name in names if not os.path.lexists(project / name)]
+    kept = sorted({*names, *theirs} - {*missing})
+    for name in missing:
+        folder = next(parent for parent in (project / name).parents if os.path.lexists(parent))
+        if not (folder.is_dir() and os.access(folder, os.W_OK | os.X_OK)):
+            message = f"{folder} is not a writable folder, so nothing was written: fix that, or run init elsewhere."
+            return {"failed": True, "msg": message}
+    for name in [] if check else missing:
+        content = (STARTER / name).read_text(encoding="utf-8")
+        try:
+            _create(project / name, _configuration(content, project) if name.name == "ansible.cfg" else content)
+        except OSError as error:
+            message = f"Cannot write {project / name} ({error.strerror}): fix that, and run init again for the rest."
+            return {"failed": True, "msg": message}
+    lines = _listing(f"{'Would write' if check else 'Wrote'} in {project}:", missing)
+    lines += _listing("Kept, because they exist:", kept)
+    if Path("ansible.cfg") in kept:
+        lines.append(f"The recommended settings are in {STARTER / 'ansible.cfg'}.")
+    if not check:
+        lines.append("Next: ansible-playbook load-small.yml")
+    return {
+        "changed": bool(missing),
+        "written": [str(name) for name in missing],
+        "kept": [str(name) for name in kept],
+        "summary": "\n".join(lines),
+    }
+
+
+def _own_inventories(project: Path, names: list[Path]) -> set[Path]:
+    """Inventory folders with a file of the user's own: Ansible reads all files there, so we add none."""
+    return {
+        folder
+        for folder in {name.parent for name in names if name.parent.parent == Path("inventories")}
+        if any(path.is_file() and folder / path.name not in names for path in (project / folder).glob("[!.]*"))
+    }
+
+
+def _create(path: Path, content: str) -> None:
+    path.parent.mkdir(parents=True, exist_ok=True)
+    file = path.open("x", encoding="utf-8")
+    try:
+        with file:
+            file.write(content)
+    except OSError:
+        path.unlink()  # the next init would keep half a file
+        raise
+
+
+def _configuration(content: str, project: Path) -> str:
+    """ansible.cfg with a search path that still finds this collection, and all others that Ansible finds now."""
+    paths = []
+    for path in (project / "collections", *map(Path, C.COLLECTIONS_PATHS), Path(COLLECTION).parents[2]):
+        if path.is_relative_to(project / "collections"):
+            paths.append(str(path.relative_to(project)))
+        elif path.is_relative_to(Path.home()):
+            paths.append(str("~" / path.relative_to(Path.home())))
+        else:
+            paths.append(str(path))
+    line = f"collections_path = {os.pathsep.join(dict.fromkeys(paths))}"
+    return re.sub(r"(?m)^collections_path = .*$", lambda _match: line, content)
+
+
+def _listing(heading: str, names: list[Path]) -> list[str]:
+    """The names under a heading, one entry for each folder. Empty if there are none."""
+    folders: dict[Path, list[str]] = {}
+    for name in names:
+        folder = Path(*name.parts[:-1][:2])
+        folders.setdefault(folder, []).append(str(name.relative_to(folder)))
+    entries = [f"{folder}/: {', '.join(files)}".removeprefix("./: ") for folder, files in folders.items()]
+    wrapper = textwrap.TextWrapper(100, initial_indent="  ", subsequent_indent="    ", break_on_hyphens=False)
+    return [heading, *map(wrapper.fill, entries)] if names else []

@@ -1,0 +1,112 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Find inventories that were named and cannot be used."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: _inventory_errors
+short_description: List the inventories that were named and not parsed
+version_added: 0.1.0
+author: warren.load contributors (@warren-load)
+description:
+  - Private to the collection. It can change in any release.
+  - Ansible only warns about such an inventory, and a load test without an inventory tests the simulator.
+options:
+  needs_hosts:
+    description:
+      - Whether the playbook runs on the hosts of the inventory.
+      - If not, the inventory may be empty, and an inventory plugin may fail if its folder has another usable file.
+    type: bool
+    default: true
+"""
+
+EXAMPLES = r"""
+- name: Show what is wrong with the inventory
+  ansible.builtin.debug:
+    msg: "{{ query('warren.load._inventory_errors') }}"
+"""
+
+RETURN = r"""
+_list:
+  description: One sentence for each error.
+  type: list
+  elements: str
+"""
+
+import os
+import sys
+import typing as t
+
+from ansible import constants as C  # noqa: N812, Ansible's own name for it
+from ansible.errors import AnsibleError
+from ansible.inventory.manager import IGNORED
+from ansible.plugins.lookup import LookupBase
+
+DEFAULT = "/etc/ansible/hosts"
+# With one of these, a run needs no hosts from its inventory, or has a better message for their absence.
+TARGETS = ("warren_load_endpoint", "warren_load_provider", "warren_load_sandbox")
+
+
+class LookupModule(LookupBase):
+    def run(self, terms: list[str], variables: t.Any = None, **kwargs: t.Any) -> list[str]:
+        """The errors of all named sources."""
+        self.set_options(direct=kwargs)
+        needs_hosts = self.get_option("needs_hosts")
+        sources = [str(source) for source in variables.get("ansible_inventory_sources") or [] if _is_named(source)]
+        # Ansible has no public record of what it parsed, and parsing again would repeat every call to a cloud.
+        parsed = set(variables["hostvars"]._inventory._inventory.processed_sources)
+        errors = [error for source in sources for error in self._errors(source, parsed, needs_hosts)]
+        if errors or not (needs_hosts and sources) or variables["groups"]["all"]:
+            return errors
+        if any(self._templar.template(variables.get(name)) for name in TARGETS):
+            return []
+        return [
+            f"Inventory {', '.join(sources)} has no hosts: add them, set warren_load_endpoint, or leave the inventory "
+            "out to use the sandbox."
+        ]
+
+    def _errors(self, source: str, parsed: set[str], needs_hosts: bool) -> list[str]:
+        if source in parsed:
+            return []
+        if not os.path.exists(source):
+            return [
+                f"Inventory {source} does not exist: correct -i, ANSIBLE_INVENTORY or ansible.cfg, or run "
+                "ansible-playbook warren.load.init to write the standard inventories."
+            ]
+        files = _files(source)
+        if not files:
+            return [f"Inventory {source} contains no inventory file: add one, or correct the path."]
+        failed = [file for file in files if file not in parsed]
+        if not needs_hosts and failed != files:
+            # The provider's role asks the cloud itself, and must still be able to remove hosts.
+            failed = [file for file in failed if not self._configures_plugin(file)]
+        if not failed:
+            return []
+        more = f" (and {len(failed) - 1} more in {source})" if failed[1:] else ""
+        return [f"Inventory {failed[0]}{more} could not be parsed: fix what Ansible's warning above reports."]
+
+    def _configures_plugin(self, file: str) -> bool:
+        try:
+            content = self._loader.load_from_file(file, cache="none")
+        except (AnsibleError, OSError):
+            return False
+        return isinstance(content, dict) and "plugin" in content
+
+
+def _is_named(source: str) -> bool:
+    """False for Ansible's default, and for the usual way to say that there is no inventory."""
+    if source == DEFAULT:
+        origin = C.config.get_config_value_and_origin("DEFAULT_HOST_LIST")[1]
+        return origin != "default" or any(DEFAULT in argument for argument in sys.argv)
+    return source != os.devnull
+
+
+def _files(source: str) -> list[str]:
+    """The files that Ansible tries to parse for a source."""
+    if not os.path.isdir(source):
+        return [source]
+    names = [name for name in sorted(os.listdir(source)) if not IGNORED.search(os.fsencode(name))]
+    return [file for name in names for file in _files(os.path.join(source, name))]

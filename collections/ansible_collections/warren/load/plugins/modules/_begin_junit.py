@@ -1,0 +1,43 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Documentation of the action plugin of the same name."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _begin_junit
+short_description: Write a junit.xml that is red until the run replaces it
+version_added: 0.1.0
+author: warren.load contributors (@warren-load)
+description:
+  - Private to the collection. It can change in any release.
+  - Leaves the file to the callback P(warren.load.junit#callback) if that is enabled.
+extends_documentation_fragment:
+  - warren.load.attributes
+  - warren.load.attributes.controller
+attributes:
+  check_mode:
+    description: Writes nothing in check mode.
+    support: full
+options:
+  results_dir:
+    description: The folder of all results.
+    type: path
+"""
+
+EXAMPLES = r"""
+- name: Write a pending JUnit report
+  warren.load._begin_junit:
+  register: load_junit
+"""
+
+RETURN = r"""
+path:
+  description: Where the report is. Empty in check mode.
+  returned: success
+  type: str
+  sample: /home/me/results/junit.xml
+"""

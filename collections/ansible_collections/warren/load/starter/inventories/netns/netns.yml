@@ -1,0 +1,8 @@
+---
+# Hosts that are network namespaces of this machine: Linux, as root.
+#
+#   sudo .venv/bin/ansible-playbook -i inventories/netns playbooks/hosts-up.yml -e managers=3 -e workers=10
+#
+# Two inventories on one machine need different names here, and different ranges in group_vars/all.yml.
+plugin: warren.load.netns
+# name: blue

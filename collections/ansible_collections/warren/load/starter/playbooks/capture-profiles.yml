@@ -1,0 +1,3 @@
+---
+- name: Take profiles of every manager and worker
+  ansible.builtin.import_playbook: warren.load.capture_profiles

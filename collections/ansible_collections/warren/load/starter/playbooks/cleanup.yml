@@ -1,0 +1,3 @@
+---
+- name: Remove what earlier runs left
+  ansible.builtin.import_playbook: warren.load.cleanup

@@ -1,0 +1,3 @@
+---
+- name: Stop the cluster
+  ansible.builtin.import_playbook: warren.load.cluster_down

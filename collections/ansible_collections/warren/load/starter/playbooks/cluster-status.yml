@@ -1,0 +1,3 @@
+---
+- name: Show what runs
+  ansible.builtin.import_playbook: warren.load.cluster_status

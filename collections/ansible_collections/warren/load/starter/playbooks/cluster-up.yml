@@ -1,0 +1,3 @@
+---
+- name: Start the cluster
+  ansible.builtin.import_playbook: warren.load.cluster_up

@@ -1,0 +1,3 @@
+---
+- name: Compare two runs
+  ansible.builtin.import_playbook: warren.load.compare

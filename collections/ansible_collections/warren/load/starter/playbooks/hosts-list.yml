@@ -1,0 +1,3 @@
+---
+- name: List hosts
+  ansible.builtin.import_playbook: warren.load.hosts_list

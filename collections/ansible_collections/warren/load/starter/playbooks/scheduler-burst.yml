@@ -1,0 +1,3 @@
+---
+- name: Test the scheduler with a burst of creates
+  ansible.builtin.import_playbook: warren.load.scheduler_burst

@@ -1,0 +1,1 @@
+playbooks/load-custom.yml
