@@ -27,8 +27,9 @@ options:
       - V(ramp) sends those of users who steadily become more, V(steps) those of users who become more in five steps.
         Both begin near 0 and end at the planned rate. C(latency.rates) tells what each rate took. No objective judges
         their times, because a limit is for one rate.
+      - V(uniform) is a deprecated name for V(constant).
     type: str
-    choices: [poisson, constant, ramp, steps]
+    choices: [poisson, constant, ramp, steps, uniform]
     default: poisson
   seed:
     description:

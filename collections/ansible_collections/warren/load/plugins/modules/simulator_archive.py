@@ -29,9 +29,20 @@ attributes:
     support: none
 options:
   dest:
-    description: Where the file goes. Its folder is made as M(warren.load.state_folder) makes one.
+    description: Where the file goes. A missing folder is made as M(warren.load.state_folder) makes one.
     type: path
     required: true
+  own_folder:
+    description:
+      - Fail if the folder of O(dest) holds files that this collection did not put there, or if other users can write
+        to it.
+    type: bool
+    default: false
+  mode:
+    description:
+      - The file's permissions. By default a new file gets V(0644).
+      - Deprecated, use M(ansible.builtin.file) afterwards.
+    type: str
   content:
     description: Used by the action plugin.
     type: str
@@ -66,6 +77,7 @@ size:
 import base64
 import hashlib
 import os
+import tempfile
 import typing as t
 import zlib
 
@@ -75,6 +87,8 @@ from ansible_collections.warren.load.plugins.module_utils.node import state_fold
 
 ARGUMENTS: dict[str, t.Any] = {
     "dest": {"type": "path", "required": True},
+    "own_folder": {"type": "bool", "default": False},
+    "mode": {"type": "str", "removed_in_version": "1.0.0", "removed_from_collection": "warren.load"},
     "content": {"type": "str", "no_log": True},  # it would fill the host's log
 }
 
@@ -92,6 +106,24 @@ def put(folder: str, files: dict[str, bytes], check_mode: bool) -> bool:
     return bool(others)
 
 
+def _put_anywhere(dest: str, content: bytes, check_mode: bool) -> bool:
+    """As put(), in an existing folder of the user's choice, which is not marked as ours. Raises OSError."""
+    if os.path.isfile(dest) and not os.path.islink(dest) and os.stat(dest).st_uid == os.geteuid():
+        with open(dest, "rb") as stream:
+            if stream.read() == content:
+                return False
+    if not check_mode:
+        handle, part = tempfile.mkstemp(dir=os.path.dirname(dest))
+        try:
+            with open(handle, "wb") as target:
+                target.write(content)
+            os.replace(part, dest)
+        except OSError:
+            os.unlink(part)
+            raise
+    return True
+
+
 def _holds(path: str, content: bytes) -> bool:
     if not state_folder.has(path):
         return False
@@ -102,9 +134,16 @@ def _holds(path: str, content: bytes) -> bool:
 def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     dest, content = module.params["dest"], zlib.decompress(base64.b64decode(module.params["content"]))
+    dest = os.path.abspath(os.path.join(dest, "warren-simulator.pyz") if os.path.isdir(dest) else dest)
     folder, name = os.path.split(dest)
     try:
-        changed = put(folder, {name: content}, module.check_mode)
+        if module.params["own_folder"] or not os.path.isdir(folder):
+            changed = put(folder, {name: content}, module.check_mode)
+        else:
+            changed = _put_anywhere(dest, content, module.check_mode)
+        mode = module.params["mode"] or ("0644" if changed else None)
+        if os.path.exists(dest):
+            changed = module.set_mode_if_different(dest, mode, changed)
     except state_folder.StateFolderError as error:
         module.fail_json(msg=str(error))
     except OSError as error:

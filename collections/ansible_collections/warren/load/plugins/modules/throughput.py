@@ -52,6 +52,11 @@ options:
     description: For how long calls are sent at half of the highest rate.
     type: float
     default: 60.0
+  planned_calls:
+    description:
+      - How many calls are sent at half of the highest rate, however long that takes. It overrides O(seconds).
+      - Deprecated, use O(seconds). A fast server answers a fixed number of calls too soon to show its periodic stalls.
+    type: int
 """
 
 EXAMPLES = r"""
@@ -146,6 +151,7 @@ ARGUMENTS: Arguments = {
     "clients": {"type": "int", "default": 10},
     "calls_each": {"type": "int", "default": 100},
     "seconds": {"type": "float", "default": 60.0},
+    "planned_calls": {"type": "int", "removed_in_version": "1.0.0", "removed_from_collection": "warren.load"},
 }
 
 

@@ -15,6 +15,7 @@ import random
 import typing as t
 
 KINDS = ("poisson", "constant", "ramp", "steps")
+RENAMED = {"uniform": "constant"}  # deprecated names
 RISING = ("ramp", "steps")  # the kinds whose rate is not the same all the time
 STEPS = 5  # of a schedule that rises in steps; a ramp is told in as many parts
 
@@ -35,6 +36,7 @@ def schedule(kind: str, rate: float, calls: int, seed: int) -> list[float]:
     send so many calls in that time. ``constant``: a metronome. ``ramp`` and ``steps``: independent users who become
     more, up to ``rate``. ValueError for a kind that does not exist, a rate that is not positive or fewer than one call.
     """
+    kind = RENAMED.get(kind, kind)
     if kind not in KINDS:
         raise ValueError(f"arrivals: {kind!r} is none of {', '.join(KINDS)}")
     if not rate > 0:

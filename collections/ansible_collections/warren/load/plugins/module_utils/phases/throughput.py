@@ -22,7 +22,7 @@ import time
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import SCHEDULER_TICK
-from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import mean_share, schedule
+from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import lasting, mean_share, schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.audit import Audit, Share
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording, closed_loop, merged, open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import collected
@@ -71,13 +71,17 @@ WAITED = 20.0  # percent of the time; where it waits for longer, its host is bus
 
 @dataclasses.dataclass(frozen=True)
 class Options(CallOptions):
-    """``calls`` at ``concurrency``, ``clients`` by ``calls_each``, then half the rate held for ``seconds``."""
+    """``calls`` at ``concurrency``, ``clients`` by ``calls_each``, then half the rate held for ``seconds``.
+
+    ``planned_calls`` is deprecated: that many calls at half the rate, instead of ``seconds``.
+    """
 
     calls: int = 1000
     concurrency: int = 10
     clients: int = 10
     calls_each: int = 100
     seconds: float = 60.0
+    planned_calls: int | None = None
 
     def __post_init__(self) -> None:
         super().__post_init__()
@@ -88,6 +92,8 @@ class Options(CallOptions):
             calls_each=self.calls_each,
             seconds=self.seconds,
         )
+        if self.planned_calls is not None:
+            check_positive(planned_calls=self.planned_calls)
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
@@ -125,8 +131,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         if not highest:
             reporter.problems.append("The server held no rate in the closed loops, so no rate could be planned")
         elif not reporter.stopped():
-            rate = min(highest * SHARE, MOST_PLANNED / options.seconds)
-            count = max(1, round(rate * mean_share(options.arrivals) * options.seconds))
+            rate = highest * SHARE if options.planned_calls else min(highest * SHARE, MOST_PLANNED / options.seconds)
+            count = options.planned_calls or max(1, round(rate * mean_share(options.arrivals) * options.seconds))
             offsets = schedule(options.arrivals, rate, count, options.drawn_from)
             result["planned"] = await test.planned(offsets, rate)
     if test.left_out or (highest and result["planned"] is None):
@@ -303,10 +309,11 @@ class _Test:
         reporter.audit = {"generator": audit.report(recording.own_lag(), options.shares_host_with, less)}
         reporter.problems += calls.closings()
         await calls.settle(reporter, warmed, recording)
+        seconds = lasting(options.arrivals, rate, len(offsets)) if options.planned_calls else options.seconds
         return {
             **mix_facts(calls),
             "manager": self._manager,
-            **of_plan(recording, len(offsets), options.seconds, options, audit.stalls),
+            **of_plan(recording, len(offsets), seconds, options, audit.stalls),
             "rate_planned": rate,
             "arrivals": options.arrivals,
             "seed": options.drawn_from,
@@ -314,7 +321,7 @@ class _Test:
             "calibration": floor,
             "warm_up": await warm_up.told(),
             "rates": calls.by_rate(recording, options, rate, offsets, audit.stalls),
-            "methods": calls.by_method(recording, options, options.seconds, audit.stalls),
+            "methods": calls.by_method(recording, options, seconds, audit.stalls),
             "slowest": calls.slowest(recording),
         }
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import dataclasses
 import os
+import time
 import traceback
 import typing as t
 from contextlib import nullcontext
@@ -28,7 +29,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
 from ansible_collections.warren.load.plugins.module_utils.api.http2 import HPACK_IMPORT_ERROR
 from ansible_collections.warren.load.plugins.module_utils.api.schema import PROTOBUF_IMPORT_ERROR
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
-from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import KINDS
+from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import KINDS, RENAMED
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import Stop, run
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.libraries import lacking
@@ -49,6 +50,7 @@ if t.TYPE_CHECKING:
 
 Arguments = dict[str, dict[str, t.Any]]
 
+RETRY_PAUSE = 1.0  # seconds, for connect_patiently()
 CONNECTION: Arguments = {
     "managers": {
         "type": "list",
@@ -76,7 +78,7 @@ RUN: Arguments = {
 }
 CALLS: Arguments = {
     "methods": {"type": "list", "elements": "str", "default": [DEFAULT]},
-    "arrivals": {"type": "str", "choices": list(KINDS), "default": "poisson"},
+    "arrivals": {"type": "str", "choices": [*KINDS, *RENAMED], "default": "poisson"},
     "seed": {"type": "int"},
     "window": {"type": "float", "default": 60.0},
     "clock_factor": {"type": "float", "default": 1.0},
@@ -125,6 +127,18 @@ def connect(params: dict[str, t.Any], may_pin: bool = False) -> Awaitable[Cluste
     return Cluster.connect([Manager(**manager) for manager in params["managers"]], security, params["dialect"])
 
 
+async def connect_patiently(params: dict[str, t.Any], reporter: Reporter, patience: float) -> Cluster:
+    """Deprecated: connect(), retried for ``patience`` seconds while no manager can be reached. Use Retries."""
+    end = time.monotonic() + patience
+    while True:
+        try:
+            return await connect(params)
+        except Unreachable:
+            if time.monotonic() > end or reporter.stopped():
+                raise
+        await reporter.pause(RETRY_PAUSE)
+
+
 def options_of(kind: type[t.Any], params: dict[str, t.Any]) -> t.Any:
     """An instance of a phase's dataclass of options, from the module's options of the same names."""
     return kind(**{field.name: params[field.name] for field in dataclasses.fields(kind)})
@@ -139,6 +153,14 @@ def _module(arguments: Arguments) -> AnsibleModule:
     ):
         if error is not None:
             module.fail_json(msg=lacking(library))
+    arrivals = module.params.get("arrivals")
+    if arrivals in RENAMED:
+        module.params["arrivals"] = RENAMED[arrivals]
+        module.deprecate(
+            f"arrivals: {arrivals} is deprecated. Use {RENAMED[arrivals]} instead.",
+            version="1.0.0",
+            collection_name="warren.load",
+        )
     return module
 
 
@@ -169,6 +191,7 @@ def run_phase(
     changing: tuple[str, ...] = (),
     would_change: tuple[str, ...] = (),
     renews_claim: bool = True,
+    patience: float = 0.0,
 ) -> None:
     """The whole of a phase's module.
 
@@ -177,6 +200,7 @@ def run_phase(
     ``changing``: the measurements that count what was changed, none for a phase that only reads; ``would_change``:
     those that count what would be, in check mode.
     ``renews_claim``: False for a phase that gives up the claim, and renews it until then.
+    ``patience`` is deprecated and ignored: every phase retries its connection.
 
     Exits with ``measurements``, ``audit``, ``stopped`` (why it ended early, or null), ``problems`` and ``retries``.
     """

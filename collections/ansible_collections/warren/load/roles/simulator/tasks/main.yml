@@ -2,3 +2,4 @@
 - name: Install the simulator
   warren.load.simulator_archive:
     dest: "{{ simulator_cluster.simulator }}"
+    own_folder: true
