@@ -12,14 +12,16 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node.state_folder import OF_ROOT
+from ansible_collections.warren.load.plugins.plugin_utils import former_state
 from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
 
 MARK = "--warren.load--"
 HOME = "--warren.load.home--"
 COMMAND = (
     f'echo "{HOME}$HOME"; '
-    f'if [ "$(id -u)" = 0 ] && [ -O /var ]; then echo {MARK}{OF_ROOT}; '
-    f'else echo "{MARK}${{XDG_STATE_HOME:-$HOME/.local/state}}/warren-load"; fi'
+    f'if [ "$(id -u)" = 0 ] && [ -O /var ]; then state={OF_ROOT}; '
+    'else state="${XDG_STATE_HOME:-$HOME/.local/state}/warren-load"; fi; '
+    f'{former_state.listing()}; echo "{MARK}$state"'
 )
 TRIES = 3
 LONGEST = 200  # characters of a reason
@@ -33,7 +35,7 @@ class ActionModule(ControllerAction):
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Ask the host."""
-        result = {"changed": False, "state_dir": "", "home": "", "refused": ""}
+        result: dict[str, t.Any] = {"changed": False, "state_dir": "", "home": "", "refused": "", "former_clusters": []}
         try:
             done = self._ask()
         except AnsibleError as error:
@@ -45,6 +47,8 @@ class ActionModule(ControllerAction):
         for line in lines:
             if line.startswith(HOME):
                 result["home"] = line[len(HOME) :].strip()
+            if line.startswith(former_state.MARK):
+                result["former_clusters"].append(line[len(former_state.MARK) :].strip())
             if line.startswith(MARK):
                 return {**result, "state_dir": line[len(MARK) :].strip()}
         words = [untrusted.line(line).strip() for line in lines if not line.startswith(CLOSED)]

@@ -41,7 +41,7 @@ from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
-from ansible_collections.warren.load.plugins.plugin_utils import host_facts
+from ansible_collections.warren.load.plugins.plugin_utils import former_state, host_facts
 from ansible_collections.warren.load.plugins.plugin_utils.cluster_facts import controller_state_dir
 from ansible_collections.warren.load.plugins.plugin_utils.host_keys import known_hosts_file, ssh_arguments
 from ansible_collections.warren.load.plugins.plugin_utils.public_variables import public_variables
@@ -52,7 +52,10 @@ class LookupModule(LookupBase):
         """The arguments or the path; see plugin_utils/host_keys."""
         public = public_variables(self._templar, self._loader, variables)
         sources = [str(source) for source in variables.get("ansible_inventory_sources") or []]
-        path = known_hosts_file(controller_state_dir(public, os.environ), host_facts.derive(public, sources)["mark"])
+        state_dir, mark = controller_state_dir(public, os.environ), host_facts.derive(public, sources)["mark"]
+        path = known_hosts_file(state_dir, mark)
+        if state_dir == state_folder.OF_ROOT and not public.text("warren_load_state_dir"):
+            path = former_state.kept_file(known_hosts_file(os.path.expanduser(former_state.OF_ROOT), mark), path)
         try:
             state_folder.make(os.path.dirname(path), marked=False)
         except state_folder.StateFolderError as error:

@@ -48,6 +48,12 @@ home:
   returned: always
   type: str
   sample: /root
+former_clusters:
+  description: The clusters whose folders are still in C(/var/tmp/warren-load), the former default, and are used there.
+  returned: always
+  type: list
+  elements: str
+  sample: []
 refused:
   description: Why tasks cannot run as the right user. Empty if they can, or if the host does not answer.
   returned: always

@@ -20,7 +20,6 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-HOST_STATE = "/var/tmp/warren-load"  # that release's default state folder on hosts
 PID_KEYS = {"name", "pid", "start_time", "argv_sha256", "labels"}
 LOCK_KEYS = {"cluster", "run_id", "owner", "pid", "pid_start", "host", "since", "expires"}
 NETWORK_KEYS = {"owner", "range", "gateway", "hosts"}

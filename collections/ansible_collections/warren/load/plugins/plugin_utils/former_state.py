@@ -1,0 +1,56 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The default state folders of commit 2c78807. A cluster that has its folder there keeps it until it is removed.
+
+The folder cannot be moved, because running programs have its path. PRIVATE to the collection.
+"""
+
+from __future__ import annotations
+
+import functools
+import glob
+import os
+
+from ansible_collections.warren.load.plugins.module_utils.node import identity, state_folder
+
+OF_ROOT = "~/.local/state/warren-load"  # on the controller
+OF_HOSTS = "/var/tmp/warren-load"
+MARK = "--warren.load.former--"
+
+
+@functools.cache  # the answer must not change while a playbook stops the cluster
+def stays(former: str, current: str) -> bool:
+    """Whether the controller uses a cluster's former folder: it is ours, and the only one or the only one in use."""
+    try:
+        if not (state_folder.check(former) and state_folder.made_here(former)):
+            return False
+        return not os.path.lexists(current) or (_runs(former) and not _runs(current))
+    except (state_folder.StateFolderError, OSError):
+        return False
+
+
+def kept_file(former: str, current: str) -> str:
+    """The former file if it is the only one and its folder is safe, otherwise the current one."""
+    try:
+        return former if not os.path.lexists(current) and state_folder.has(former) else current
+    except (state_folder.StateFolderError, OSError):
+        return current
+
+
+def _runs(folder: str) -> bool:
+    return any(map(identity.running_record, glob.glob(f"{glob.escape(folder)}/*/pid.json")))
+
+
+def listing(former: str = OF_HOSTS) -> str:
+    """Shell code for a host: prints MARK and the name of each cluster that stays in ``former`` rather than in $state.
+
+    The rule is that of stays(), by pid files alone. The modules check the folder again before they use it.
+    """
+    return (
+        'has() { for one in "$1"/*/pid.json; do [ -f "$one" ] && return; done; false; }; '
+        'mine() { [ -d "$1" ] && [ ! -L "$1" ] && [ -O "$1" ]; }; '
+        f'for old in "{former}"/*; do new="$state/${{old##*/}}"; '
+        f'if mine "{former}" && mine "$old" && {{ [ ! -e "$new" ] || {{ has "$old" && ! has "$new"; }}; }}; '
+        f'then echo "{MARK}${{old##*/}}"; fi; done'
+    )
