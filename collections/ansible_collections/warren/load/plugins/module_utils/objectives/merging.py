@@ -61,6 +61,8 @@ def _check_new(name: str, entry: dict[str, t.Any], built_in: list[str], *, disab
 
 def _changed(row: dict[str, t.Any], change: dict[str, t.Any]) -> dict[str, t.Any]:
     whole = {**row, **change}
+    if "sentence" in change and "junit_name" not in change:
+        whole.pop("junit_name", None)  # the user's own sentence names the case
     for key in _MERGED:
         if isinstance(row.get(key), dict) and isinstance(change.get(key), dict):
             whole[key] = {**row[key], **change[key]}

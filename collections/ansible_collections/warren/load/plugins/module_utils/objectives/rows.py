@@ -7,7 +7,8 @@
 A row (keys with a * are required)::
 
     id*         stable name, lower case and hyphens
-    sentence*   what is promised, without numbers: it names the JUnit case, which must be the same in every run
+    sentence*   what is promised, without numbers
+    junit_name  the JUnit case is named "id: junit_name", which must be the same in every run (default: the sentence)
     label       short name for the table, at most 22 characters (default: from id)
     source*     where the objective comes from
     statistic*  p50, p95, p99, mean, max, count, total, rate, ...: what the value is
@@ -70,6 +71,7 @@ _TEXTS = (
     "unit",
     "direction",
     "label",
+    "junit_name",
     "samples",
     "best",
     "each",
@@ -108,17 +110,18 @@ class Row:
     scales: dict[str, dict[str, Limit]]
     advice: tuple[str, ...]
     timed: bool
-    timers: float
-    exact: bool
-    size: bool
-    disabled: bool
-    samples: str
-    best: str
-    each: str
-    marks: tuple[str, ...]
-    not_judged_with: dict[str, str]
-    if_missing: str
-    scenarios: tuple[str, ...]
+    timers: float = 0.0
+    exact: bool = False
+    size: bool = False
+    disabled: bool = False
+    samples: str = "calls"
+    best: str = ""
+    each: str = ""
+    marks: tuple[str, ...] = ("simulator",)
+    not_judged_with: dict[str, str] = dataclasses.field(default_factory=dict)
+    if_missing: str = ""
+    scenarios: tuple[str, ...] = ()
+    junit_name: str = ""
 
     def limits_at(self, scale: str) -> dict[str, Limit]:
         """The limits that hold at a scale."""
@@ -131,6 +134,7 @@ class Row:
             id=f"{self.id}-{method.lower()}",
             label=f"{method} {self.statistic}",
             sentence=f"{method}: {self.sentence}",
+            junit_name=self.junit_name and f"{method}: {self.junit_name}",
         )
 
 
@@ -219,6 +223,7 @@ def _row(entry: t.Any, position: int) -> Row:
     return Row(
         **{key: str(entry[key]) for key in REQUIRED if key != "limits"},
         label=label,
+        junit_name=entry.get("junit_name", ""),
         inclusive=entry.get("inclusive", False),
         limits=limits,
         scales=scales,

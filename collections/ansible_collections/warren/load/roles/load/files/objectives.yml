@@ -3,10 +3,12 @@
 # the others are its "Key Metrics" and what a trustworthy test needs beside them. Change limits, add rows and switch rows off in a file of
 # your own (warren_load_objectives_file), which needs to say only what differs: see the role's README.
 # plugins/module_utils/objectives/rows.py says what each key means.
+# Reword `sentence` freely, but never `junit_name`: CI servers track test cases by it.
 
 - id: manager-memory
   label: Manager memory
   sentence: The resident memory of every manager stays within its target through the whole run.
+  junit_name: The resident memory of every manager stays within its target through the whole run.
   source: "load testing guide, Performance Targets: Manager Memory; Test Scales: < 512 MB at large"
   statistic: max
   path: resources.manager_rss_max
@@ -27,6 +29,7 @@
 - id: worker-memory
   label: Worker memory
   sentence: The resident memory of every worker, without its containers, stays within its target through the whole run.
+  junit_name: The resident memory of every worker, without its containers, stays within its target through the whole run.
   source: "load testing guide, Performance Targets: Worker Memory"
   statistic: max
   path: resources.worker_rss_max
@@ -46,6 +49,7 @@
 - id: api-latency-p50
   label: API latency p50
   sentence: Half of all calls are answered fast, counted from the moment they were due.
+  junit_name: Half of all calls are answered fast, counted from the moment they were due.
   source: "load testing guide, Performance Targets: API Latency (p50)"
   statistic: p50
   each: read
@@ -65,6 +69,7 @@
 - id: api-latency-p99
   label: API latency p99
   sentence: Nearly all calls are answered fast, counted from the moment they were due.
+  junit_name: Nearly all calls are answered fast, counted from the moment they were due.
   source: "load testing guide, Performance Targets: API Latency (p99)"
   statistic: p99
   each: read
@@ -80,6 +85,7 @@
 - id: write-latency-p50
   label: Write latency p50
   sentence: Half of all writes are committed fast, counted from the moment they were due.
+  junit_name: Half of all writes are committed fast, counted from the moment they were due.
   source: "performance benchmarking guide: service update p50 500 ms"
   statistic: p50
   each: write
@@ -98,6 +104,7 @@
 - id: write-latency-p99
   label: Write latency p99
   sentence: Nearly all writes are committed fast, counted from the moment they were due.
+  junit_name: Nearly all writes are committed fast, counted from the moment they were due.
   source: "performance benchmarking guide: service update p99 2 s"
   statistic: p99
   each: write
@@ -114,6 +121,7 @@
 - id: service-creation
   label: Service creation
   sentence: Services are created fast enough.
+  junit_name: Services are created fast enough.
   source: "load testing guide, Performance Targets: Service Creation; Key Metrics: > 1/s small, > 0.5/s large"
   statistic: rate
   path: create.rate
@@ -135,6 +143,7 @@
 - id: scheduler-latency
   label: Scheduler latency
   sentence: Containers are assigned to nodes soon after their service was created.
+  junit_name: Containers are assigned to nodes soon after their service was created.
   source: "load testing guide, Performance Targets: Scheduler Latency; p99 of the leader's own stamps"
   statistic: p99
   path: await.scheduling_latency.p99
@@ -155,6 +164,7 @@
 - id: schedule-p95
   label: Scheduling p95
   sentence: Nearly all containers of a burst are assigned to a node within one tick of the scheduler.
+  junit_name: Nearly all containers of a burst are assigned to a node within one tick of the scheduler.
   source: "performance benchmarking guide: task schedule p95 5 s; deployment checklist: scheduling p95 < 5 s"
   statistic: p95
   path: await.scheduling_latency.p95
@@ -173,6 +183,7 @@
 - id: schedule-rate
   label: Scheduling rate
   sentence: The scheduler places the containers of a burst fast enough.
+  junit_name: The scheduler places the containers of a burst fast enough.
   source: "performance benchmarking guide, throughput: > 300 schedules a minute"
   statistic: rate
   path: await.scheduler.rate
@@ -189,6 +200,7 @@
 - id: create-p99
   label: Create p99
   sentence: Creates that come all at once are acknowledged soon.
+  junit_name: Creates that come all at once are acknowledged soon.
   source: "performance benchmarking guide: service create p99 2 s; monitoring guide: create < 2 s at p99"
   statistic: p99
   path: create.service_time.p99
@@ -205,6 +217,7 @@
 - id: start-p99
   label: Create to running p99
   sentence: The containers of a burst run soon after their service was created.
+  junit_name: The containers of a burst run soon after their service was created.
   source: "performance benchmarking guide: task start p99 15 s"
   statistic: p99
   path: await.create_to_running.p99
@@ -223,6 +236,7 @@
 - id: cluster-size
   label: Cluster size
   sentence: The cluster carries enough nodes.
+  junit_name: The cluster carries enough nodes.
   source: "load testing guide, Performance Targets: Cluster Size"
   statistic: count
   path: "[@][?await.settled].await.nodes_ready | [0]"
@@ -242,6 +256,7 @@
 - id: services-per-cluster
   label: Services per cluster
   sentence: The cluster carries enough services.
+  junit_name: The cluster carries enough services.
   source: "load testing guide, Performance Targets: Services per Cluster"
   statistic: count
   path: "[@][?await.settled].create.created | [0]"
@@ -259,6 +274,7 @@
 - id: containers-per-cluster
   label: Containers per cluster
   sentence: The cluster carries enough containers.
+  junit_name: The cluster carries enough containers.
   source: "load testing guide, Performance Targets: Tasks per Cluster"
   statistic: count
   path: "[@][?await.settled].await.running | [0]"
@@ -276,6 +292,7 @@
 - id: failed-creations
   label: Failed creations
   sentence: No service creation fails.
+  junit_name: No service creation fails.
   source: "load testing guide, Key Metrics: Failed Creations"
   statistic: count
   path: "sum([create.failed, create.ambiguous])"
@@ -293,6 +310,7 @@
 - id: list-average
   label: List average
   sentence: A list of all services is answered fast on average.
+  junit_name: A list of all services is answered fast on average.
   source: "load testing guide, Key Metrics: API Latency"
   statistic: mean
   path: "latency.methods[?method == 'ListServices'].response_time.mean | [0]"
@@ -308,6 +326,7 @@
 - id: calls-answered
   label: Calls answered
   sentence: Every planned call is sent and answered; a latency counts only those that were.
+  junit_name: Every planned call is sent and answered; a latency counts only those that were.
   source: "load testing guide, Overview: Cluster stability; without it, errors and unsent calls would hide behind percentiles"
   statistic: count
   path: latency.ok
@@ -325,6 +344,7 @@
 - id: containers-running
   label: Containers running
   sentence: Every container that was asked for runs before the deadline, and goes on running until its service is deleted, except during a fault.
+  junit_name: Every container that was asked for runs before the deadline, and goes on running until its service is deleted, except during a fault.
   source: "load testing guide, Overview: Cluster stability; Troubleshooting: Services created but tasks not scheduled"
   statistic: count
   # What runs on the hosts decides; where they cannot be asked, Warren's word has to do, and the row says so.
@@ -344,6 +364,7 @@
 - id: containers-died
   label: Containers that died
   sentence: No container ends before its service is deleted, other than by a fault of the run.
+  junit_name: No container ends before its service is deleted, other than by a fault of the run.
   source: "load testing guide, Overview: Cluster stability; what containerd on the workers' hosts saw, or Warren's records"
   statistic: count
   path: containers.died
@@ -362,6 +383,7 @@
 - id: containerd-answers
   label: Silent containerd
   sentence: On the host of every worker containerd answers through the whole run.
+  junit_name: On the host of every worker containerd answers through the whole run.
   source: "Warren's workers go on without containerd, and go on reporting what it ran"
   statistic: count
   path: containers.silent_hosts
@@ -378,6 +400,7 @@
 - id: process-stability
   label: Crashed or restarted
   sentence: No manager and no worker process crashes or is started again during the run.
+  junit_name: No manager and no worker process crashes or is started again during the run.
   source: "load testing guide, Best Practices: Check stability - Ensure processes don't crash or restart"
   statistic: count
   path: resources.ended
@@ -396,6 +419,7 @@
 - id: memory-bounded
   label: Memory growth
   sentence: Once all containers run, the memory of managers and workers does not keep growing.
+  junit_name: Once all containers run, the memory of managers and workers does not keep growing.
   source: "load testing guide, High memory usage: memory should stabilize after initial service creation, and not continuously grow"
   statistic: trend
   path: resources.memory_growth
@@ -415,6 +439,7 @@
 - id: memory-plateau
   label: Memory plateau
   sentence: While the load is held, the memory of managers and workers does not keep growing.
+  junit_name: While the load is held, the memory of managers and workers does not keep growing.
   source: "load testing guide, Sustained Load Test; High memory usage: memory should stabilize after initial service creation, and not continuously grow"
   statistic: trend
   path: resources.memory_growth
@@ -434,6 +459,7 @@
 - id: goroutines-plateau
   label: Goroutines plateau
   sentence: While the load is held, the goroutines of managers and workers do not keep growing in number.
+  junit_name: While the load is held, the goroutines of managers and workers do not keep growing in number.
   source: "Warren's profiling guide: goroutine count every 5 to 10 s; load testing guide, Sustained Load Test"
   statistic: trend
   path: resources.goroutines_growth
@@ -450,6 +476,7 @@
 - id: files-plateau
   label: Open files plateau
   sentence: While the load is held, the open files and connections of managers and workers do not keep growing in number.
+  junit_name: While the load is held, the open files and connections of managers and workers do not keep growing in number.
   source: "load testing guide, Worker Memory: verify the containerd client isn't leaking connections; Sustained Load Test"
   statistic: trend
   path: resources.open_files_growth
@@ -466,6 +493,7 @@
 - id: load-held
   label: Load held
   sentence: While the load is held, its containers keep running.
+  junit_name: While the load is held, its containers keep running.
   source: "load testing guide, Overview: Cluster stability - verify sustained operation under load"
   statistic: min
   path: hold.running_least
@@ -484,6 +512,7 @@
 - id: looks-answered
   label: Looks unanswered
   sentence: While the load is held, some manager always answers who looks.
+  junit_name: While the load is held, some manager always answers who looks.
   source: "load testing guide, Overview: Cluster stability - verify sustained operation under load"
   statistic: count
   path: hold.failed_looks
@@ -499,6 +528,7 @@
 - id: churn-failures
   label: Failed in churn
   sentence: While services are replaced, no creation fails.
+  junit_name: While services are replaced, no creation fails.
   source: "load testing guide, Key Metrics: Failed Creations"
   statistic: count
   # Of a churn in which nothing was to be created this says nothing.
@@ -515,6 +545,7 @@
 - id: leaked-records
   label: Records per service
   sentence: A deleted service leaves no container record behind.
+  junit_name: A deleted service leaves no container record behind.
   source: "load testing guide, After Load Tests: verify cleanup completed; Memory Leak Detection"
   statistic: count
   path: leaks.container_records
@@ -533,6 +564,7 @@
 - id: leaked-services
   label: Services left
   sentence: A deleted service is gone.
+  junit_name: A deleted service is gone.
   source: "load testing guide, After Load Tests: verify cleanup completed"
   statistic: count
   path: leaks.service_records
@@ -549,6 +581,7 @@
 - id: leaked-containers
   label: Containers left
   sentence: The containers of a deleted service neither run any more nor does containerd know them.
+  junit_name: The containers of a deleted service neither run any more nor does containerd know them.
   source: "load testing guide, After Load Tests: verify cleanup completed; Real Container Test"
   statistic: count
   path: leaks.containers
@@ -565,6 +598,7 @@
 - id: leaked-heap
   label: Heap per service
   sentence: What managers and workers hold in memory does not grow with the services that came and went.
+  junit_name: What managers and workers hold in memory does not grow with the services that came and went.
   source: "load testing guide, Memory Leak Detection; Best Practices: Check for leaks"
   statistic: slope
   path: leaks.heap
@@ -582,6 +616,7 @@
 - id: leaked-goroutines
   label: Goroutines per service
   sentence: Goroutines do not grow in number with the services that came and went.
+  junit_name: Goroutines do not grow in number with the services that came and went.
   source: "load testing guide, Memory Leak Detection; Best Practices: Check for leaks"
   statistic: slope
   path: leaks.goroutines
@@ -598,6 +633,7 @@
 - id: leaked-files
   label: Files per service
   sentence: Open files and connections do not grow in number with the services that came and went.
+  junit_name: Open files and connections do not grow in number with the services that came and went.
   source: "load testing guide, Memory Leak Detection; Best Practices: Check for leaks"
   statistic: slope
   path: leaks.open_files
@@ -614,6 +650,7 @@
 - id: leaked-database
   label: Database per service
   sentence: The database of a manager does not grow with the services that came and went.
+  junit_name: The database of a manager does not grow with the services that came and went.
   source: "load testing guide, Memory Leak Detection; Best Practices: Check for leaks"
   statistic: slope
   path: leaks.database
@@ -631,6 +668,7 @@
 - id: no-leftover
   label: Leftover records
   sentence: Nothing of the run is left on the cluster after cleanup.
+  junit_name: Nothing of the run is left on the cluster after cleanup.
   source: "load testing guide, After Load Tests: clean up; Warren keeps container records of deleted services"
   statistic: count
   path: "sum([cleanup.services_left, cleanup.containers_left])"
@@ -646,6 +684,7 @@
 - id: left-on-hosts
   label: Left on hosts
   sentence: No container of the run is left on a worker's host after cleanup, neither running nor stopped.
+  junit_name: No container of the run is left on a worker's host after cleanup, neither running nor stopped.
   source: "load testing guide, After Load Tests: clean up; Warren forgets containers that its hosts still have"
   statistic: count
   path: containers.left
@@ -665,6 +704,7 @@
 - id: lost-writes
   label: Lost or doubled writes
   sentence: After the fault every acknowledged create is there once, and no refused one is.
+  junit_name: After the fault every acknowledged create is there once, and no refused one is.
   source: "design: acknowledged-write audit; Warren's docs/concepts/high-availability.md: acknowledged writes survive a failover"
   statistic: count
   path: audit_writes.broken
@@ -682,6 +722,7 @@
 - id: wrong-target
   label: Wrong target
   sentence: The fault hit the manager that was the leader at that moment.
+  junit_name: The fault hit the manager that was the leader at that moment.
   source: "load testing guide, Raft Consensus Under Load: kill leader"
   statistic: count
   path: failover.wrong_target
@@ -698,6 +739,7 @@
 - id: failover-election
   label: Election of a leader
   sentence: After the loss of the leader another manager leads soon.
+  junit_name: After the loss of the leader another manager leads soon.
   source: "Warren's docs/raft-tuning.md: failover 2-3 s; test/e2e/ha_failover_test.go: at most 10 s"
   statistic: max
   path: failover.election
@@ -718,6 +760,7 @@
 - id: write-outage
   label: Write outage
   sentence: Without the leader nothing can be written for a short time only.
+  junit_name: Without the leader nothing can be written for a short time only.
   source: "Warren's docs/raft-tuning.md and docs/e2e-validation.md: failover below 10 s, 2-3 s claimed; measured 1.0 s"
   statistic: max
   path: failover.write_outage
@@ -735,6 +778,7 @@
 - id: writes-recovered
   label: Outages without end
   sentence: However long writes are refused, they are acknowledged again.
+  junit_name: However long writes are refused, they are acknowledged again.
   source: "load testing guide, Raft Consensus Under Load: the cluster must continue"
   statistic: count
   path: "length(probe.writes.outages[?end == `null`])"
@@ -749,6 +793,7 @@
 - id: read-outage
   label: Read outage elsewhere
   sentence: Managers that were not hit answer reads throughout.
+  junit_name: Managers that were not hit answer reads throughout.
   source: "facts of Warren: reads are local on any manager; Warren's docs/concepts/high-availability.md"
   statistic: max
   path: failover.read_outage
@@ -768,6 +813,7 @@
 - id: worker-undetected
   label: Losses not detected
   sentence: A worker that is silent for long is taken for down.
+  junit_name: A worker that is silent for long is taken for down.
   source: "facts of Warren: nodes are down 30 to 40 s after their last heartbeat"
   statistic: count
   path: loss.undetected
@@ -785,6 +831,7 @@
 - id: worker-detection
   label: Loss detected
   sentence: A worker that is gone is taken for down soon.
+  junit_name: A worker that is gone is taken for down soon.
   source: "Warren's reconciler: no heartbeat for 30 s, looked at every 10 s, so 30 to 40 s"
   statistic: max
   path: loss.detection
@@ -808,6 +855,7 @@
 - id: replicas-restored
   label: Replicas restored
   sentence: Every replica that was on the lost worker runs elsewhere soon.
+  junit_name: Every replica that was on the lost worker runs elsewhere soon.
   source: "Warren's timers: 30 to 53 s after the loss; more for what the scheduler takes at this scale"
   statistic: max
   path: loss.restored
@@ -827,6 +875,7 @@
 - id: replicas-missing
   label: Replicas missing
   sentence: In the end every replica runs on a worker that is there.
+  junit_name: In the end every replica runs on a worker that is there.
   source: "load testing guide, Raft Consensus Under Load: the cluster should re-elect and continue; Worker Failures: tasks should be rescheduled"
   statistic: count
   path: loss.missing
