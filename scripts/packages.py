@@ -114,7 +114,8 @@ def pin_host_libraries(command: list[str], env: dict[str, str]) -> int:
     # The others of its requirements are a controller's.
     own = (ROOT / COLLECTION / "requirements.txt").read_text(encoding="utf-8")
     names = "|".join(re.findall(r"^(?!ansible|junit)[\w-]+", own, re.MULTILINE))
-    copied = "\n".join(re.findall(rf"^(?:{names})==\S+", CONSTRAINTS.read_text(encoding="utf-8"), re.MULTILINE))
+    pin = rf"^(?!.*== 'darwin')(?:{names})==\S+"  # not the older ones for Intel Macs
+    copied = "\n".join(re.findall(pin, CONSTRAINTS.read_text(encoding="utf-8"), re.MULTILINE))
     file = f"{COLLECTION}/roles/generator/files/libraries.txt"
     # Not --universal: pip evaluates markers with the controller's Python, not the host's.
     options = ["--python-version", OLDEST_ON_HOSTS, "--output-file", file, "-"]
