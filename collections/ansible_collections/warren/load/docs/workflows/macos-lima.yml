@@ -1,6 +1,7 @@
 ---
 # Builds Warren's main branch every night and load-tests it at scale small, in Lima VMs on one macOS runner. It must be an Intel runner: others
 # cannot start VMs. Copy this file into .github/workflows of the repository with the playbooks.
+# cluster-up installs containerd in the VMs.
 name: Load test on macOS
 on:
   schedule: [{cron: "47 2 * * *"}]
@@ -27,11 +28,19 @@ jobs:
         with: {go-version-file: warren/go.mod, cache-dependency-path: warren/go.sum}
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
         with: {python-version: "3.12"}
-      - name: Build Warren for the VMs
+      - name: Build Warren for Linux, which the VMs run
         run: go build -C warren -o "$GITHUB_WORKSPACE/warren-linux" ./cmd/warren
         env: {GOOS: linux, GOARCH: amd64, CGO_ENABLED: "0"}
       - name: Install Lima
-        run: brew install lima
+        # From Lima's release: Homebrew no longer builds bottles for Intel Macs.
+        run: |
+          gh release download --repo lima-vm/lima --pattern 'lima-[0-9]*-Darwin-x86_64.tar.gz' --output "$RUNNER_TEMP/lima.tar.gz"
+          gh attestation verify --owner lima-vm "$RUNNER_TEMP/lima.tar.gz"
+          mkdir "$RUNNER_TEMP/lima"
+          tar -xzf "$RUNNER_TEMP/lima.tar.gz" -C "$RUNNER_TEMP/lima"
+          echo "$RUNNER_TEMP/lima/bin" >> "$GITHUB_PATH"
+        env:
+          GH_TOKEN: ${{ github.token }}
       - name: Keep the images of VMs
         uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae  # v5.0.5
         with:

@@ -14,6 +14,7 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Leaves the screen to the progress lines, the plan and the banner of a load test, which come from action plugins.
+  - Needs no other setting. It hides skipped tasks and the warning about a discovered Python interpreter.
   - With C(-v), or with E(ANSIBLE_STDOUT_CALLBACK=default), everything is shown as Ansible usually does.
 extends_documentation_fragment:
   - default_callback

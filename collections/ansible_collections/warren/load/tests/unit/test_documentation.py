@@ -78,7 +78,7 @@ def wrong_returns(returned, where):
 
 def test_every_file_has_its_page(shown):
     for folder, kind in KINDS.items():
-        there = {f"{PREFIX}{file.stem}" for file in (COLLECTION / "plugins" / folder).glob("[!_]*.py")}
+        there = {f"{PREFIX}{file.stem}" for file in (COLLECTION / "plugins" / folder).glob("*.py")}
         assert set(shown.get(kind, {})) == there, kind
     roles = {f"{PREFIX}{folder.name}" for folder in (COLLECTION / "roles").iterdir()}
     assert set(shown["role"]) == roles

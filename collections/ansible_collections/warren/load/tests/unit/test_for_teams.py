@@ -108,6 +108,12 @@ def test_an_execution_environment_can_be_made_of_its_definition(tmp_path: Path) 
     assert done.returncode == 0, done.stdout + done.stderr
     assert (context / "_build/warren/meta/execution-environment.yml").is_file()
 
+    # The base image has no Python, so the build must install one before its first step that runs Python.
+    steps = next(context.glob("*file")).read_text(encoding="utf-8").splitlines()
+    assert {'ARG PYPKG="python3"', 'ARG PYCMD="/usr/bin/python3"'} <= set(steps)
+    run = [step for step in steps if step.startswith("RUN ")]
+    assert run[0].startswith("RUN $PKGMGR install $PYPKG")
+
 
 def test_the_execution_environment_has_the_required_collections() -> None:
     def bounds(entries: list[dict[str, str]]) -> dict[str, str]:

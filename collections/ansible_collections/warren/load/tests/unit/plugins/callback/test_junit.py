@@ -16,6 +16,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.callback import junit
 from ansible_collections.warren.load.plugins.module_utils.scenarios import PHASES
+from ansible_collections.warren.load.plugins.plugin_utils.junit import report_output
 
 
 def result(action, data=None, *, name="a task", host="gen", uuid="1"):
@@ -139,12 +140,18 @@ NO_PHASE = {
 }
 
 
+@pytest.fixture(autouse=True)
+def outside_gitlab(monkeypatch):
+    monkeypatch.delenv("CI_PROJECT_DIR", raising=False)
+
+
 def test_every_module_is_of_a_phase_or_known_to_be_of_none():
     """A phase whose module is not listed would have no case, however it ended."""
     sources = {path.stem: path.read_text() for path in (COLLECTION / "plugins/modules").glob("*.py")}
-    assert set(sources) == set(junit.PHASE_OF) | NO_PHASE
+    no_phase = NO_PHASE | {name for name in sources if name.startswith("_")}
+    assert set(sources) == set(junit.PHASE_OF) | no_phase
     assert set(itertools.chain(*PHASES.values())) <= set(junit.PHASE_OF.values())
-    assert not {name for name in NO_PHASE if re.search(r"\brun_(phase|query)\(", sources[name])}
+    assert not {name for name in no_phase if re.search(r"\brun_(phase|query)\(", sources[name])}
 
 
 @pytest.mark.parametrize(
@@ -352,6 +359,16 @@ def test_what_the_results_say_is_in_the_report(monkeypatch, tmp_path, playing):
     assert (told["program_sha256"], told["program_version"]) == ("ab" * 32, "v1.6.0")
     assert "Nothing ran." in playing.path.read_text()
     assert f"[[ATTACHMENT|{tmp_path}/report.md]]" in playing.path.read_text()
+    # GitLab reads the first attachment of a red case, and no others.
+    red = [case for case in root.iter("testcase") if {"failure", "error"} & {child.tag for child in case}]
+    assert {case.findtext("system-out") for case in red} == {f"[[ATTACHMENT|{tmp_path}/report.md]]"}
+
+
+@pytest.mark.parametrize(("project", "folder"), [("/builds/x", "results/1"), ("/elsewhere", "/builds/x/results/1")])
+def test_attachments_are_relative_to_the_gitlab_project(monkeypatch, project, folder):
+    monkeypatch.setenv("CI_PROJECT_DIR", project)
+    document = {"judgement": {"summary": "pass"}, "findings": [], "audit": {}, "measurements": {}}
+    assert f"[[ATTACHMENT|{folder}/report.md]]" in report_output(document, "/builds/x/results/1")
 
 
 def test_it_never_raises(playing, tmp_path):

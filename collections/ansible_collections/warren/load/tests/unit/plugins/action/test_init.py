@@ -1,0 +1,60 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import configparser
+from pathlib import Path
+
+import starter
+
+from ansible_collections.warren.load.plugins.action import _init
+
+
+def contents(folder):
+    return {str(path.relative_to(folder)): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+
+
+def test_the_starter_files_are_those_of_the_repository():
+    assert contents(_init.STARTER) == starter.wanted(), "run make format"
+
+
+def test_an_empty_folder_gets_every_file_once(tmp_path):
+    planned = _init.init(tmp_path, check=True)
+    assert contents(tmp_path) == {}
+    first = _init.init(tmp_path)
+    assert set(first["written"]) == set(planned["written"]) == set(contents(tmp_path)) == set(contents(_init.STARTER))
+    assert (first["changed"], first["kept"]) == (True, [])
+    second = _init.init(tmp_path)
+    assert (second["changed"], second["written"], second["kept"]) == (False, [], first["written"])
+
+
+def test_nothing_of_the_users_changes(tmp_path):
+    own = ["ansible.cfg", "inventories/lima/lima.yml", "inventories/static/production.yml"]
+    for name in own:
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text("mine")
+    (tmp_path / "load-small.yml").symlink_to("dangling")
+    result = _init.init(tmp_path)
+    assert [contents(tmp_path)[name] for name in own] == [b"mine"] * 3
+    assert result["kept"] == ["ansible.cfg", "inventories/lima/lima.yml", "inventories/static", "load-small.yml"]
+    assert "inventories/lima/group_vars/all.yml" in result["written"]
+    assert list(contents(tmp_path / "inventories/static")) == ["production.yml"]
+    assert not (tmp_path / "dangling").exists()
+    assert "ansible.cfg, load-small.yml" in result["summary"].partition("Kept")[2]
+
+
+def test_a_file_in_place_of_a_folder_is_refused_before_anything_is_written(tmp_path):
+    (tmp_path / "playbooks").write_text("mine")
+    assert _init.init(tmp_path)["msg"].startswith(f"{tmp_path}/playbooks is not a writable folder")
+    assert list(contents(tmp_path)) == ["playbooks"]
+
+
+def test_the_new_configuration_hides_no_collection(tmp_path, monkeypatch):
+    monkeypatch.setattr(_init.C, "COLLECTIONS_PATHS", [str(Path.home() / ".ansible/collections"), "/srv/collections"])
+    monkeypatch.setattr(_init, "COLLECTION", "/opt/all/ansible_collections/warren/load")
+    _init.init(tmp_path)
+    written = configparser.ConfigParser()
+    written.read(tmp_path / "ansible.cfg")
+    assert written["defaults"]["collections_path"] == "collections:~/.ansible/collections:/srv/collections:/opt/all"
