@@ -240,7 +240,7 @@ def objective_case(judgement: t.Mapping[str, t.Any]) -> Case:
     text = "\n".join(lines)
     return Case(
         classname=OBJECTIVES,
-        name=f"{judgement.get('id')}: {judgement.get('sentence')}",
+        name=f"{judgement.get('id')}: {judgement.get('junit_name') or judgement.get('sentence')}",
         state=state,
         kind="objective" if state == "failure" else verdict,
         message="" if state == "passed" else message,
@@ -251,6 +251,23 @@ def objective_case(judgement: t.Mapping[str, t.Any]) -> Case:
             for key in ("level", "verdict", "value", "unit", "limit", "statistic")
         },
     )
+
+
+def foreign_cases(content: bytes) -> list[Case]:
+    """Deprecated: the cases of a junit.xml that only the callback knows, which are its playbook, tasks and hosts."""
+    try:
+        elements = list(ET.fromstring(content).iter("testcase"))
+    except ET.ParseError:
+        return []
+    cases = []
+    for element in elements:
+        case = Case(element.get("classname", ""), element.get("name", ""), seconds=float(element.get("time") or 0))
+        for child in element:
+            if child.tag in STATES:
+                case.state, case.kind = child.tag, child.get("type", "")
+                case.message, case.text = child.get("message", ""), child.text or ""
+        cases.append(case)
+    return [case for case in cases if case.classname in (PLAYBOOK, TASKS, HOSTS)]
 
 
 def _limit(judgement: t.Mapping[str, t.Any]) -> str:
