@@ -50,7 +50,8 @@ measurements:
     than once), C(resurrected) (refused, and there) and C(unasked) (there, and never sent). C(examples) names the first
     of each. C(ambiguous) creates are C(ambiguous_present) or C(ambiguous_absent), and neither is wrong.
     C(resent_doubled) are there more than once, and may have been sent again after nobody could say what had become of
-    the first, so that it cannot be told who doubled them.
+    the first, so that it cannot be told who doubled them. If the journal has damaged lines, C(unreadable) counts them
+    and C(broken) is an object with C(value) and C(complete=false).
   returned: always
   type: dict
   sample:

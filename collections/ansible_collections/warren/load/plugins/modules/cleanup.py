@@ -116,7 +116,7 @@ containers:
     The containers that the run had, by service (C(ids)), with when its create was C(sent), when it was C(deleted), and
     how many were C(running) from when on; and those that Warren reported as C(running) at C(time), before anything was
     deleted. C(records) says when each record C(came), when it had C(ended), and when it last C(ran) before that. Unix
-    times, null where that is not known.
+    times, null where that is not known. C(unreadable) counts the damaged lines of the run's journal.
   returned: with O(tell_containers)
   type: dict
   sample:

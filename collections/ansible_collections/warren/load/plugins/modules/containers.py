@@ -103,6 +103,14 @@ orphans_left:
   returned: with O(ids)
   type: int
   sample: 1
+unreadable:
+  description: >-
+    Records that could not be parsed, as rows of C(source), C(process) (empty for the whole host), C(count) and the
+    first as an C(example).
+  returned: with O(ids), if containerd answers
+  type: list
+  elements: dict
+  sample: []
 silent:
   description: Why containerd does not answer; empty if it does.
   returned: without O(runs_dir)
@@ -116,6 +124,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils.node import containerd, containers
 from ansible_collections.warren.load.plugins.module_utils.phases.container_ids import of_runs
+from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 ARGUMENTS: dict[str, t.Any] = {
     "runs_dir": {"type": "path"},
@@ -132,6 +141,9 @@ def clean(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
     """Remove what the options name; the module's result. Raises ContainerdError."""
     address = containerd.socket()
     ids = set(params["ids"])
+    unreadable = Tally()
+    if ids:
+        containerd.look(address, containerd.ENDING, unreadable.of(containerd.LISTS))
     found = containerd.left_of(address, ids, params["patience"])
     orphans = {}
     if params["known"] is not None:
@@ -150,6 +162,7 @@ def clean(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
         "orphans": orphans,
         "orphans_left": sum(container in stay for container in orphans),
         "silent": "",
+        "unreadable": unreadable.rows(),
     }
 
 

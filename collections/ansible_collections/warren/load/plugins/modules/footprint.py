@@ -60,6 +60,14 @@ unavailable:
   type: list
   elements: str
   sample: []
+unreadable:
+  description: >-
+    Records that could not be parsed, as rows of C(source), C(process) (empty for the whole host), C(count) and the
+    first as an C(example).
+  returned: success
+  type: list
+  elements: dict
+  sample: []
 time:
   description: When that was, in Unix seconds.
   returned: success

@@ -172,7 +172,8 @@ rows:
     C(warning), and C(refused), what a follower tried to write), C(growth) of memory while the load was steady,
     C(open_files_growth) and C(goroutines_growth) a minute (null where that was too short), C(metrics) of managers
     (C(start), C(end), C(max) by name), C(disturbed) of managers (for how many ms of each second they
-    waited for a CPU that other programs used; null where that is not known), and C(containers) of workers (C(count),
+    waited for a CPU that other programs used; null where that is not known), C(stolen) of managers (the same for
+    steal time of the hypervisor), and C(containers) of workers (C(count),
     C(count_peak), and in MB C(memory_peak) of their processes and C(shims_peak) of containerd's shims, shared pages
     counted once; null where none ran).
   returned: with O(state=stopped) and O(run_id)
@@ -195,7 +196,8 @@ containerd:
     What containerd ran for Warren; null without O(images). C(lives) has container, start, end, exit code and whether it
     ran out of memory, null where that was not seen; C(silent) has when containerd did not answer (from, to, reason);
     C(image_at_hand) says whether all images were there at the start. Times are Unix times of the host.
-    C(since) is when the watch began, and C(until) when it ended early; null if it did not.
+    C(since) is when the watch began, and C(until) when it ended early; null if it did not. C(unreadable) is like
+    RV(unreadable), for the output of C(ctr).
   returned: with O(state=stopped) and O(run_id)
   type: dict
   sample:
@@ -218,6 +220,14 @@ unavailable:
   type: list
   elements: str
   sample: ["Memory and CPU of manager-2 are not known: the process of /srv/manager-2/pid.json does not run."]
+unreadable:
+  description: >-
+    Records that could not be parsed, as rows of C(source), C(process) (empty for the whole host), C(count) and the
+    first as an C(example).
+  returned: with O(state=stopped) and O(run_id)
+  type: list
+  elements: dict
+  sample: []
 files:
   description: The packed series on the host.
   returned: with O(state=stopped) and O(run_id)

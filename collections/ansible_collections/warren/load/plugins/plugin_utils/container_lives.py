@@ -78,6 +78,8 @@ def measured(
     service_of = {container: index for index, row in enumerate(services) for container in row["ids"]}
     duties = _duties(run, measurements)
     recorded = _recorded("ended", service_of, duties, run, measurements)
+    journal = [{**row, "host": generator} for row in run.get("unreadable") or []]
+    damaged = ["unreadable records in the run's journal"] if journal else []
     if not hosts:
         found = {
             "running": _least_running(None, duties, run, measurements),
@@ -86,10 +88,10 @@ def measured(
         }
         gaps = {"running": _unrecovered(measurements)}
         return {
-            name: _count(value, gaps.get(name, []), source=REPORTED)
+            name: _count(value, gaps.get(name, []) + damaged, source=REPORTED)
             for name, value in found.items()
             if value is not None
-        }
+        } | ({"unreadable": journal} if journal else {})
     ahead = offsets(clocks, generator)
     # What may be no difference is none: a host may be a part of the generator's own machine.
     shift = dict.fromkeys(hosts, 0.0) | {host: by for host, (by, within) in ahead.items() if abs(by) > within}
@@ -110,6 +112,12 @@ def measured(
     first = min((duty.since for duty in duties.values()), default=math.inf)
     partial = {host for host in workers if host not in hosts or not _saw_all(hosts[host], first + shift[host])}
     unwatched = [f"{_names(partial)} not watched throughout"] if partial else []
+    unreadable = [{**row, "host": host} for host, watch in hosts.items() for row in watch.get("unreadable") or []]
+    garbled = {row["host"] for row in unreadable}
+    gone = {host for host, watch in hosts.items() if any(end is None for _start, end, _why in watch["silent"])}
+    missed = [*unwatched, *_unreadable_on(garbled), *([f"no events from {_names(gone)} at the end"] if gone else [])]
+    missed += damaged
+    partial |= garbled | gone
     # Warren's records stand in for the containers whose end no host can have seen.
     certain = {life.id for life in lives if life.end is not None or life.host not in partial}
     unseen = service_of.keys() - certain if partial else set()
@@ -123,8 +131,8 @@ def measured(
     used = {life.host: hosts[life.host]["image_at_hand"] for life in lives}
     told = {
         "hosts": sorted(hosts),
-        "running": _count(running, unwatched + _unrecovered(measurements)),
-        "died": _count(len(deaths) + len(recorded & unseen), unwatched),
+        "running": _count(running, missed + _unrecovered(measurements)),
+        "died": _count(len(deaths) + len(recorded & unseen), missed),
         "deaths": _deaths(deaths, _replacements(lives, services), ended),
         "unnoticed": _unnoticed(lives, deaths, run),
         "silent": silent,
@@ -141,9 +149,16 @@ def measured(
         key = "left" if name == "left" else f"left_{name}"
         # What one host does not tell may be left there.
         told[key] = sum(result[name] for result in cleaned) if cleaned and complete else None
-    if skipped := workers - {_host(result) for result in removed}:
-        told["left"] = _count(told["left"], [f"{_names(skipped)} not checked"])
+    skipped = workers - {_host(result) for result in removed}
+    lists = [{**row, "host": _host(result)} for result in cleaned for row in result.get("unreadable") or []]
+    unchecked = [f"{_names(skipped)} not checked"] if skipped else []
+    told["left"] = _count(told["left"], unchecked + _unreadable_on({row["host"] for row in lists}) + damaged)
+    told["unreadable"] = unreadable + lists + journal
     return told
+
+
+def _unreadable_on(hosts: set[str]) -> list[str]:
+    return [f"unreadable records on {_names(hosts)}"] if hosts else []
 
 
 def _saw_all(watch: Told, first: float) -> bool:

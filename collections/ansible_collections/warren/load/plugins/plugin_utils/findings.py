@@ -136,11 +136,35 @@ def audit_void(evidence: Evidence) -> Iterator[Finding]:
     if less := shortfalls(evidence.audit):
         yield Finding("less-offered", "warning", f"The generator sent less than planned: {'; '.join(less)}")
     if disturbance := lookup(evidence.audit, "managers.disturbance"):
+        stolen, waited = (value_of(lookup(evidence.audit, f"managers.{name}")) or 0 for name in ("stolen", "disturbed"))
+        remedy = "Let other programs run elsewhere, or later."
+        if 2 * stolen > waited:
+            remedy = "Give the managers dedicated cores."
         yield Finding(
             "manager-disturbed",
             "warning",
             f"The host was busy: {disturbance}",
-            "A time that misses its limit only because of that is invalid. Let other programs run elsewhere, or later.",
+            f"A time that misses its limit only because of that is invalid. {remedy}",
+        )
+
+
+def unreadable_records(evidence: Evidence) -> Iterator[Finding]:
+    """One finding for each source of records that could not be parsed."""
+    sources: dict[str, list[dict[str, t.Any]]] = {}
+    for part in evidence.measurements.values():
+        for row in lookup(part, "unreadable") or []:
+            sources.setdefault(row["source"], []).append(row)
+    for source, rows in sources.items():
+        places = list(dict.fromkeys(filter(None, (row["process"] or row.get("host") for row in rows))))
+        more = f" and {len(places) - 1} more" if len(places) > 1 else ""
+        where = f" ({places[0]}{more})" if places else ""
+        yield Finding(
+            "unreadable-records",
+            "warning",
+            f"{many(sum(row['count'] for row in rows), 'record')} of {source} could not be parsed{where}; the first: "
+            f"{rows[0]['example'] or 'an empty line'}",
+            "An objective that depends on them can fail but not pass. Unless a disk was full, report this as a bug, "
+            "with the version of the program that wrote them.",
         )
 
 
@@ -805,6 +829,7 @@ def profiles(evidence: Evidence) -> Iterator[Finding]:
 RULES: tuple[Callable[[Evidence], Iterator[Finding]], ...] = (
     phases_failed,
     audit_void,
+    unreadable_records,
     creations,
     running,
     clocks,

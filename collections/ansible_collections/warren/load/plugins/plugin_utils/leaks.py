@@ -20,6 +20,7 @@ import statistics
 import typing as t
 from itertools import chain, pairwise
 
+from ansible_collections.warren.load.plugins.module_utils.node.footprint import PROFILES
 from ansible_collections.warren.load.plugins.module_utils.objectives.units import many
 from ansible_collections.warren.load.plugins.module_utils.stats.slopes import quantile, slope
 
@@ -107,10 +108,17 @@ def leaks(
             processes[key] = seen
     found["held"] = list(_held(processes))
     expected = _expected(footprints, moments)
+    found["unreadable"] = [
+        {**row, "host": (result.get("item") or {}).get("host", "")}
+        for result in chain.from_iterable(footprints)
+        for row in result.get("unreadable") or []
+    ]
     for name, things in JUDGED.items():
         rows = [row for row in found["held"] if row["what"] in things]
         worst = _worst(rows)
         found[name] = worst and worst | _gaps(rows, expected, len(churned), of_managers=things != COUNTED)
+        if worst and any(row["source"] == PROFILES.get(name) for row in found["unreadable"]):
+            found[name] = {"coverage": "unreadable records", **found[name], "complete": False}
     found["unavailable"] = list(dict.fromkeys(found["unavailable"]))
     return found
 

@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import IN_MANAGER
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import FILES, IN_MANAGER, LOG
+from ansible_collections.warren.load.plugins.module_utils.node.sampling import PAGE
 from ansible_collections.warren.load.plugins.module_utils.objectives.units import many
 
 SLACK = 3.0  # seconds between two samples, or two hosts' clocks, that make no difference
@@ -39,6 +40,7 @@ def merged(
     how many processes that is, and for how much of the load somebody looked.
     """
     told: dict[str, t.Any] = {"managers": [], "workers": [], "others": [], "sampler": [], "unavailable": []}
+    told["unreadable"] = []
     asked = 0
     lost: list[Row] = []  # the managers and workers of hosts that gave no answer
     wanted: list[Row] = []  # all managers and workers that were to be watched
@@ -57,6 +59,7 @@ def merged(
         for row in result["rows"]:
             told[f"{row['kind']}s"].append({**row, "host": _host(result) or row["host"]})
         told["unavailable"] += result["unavailable"]
+        told["unreadable"] += [{**row, "host": _host(result)} for row in result.get("unreadable") or []]
         if result["sampler"]:
             told["sampler"].append({**result["sampler"], "host": _host(result) or result["sampler"]["host"]})
     if not asked:
@@ -93,7 +96,45 @@ def merged(
         if growth and growth["high"] is None:
             told["unavailable"].append(_unbounded(name, each))
     told["unavailable"] = list(dict.fromkeys(told["unavailable"]))
+    _mark_gaps(told, lost)
     return told
+
+
+def _mark_gaps(told: dict[str, t.Any], lost: list[Row]) -> None:
+    """Mark each total as incomplete that depends on an unreadable record, or on a log that was not read in full."""
+    own = told["managers"] + told["workers"]
+
+    def affected(rows: list[Row], *kinds: str) -> bool:
+        return any(
+            gap["host"] in ("", row["host"]) and gap["process"] in ("", row["name"]) and _kind(gap, row) in kinds
+            for gap in told["unreadable"]
+            for row in rows
+        )
+
+    gaps = {
+        "manager_rss_max": affected(told["managers"], "samples"),
+        "worker_rss_max": affected(told["workers"], "samples"),
+        "container_memory": affected(told["workers"], "metrics"),
+        **dict.fromkeys(("ended", "memory_growth", "open_files_growth"), affected(own, "samples")),
+        "goroutines_growth": affected(own, "samples", "metrics"),
+    }
+    for name, gap in gaps.items():
+        if gap and told[name]:
+            coverage = ", ".join(filter(None, [told[name].get("coverage"), "unreadable records"]))
+            told[name] = {**told[name], "coverage": coverage, "complete": False}
+    if lost or affected(own + told["others"], "log") or any(not row["log"] or row["log"].get("lost") for row in own):
+        for name in ("log_errors", "log_warnings"):
+            if told[name] is not None:
+                number = {"value": told[name], "unit": "1", "low": None, "high": None, "n": 1}
+                told[name] = number | {"coverage": "not every log was read in full", "complete": False}
+
+
+def _kind(gap: Row, row: Row) -> str:
+    """What a process lacks because of an unreadable record: part of its ``log``, ``metrics`` or ``samples``."""
+    if gap["source"] == LOG:
+        return "log"
+    # If the process itself cannot be seen, its page is all there is.
+    return "metrics" if gap["source"] in (PAGE, FILES["metrics"]) and row.get("source") != "metrics" else "samples"
 
 
 def _host(result: t.Mapping[str, t.Any]) -> str:
@@ -224,10 +265,19 @@ def _phase_at(moment: float | None, measurements: t.Mapping[str, t.Any]) -> dict
 
 
 def disturbance(resources: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """The managers' part of the audit; empty unless other programs kept one from a CPU for so long that it matters."""
-    waits = {row["name"]: (row.get("disturbed") or {}).get("value") or 0.0 for row in resources.get("managers") or []}
+    """The managers' part of the audit; empty unless others kept one from a CPU for so long that it matters.
+
+    Others are the programs of its host, and the machines that share its hypervisor (steal time).
+    """
+    rows = resources.get("managers") or []
+    stolen = {row["name"]: (row.get("stolen") or {}).get("value") or 0.0 for row in rows}
+    waits = {row["name"]: ((row.get("disturbed") or {}).get("value") or 0.0) + stolen[row["name"]] for row in rows}
     name = max(waits, key=waits.__getitem__, default="")
     if not name or waits[name] <= DISTURBED_LIMIT:
         return {}
     sentence = f"the threads of {name} waited {waits[name]:.0f} ms of each second for a CPU that other programs used"
-    return {"disturbed": waits[name] / 1e3, "disturbance": f"{sentence} (limit {DISTURBED_LIMIT:g} ms)"}
+    found = {"disturbed": waits[name] / 1e3}
+    if stolen[name] >= 1:
+        sentence += f", {stolen[name]:.0f} ms of that as steal time of the hypervisor"
+        found["stolen"] = stolen[name] / 1e3
+    return {**found, "disturbance": f"{sentence} (limit {DISTURBED_LIMIT:g} ms)"}

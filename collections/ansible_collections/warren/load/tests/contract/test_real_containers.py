@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import typing as t
 from collections.abc import Iterator
@@ -56,12 +57,15 @@ class Cluster(t.NamedTuple):
         return eventually(check, PATIENCE, lambda: f"{self.tasks()}\n{self.hosts.run('worker-1', logs)}")
 
 
+def warren() -> str:
+    """The path of a real Warren; skips the test if there is none."""
+    return os.environ.get("WARREN_BINARY") or pytest.skip("WARREN_BINARY does not name a real Warren")
+
+
 @pytest.fixture(params=["simulator", "real"])
 def cluster(request: pytest.FixtureRequest, hosts: Hosts, tmp_path: Path) -> Iterator[Cluster]:
     """A cluster of its own."""
-    path = os.environ.get("WARREN_BINARY", "") if request.param == "real" else ""
-    if request.param == "real" and not path:
-        pytest.skip("WARREN_BINARY does not name a real Warren")
+    path = warren() if request.param == "real" else ""
     dialect = real(path).dialect if path else Dialect.CONTAINERS
     plays = Plays(hosts, tmp_path, path)
     with plays.up():
@@ -108,3 +112,21 @@ def test_what_a_worker_does_in_containerd(cluster: Cluster) -> None:
     assert cluster.hosts.run("worker-1", "pkill -KILL -f '[w]orker start'") == ""
     cluster.api.write("DeleteService", id=made.id)
     assert running() == {last}
+
+
+def test_a_killed_container_is_counted(hosts: Hosts, tmp_path: Path) -> None:
+    """On the containerd that is first on PATH. test_containers.py in integration/ does this with the test double."""
+    plays = Plays(hosts, tmp_path, warren())
+    with plays.up():
+        print(hosts.run("worker-1", "ctr version"))
+        play = plays.start("load-small", warren_load_latency_calls=100, warren_load_latency_rate=5)
+        plays.until_latency(play)
+        killed = hosts.run("worker-1", f"{CTR} tasks list --quiet 2>/dev/null").split()[0]
+        hosts.run("worker-1", f"{CTR} tasks kill --signal KILL {killed}")
+        said = plays.end(play, code=2)
+    results = json.loads((tmp_path / "results/latest/results.json").read_text())
+    measured = results["measurements"]
+    assert "1 container on worker-1 ended with exit code 137" in said
+    assert (measured["containers"]["died"], measured["containers"]["left"]) == (1, 0)
+    assert measured["containers"]["unreadable"] == measured["resources"]["unreadable"] == []
+    assert {row["id"]: row["verdict"] for row in results["judgement"]["objectives"]}["containers-died"] == "fail"

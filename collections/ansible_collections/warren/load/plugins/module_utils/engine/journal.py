@@ -70,8 +70,8 @@ class Journal:
         self._file = None
 
 
-def read(path: str | os.PathLike[str]) -> Iterator[dict[str, t.Any]]:
-    """The events of a journal in order; a damaged line is left out, and a missing file has no events."""
+def read(path: str | os.PathLike[str], unreadable: t.Callable[[str], None] | None = None) -> Iterator[dict[str, t.Any]]:
+    """The events of a journal in order. A damaged line goes to ``unreadable``, and a missing file has no events."""
     if not Path(path).exists():
         return
     decode = json.JSONDecoder(parse_int=_whole).decode
@@ -80,9 +80,11 @@ def read(path: str | os.PathLike[str]) -> Iterator[dict[str, t.Any]]:
             try:
                 event = decode(line.decode())
             except (ValueError, OverflowError, RecursionError):
-                continue
+                event = None
             if isinstance(event, dict):
                 yield event
+            elif unreadable is not None and line.strip():
+                unreadable(line.decode(errors="replace"))
 
 
 def _whole(digits: str) -> int:

@@ -16,6 +16,11 @@ PATIENCE = 5.0  # seconds for a command to say what it knows
 
 def output(argv: list[str], patience: float = PATIENCE) -> str:
     """What a command prints, in no language; "" where it is not there, fails or takes longer than ``patience`` s."""
+    return answer(argv, patience) or ""
+
+
+def answer(argv: list[str], patience: float = PATIENCE) -> str | None:
+    """As output(), but None if the command fails or times out: "" means that it succeeded and printed nothing."""
     try:
         # The sampler runs without Ansible, and AnsibleModule.run_command would wait for ever.
         done = subprocess.run(  # pylint: disable=ansible-bad-function
@@ -29,5 +34,5 @@ def output(argv: list[str], patience: float = PATIENCE) -> str:
             env=dict(os.environ, LC_ALL="C", TZ="UTC0"),  # start times from ps are compared as text
         )
     except (OSError, subprocess.TimeoutExpired):
-        return ""
-    return done.stdout if done.returncode == 0 else ""
+        return None
+    return done.stdout if done.returncode == 0 else None

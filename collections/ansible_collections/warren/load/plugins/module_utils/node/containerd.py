@@ -11,7 +11,9 @@ from __future__ import annotations
 
 import calendar
 import json
+import math
 import os
+import re
 import select
 import socket as sockets
 import subprocess
@@ -43,6 +45,14 @@ GREETING = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0"  # HTTP/2's pre
 MOST = 200_000  # lines that a watch writes: a crash loop must not fill the disk
 UNPACKED = "extract-"  # what the name of a snapshot begins with until its layer is in it
 RUNNING, STOPPED = "running", "stopped"
+STATES = {"CREATED": STOPPED, "STOPPED": STOPPED} | dict.fromkeys(("RUNNING", "PAUSED", "PAUSING", "UNKNOWN"), RUNNING)
+IDENTIFIER = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
+EVENT = re.compile(r"(.+?) (\S+) (/\S+) (.*)")  # time, namespace, topic, JSON
+TIME = re.compile(r"(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(\.\d+)?(?:Z| ?([-+])(\d\d):?(\d\d)(?: \S+)?)")
+# ctr's own messages, such as deprecation warnings. It also logs the events that it drops: "cannot unmarshal an event".
+REMARK = re.compile(r"(?:ctr: |time=\S+ level=)(?!.*cannot (?:un)?marshal)")
+LISTS = "ctr's lists"  # a source of unreadable records
+UNREADABLE = "unreadable"  # in place of an event
 # Becomes the program in its arguments, which the kernel kills (9) when its parent dies (PR_SET_PDEATHSIG, 1): nobody
 # else ends it where the sampler is killed.
 MORTAL = "import ctypes, os, sys; ctypes.CDLL(None).prctl(1, 9); os.execvp(sys.argv[1], sys.argv[1:])"
@@ -81,14 +91,27 @@ def ask(address: str, *words: str, patience: float = PATIENCE, lenient: bool = F
     return done.stdout
 
 
-def look(address: str, patience: float = PATIENCE) -> dict[str, str]:
-    """``running`` or ``stopped`` by container; one without a process is stopped. Raises ContainerdError."""
-    found = dict.fromkeys(ask(address, "containers", "list", "--quiet", patience=patience).split(), STOPPED)
-    for line in ask(address, "tasks", "list", patience=patience).splitlines()[1:]:
+def look(address: str, patience: float = PATIENCE, unreadable: Callable[[str], None] | None = None) -> dict[str, str]:
+    """``running`` or ``stopped`` by container; one without a process is stopped. Raises ContainerdError.
+
+    ``unreadable`` gets each line that cannot be parsed.
+    """
+    names = [line.strip() for line in ask(address, "containers", "list", "--quiet", patience=patience).splitlines()]
+    heading, *rows = ask(address, "tasks", "list", patience=patience).splitlines() or [""]
+    tasks = {}
+    bad = [heading] if heading.split() != ["TASK", "PID", "STATUS"] and (heading or names) else []
+    for line in filter(str.strip, rows):
         words = line.split()
-        if len(words) == 3:
-            found[words[0]] = STOPPED if words[2] in ("STOPPED", "CREATED") else RUNNING
-    return found
+        if len(words) == 3 and words[1].isdigit() and words[2] in STATES:
+            tasks[words[0]] = STATES[words[2]]
+        else:
+            bad.append(line)
+    # An unreadable line may be the task of any container, so having no task no longer proves that one has ended.
+    found = dict.fromkeys(filter(IDENTIFIER.fullmatch, names), RUNNING if bad else STOPPED)
+    if unreadable is not None:
+        for line in [*(name for name in names if name and name not in found), *bad]:
+            unreadable(line)
+    return found | tasks
 
 
 def present(address: str) -> dict[str, str]:
@@ -238,8 +261,8 @@ class Watch(threading.Thread):
     """Hands ``write`` a line for all that begins or ends in Warren's namespace, until close().
 
     A line is COLUMNS: ``start`` and ``exit`` (with the exit code), ``oom``, ``seen`` (in the list after the first
-    seconds, with its state), ``answers`` and ``silent`` (with the reason) of containerd itself, and ``full`` after
-    MOST lines.
+    seconds, with its state), ``answers`` and ``silent`` (with the reason) of containerd itself, ``unreadable``
+    (with ctr's command and the line that it printed), and ``full`` after MOST lines.
     """
 
     COLUMNS = "time,what,container,value"
@@ -287,18 +310,19 @@ class Watch(threading.Thread):
             [sys.executable, "-I", "-c", MORTAL, *_ctr(address, "events", EVENTS)],
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
-            stderr=subprocess.DEVNULL,
+            stderr=subprocess.STDOUT,
             text=True,
             errors="replace",
         )
         over = threading.Event()
-        timer = threading.Timer(SETTLED, self._list, [address])
+        timer = threading.Timer(SETTLED, self._list, [address, over])
         timer.daemon = True
         timer.start()
         threading.Thread(target=self._check, args=(address, over), daemon=True).start()
         try:
             for line in self._process.stdout or ():
-                self._line(*event(line))
+                when, what, container, value = event(line)
+                self._line(when or time.time(), what, container, value)
         finally:
             over.set()
             timer.cancel()
@@ -319,14 +343,18 @@ class Watch(threading.Thread):
             else:
                 self._say(True, "")
 
-    def _list(self, address: str) -> None:
-        """What began before the events did."""
-        asked = time.time()
-        try:
-            for container, state in look(address).items():
+    def _list(self, address: str, over: threading.Event) -> None:
+        """List what began or ended before the events did. Retries for as long as the events go on."""
+        while not over.is_set():
+            asked = time.time()
+            try:
+                found = look(address, PATIENCE, lambda line: self._line(time.time(), UNREADABLE, LISTS, line))
+            except ContainerdError:
+                over.wait(RETRY)
+                continue
+            for container, state in found.items():
                 self._line(asked, "seen", container, state)
-        except ContainerdError:
-            pass  # the events end, too
+            return
 
     def _say(self, answers: bool, why: str, since: float | None = None) -> None:
         if answers != self._answers:
@@ -341,25 +369,36 @@ class Watch(threading.Thread):
                 self._write(f"{when:.3f},full,,\n")
 
 
-def lives(lines: Iterable[str]) -> dict[str, Any]:
+WATCH_FILE = "containers.csv"
+_WRITTEN = re.compile(
+    r"(\d{1,12}(?:\.\d+)?),((?:start|oom),[^,]+,|exit,[^,]+,\d{1,10}|seen,[^,]+,(?:running|stopped)"
+    r"|(?:answers|full),,|silent,,.*|unreadable,[^,]+,.*)"
+)
+
+
+def lives(lines: Iterable[str], unreadable: Callable[[str, str], None] | None = None) -> dict[str, Any]:
     """What a watch wrote, as ``{since, until, silent, lives}``; ``until`` is None unless it stopped early.
 
     ``silent``: (from, to, reason), ``to`` None where containerd did not answer any more. ``lives``: (container, start,
     end, exit code, out of memory), None where that was not seen; a container without an end runs. Times in Unix s.
+    ``unreadable`` gets the source and text of each record that the watch could not parse, or that is damaged.
     """
+    report = unreadable or (lambda _source, _record: None)
     since: float | None = None
     until: float | None = None
     silent: list[list[Any]] = []
     found: dict[str, list[Any]] = {}
     for line in lines:
-        words = line.rstrip("\n").split(",", 3)
-        try:
-            when, what, container, value = float(words[0]), words[1], words[2], words[3]
-            code = int(value) if what == "exit" else None
-        except (IndexError, ValueError):
-            continue  # cut off
+        written = _WRITTEN.fullmatch(line.rstrip("\n"))
+        if written is None:
+            report(WATCH_FILE, line)
+            continue
+        when = float(written[1])
+        what, container, value = written[2].split(",", 2)
         since = when if since is None else since
-        if what == "full":
+        if what == UNREADABLE:
+            report(container, value)
+        elif what == "full":
             until = when
         elif what == "silent":
             silent.append([when, None, value])
@@ -372,7 +411,7 @@ def lives(lines: Iterable[str]) -> dict[str, Any]:
                 if life[3] is None:
                     life[2] = None  # the list showed it before it had started
             elif what == "exit":
-                life[2], life[3] = when, code
+                life[2], life[3] = when, int(value)
             elif what == "oom":
                 life[4] = True
             elif what == "seen" and value == STOPPED and life[2] is None and when > (life[1] or 0.0):
@@ -381,29 +420,58 @@ def lives(lines: Iterable[str]) -> dict[str, Any]:
 
 
 def event(line: str) -> tuple[float, str, str, str]:
-    """(Unix time, what, container, value) of a line of `ctr events`; all empty for what does not matter."""
-    head, _topic, rest = line.partition(f" {NAMESPACE} /tasks/")
-    what, _blank, raw = rest.partition(" ")
-    try:
-        told = json.loads(raw)
-        container = str(told["container_id"])
-        if what == "exit":
-            # A process that was started inside of a container has an id of its own.
-            own = told["id"] == container
-            return (unix(told["exited_at"]), what, container, str(told.get("exit_status", 0))) if own else _NOTHING
-        return (unix(head), what, container, "") if what in ("start", "oom") else _NOTHING
-    except (ValueError, KeyError, TypeError):
+    """(Unix time, what, container, value) of a line of `ctr events`; all empty for a line of no interest.
+
+    A line that cannot be parsed gives (0, UNREADABLE, its source, the line).
+    """
+    line = line.strip()
+    if not line or REMARK.match(line):
         return _NOTHING
+    try:
+        return _event(line)
+    except (ValueError, KeyError, TypeError, OverflowError, RecursionError):
+        return 0.0, UNREADABLE, "ctr events", " ".join(line.split())[:1000]
 
 
 _NOTHING = (0.0, "", "", "")
 
 
+def _event(line: str) -> tuple[float, str, str, str]:
+    found = EVENT.fullmatch(line)
+    if found is None:
+        raise ValueError("not an event")
+    head, namespace, topic, raw = found.groups()
+    if namespace != NAMESPACE or topic not in ("/tasks/start", "/tasks/exit", "/tasks/oom"):
+        return _NOTHING
+    what, fields = topic.removeprefix("/tasks/"), json.loads(raw)
+    container = fields["container_id"]
+    if not IDENTIFIER.fullmatch(container):
+        raise ValueError("not a container's id")
+    if what != "exit":
+        return unix(head), what, container, ""
+    process, code = fields["id"], fields.get("exit_status", 0)  # ctr omits a field that is 0
+    if not IDENTIFIER.fullmatch(process) or isinstance(code, bool) or not isinstance(code, int) or code < 0:
+        raise ValueError("not a process and its exit code")
+    # A process that was started inside of a container has an id of its own.
+    return (_exited_at(fields["exited_at"]), what, container, str(code)) if process == container else _NOTHING
+
+
+def _exited_at(value: Any) -> float:
+    """Unix seconds. containerd 1.6 prints RFC 3339 text; 1.7 and later print ``{"seconds": ..., "nanos": ...}``."""
+    when = float(value["seconds"] + value.get("nanos", 0) / 1e9) if isinstance(value, dict) else unix(value)
+    if not 0 < when < math.inf:
+        raise ValueError("not a time")
+    return when
+
+
 def unix(text: str) -> float:
     """Unix seconds of such as ``2026-12-18 04:53:41.2233 +0000 UTC`` and ``2026-12-18T04:53:41Z``. ValueError."""
-    whole = calendar.timegm(time.strptime(text[:19].replace("T", " "), "%Y-%m-%d %H:%M:%S"))
-    digits = text[20:].partition(" ")[0].rstrip("Z") if text[19:20] == "." else ""
-    return whole + float(f"0.{digits or 0}")
+    found = TIME.fullmatch(text)
+    if found is None:
+        raise ValueError(f"{text!r} is not a time")
+    day, clock, fraction, sign, hours, minutes = found.groups("0")
+    ahead = (int(hours) * 3600 + int(minutes) * 60) * (-1 if sign == "-" else 1)
+    return calendar.timegm(time.strptime(f"{day} {clock}", "%Y-%m-%d %H:%M:%S")) + float(fraction) - ahead
 
 
 def _ctr(address: str, *words: str) -> list[str]:

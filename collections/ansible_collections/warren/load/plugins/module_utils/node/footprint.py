@@ -16,17 +16,20 @@ from typing import Any, NamedTuple
 
 from ansible_collections.warren.load.plugins.module_utils.node import (
     commands,
+    containerd,
     containers,
     metrics_page,
     process_table,
     profiling,
     sampling,
 )
+from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 PATIENCE = 15.0  # seconds for a page: the heap's comes after a collection of garbage
 LARGEST = 128 << 20  # bytes of a page: a finely sampled heap has many, and what is asked for comes last
 COLLECTIONS = 3  # of garbage: what lies in a pool of Go's goes with the second
 SOCKETS = ("/run/warren-containerd/containerd.sock", "/run/containerd/containerd.sock")  # Warren's own, the host's
+PROFILES = {"heap": "the heap profile", "goroutines": "the goroutine profile"}  # sources of unreadable records
 STATE = "warren.db"
 LOG = "raft-log.db"
 HEAP = re.compile(r"^# HeapAlloc = (\d+)\r?\n", re.MULTILINE)
@@ -98,21 +101,22 @@ def _meta(stream: Any, place: int) -> tuple[int, int, int, int] | None:
 
 def look(targets: list[sampling.Target]) -> dict[str, Any]:
     """``rows``, one a process that runs, and ``unavailable``, sentences on what cannot be told. A collection of
-    garbage comes before the heap is measured."""
+    garbage comes before the heap is measured. ``unreadable``: the records that could not be parsed."""
     rows, unavailable = [], []
+    unreadable = Tally()
     for target in targets:
         pid, why = sampling.find(target)
         if pid is None:
             unavailable.append(f"What {target.name} holds is not known: {why}.")
             continue
-        row = _row(target, pid)
+        row = _row(target, pid, unreadable)
         rows.append(row)
         if row["containers"] and row["containers_known"] is None:
             unavailable.append(f"What containerd knows on the host of {target.name} is not known: ctr does not say.")
-    return {"rows": rows, "unavailable": unavailable, "time": time.time()}
+    return {"rows": rows, "unavailable": unavailable, "unreadable": unreadable.rows(), "time": time.time()}
 
 
-def _row(target: sampling.Target, pid: int) -> dict[str, Any]:
+def _row(target: sampling.Target, pid: int, unreadable: Tally) -> dict[str, Any]:
     for _collection in range(COLLECTIONS - 1):
         _page(target, pid, "heap?gc=1")
     page = _page(target, pid, "heap?gc=1&debug=1")
@@ -121,6 +125,11 @@ def _row(target: sampling.Target, pid: int) -> dict[str, Any]:
     files = _databases(pid)
     counted = containers.look() if target.kind == "worker" else None
     goroutines = metrics_page.GOROUTINES.match(alive)
+    heap = _number(HEAP, page)
+    if page and heap is None:
+        unreadable.add(PROFILES["heap"], page[-1000:], target.name)
+    if alive and goroutines is None:
+        unreadable.add(PROFILES["goroutines"], alive[:1000], target.name)
     return {
         "name": target.name,
         "kind": target.kind,
@@ -131,7 +140,7 @@ def _row(target: sampling.Target, pid: int) -> dict[str, Any]:
         "open_files": usage.open_files if usage else None,
         "threads": usage.threads if usage else None,
         "goroutines": int(goroutines.group(1)) if goroutines else None,
-        "heap": _number(HEAP, page),
+        "heap": heap,
         "heap_objects": _number(OBJECTS, page),
         "database": files[STATE].used if STATE in files else None,
         "database_file": files[STATE].size if STATE in files else None,
@@ -139,7 +148,7 @@ def _row(target: sampling.Target, pid: int) -> dict[str, Any]:
         "raft_log_file": files[LOG].size if LOG in files else None,
         "log": _size(process_table.output_file(pid)),
         "containers": counted.count if counted else None,
-        "containers_known": _known_containers() if counted else None,
+        "containers_known": _known_containers(unreadable) if counted else None,
     }
 
 
@@ -180,12 +189,19 @@ def _databases(pid: int) -> dict[str, Database]:
     return found
 
 
-def _known_containers() -> int | None:
+def _known_containers(unreadable: Tally) -> int | None:
     """The containers that containerd knows in Warren's namespace, running or not; None where ctr does not say."""
     for socket in SOCKETS:
         if os.path.exists(socket):
             said = commands.output(["ctr", "--address", socket, "--namespace", "warren", "containers", "list"])
-            return len(said.splitlines()) - 1 if said else None  # without its heading
+            if not said:
+                return None
+            heading, *rows = said.splitlines()
+            bad = [] if heading.split()[:1] == ["CONTAINER"] else [heading]
+            bad += [row for row in rows if not containerd.IDENTIFIER.fullmatch(row.partition(" ")[0])]
+            for line in bad:
+                unreadable.add(containerd.LISTS, line)
+            return None if bad else len(rows)
     return None
 
 

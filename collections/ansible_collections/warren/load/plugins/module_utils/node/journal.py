@@ -49,19 +49,26 @@ def has(where: str) -> bool:
 
 
 def cursor(where: str) -> str:
-    """The cursor of the unit's last entry; START if it has none, and empty where we may not read the journal.
+    """The cursor of the unit's last entry; START if it has none, and empty if the query fails or times out.
 
     After the cursor of another unit's entry, journalctl 252 skips the first entry of this one.
     """
     last = [*READ, "--lines=1", "--show-cursor"]
-    if found := CURSOR.search(commands.output([*last, _unit_option(where)], PATIENCE)):
-        return found[1]
+    if found := CURSOR.findall(commands.output([*last, _unit_option(where)], PATIENCE)):
+        return str(found[-1])  # the entry's own text comes first
+    # With --show-cursor, journalctl 252 also fails for a unit without entries. Without it, it succeeds.
+    if commands.answer([*READ, _unit_option(where), "--lines=1"], PATIENCE) != "":
+        return ""
+    # A journal that we may not read is empty, too.
     return START if CURSOR.search(commands.output(last, PATIENCE)) else ""
 
 
 @contextmanager
 def reading(where: str, after: str = "", lines: int = 0) -> Iterator[IO[bytes]]:
-    """What the unit logged after the cursor, or its last ``lines``. Rotated files are read, too. OSError."""
+    """What the unit logged after the cursor, or its last ``lines``. Rotated files are read, too.
+
+    Read the stream to its end. Raises OSError if journalctl fails: what it printed until then is not the whole log.
+    """
     words = [*READ, _unit_option(where)]
     words += [f"--after-cursor={after}"] if after not in ("", START) else []
     words += [f"--lines={lines}"] if lines else []
@@ -71,6 +78,10 @@ def reading(where: str, after: str = "", lines: int = 0) -> Iterator[IO[bytes]]:
     ) as process:
         try:
             yield cast("IO[bytes]", process.stdout)
+            if process.wait(PATIENCE):
+                raise OSError(f"journalctl ended with exit code {process.returncode}")
+        except subprocess.TimeoutExpired as error:
+            raise OSError("journalctl did not end") from error
         finally:
             process.kill()
 

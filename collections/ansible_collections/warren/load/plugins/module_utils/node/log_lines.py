@@ -56,6 +56,10 @@ WARNING = re.compile(
     rb'|"@?(?i:level|severity)"\s*:\s*"(?i:warn|warning)"'
     rb'|^(?:time=(?:"[^"]*"|\S+) )?level="?(?i:warn)'
 )
+# A line that may hide an error: JSON without a level that we know, or journald's note of lines that it dropped.
+UNREADABLE = re.compile(
+    rb'^\{"(?!(?:.*")?@?(?i:level|severity)"\s*:\s*"(?i:trace|debug|info|notice)")|^Suppressed \d+ messages from '
+)
 REFUSED = re.compile(rb"not the leader|no leader elected|leadership lost")
 # What logrotate, Go's loggers and supervision.py put into the name of a log: a number, a date, or a word.
 DATE = r"[-.]\d{4}[-\dT:._Z]*"
@@ -85,13 +89,15 @@ class Mark:
 class Counts:
     """Lines by level, and the first of each, shortened, secrets masked. ``place``: where a person finds them.
 
-    ``lost``: whether some of the log was gone before it was read.
+    ``lost``: whether some of the log was gone before it was read. ``unreadable``: lines whose level cannot be told, the
+    first of which is in ``first``. Plain text without a level is of no interest: Warren prints much of that.
     """
 
     place: str = ""
     counts: dict[str, int] = field(default_factory=lambda: dict.fromkeys(LEVELS, 0))
     first: dict[str, str] = field(default_factory=dict)
     lost: bool = False
+    unreadable: int = 0
 
     def add(self, line: bytes) -> None:
         """Count a line."""
@@ -101,8 +107,11 @@ class Counts:
             level = "refused"
         if level is not None:
             self.counts[level] += 1
-            if level not in self.first:
-                self.first[level] = shown(line.decode("utf-8", "replace"))
+        elif UNREADABLE.match(line) or (not line.isascii() and "\ufffd" in line.decode("utf-8", "replace")):
+            level = "unreadable"
+            self.unreadable += 1
+        if level is not None and level not in self.first:
+            self.first[level] = shown(line.decode("utf-8", "replace"))
 
     def row(self) -> dict[str, Any]:
         """As results have it."""

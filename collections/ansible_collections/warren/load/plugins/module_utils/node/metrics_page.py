@@ -13,6 +13,7 @@ import math
 import re
 import socket
 import time
+from collections.abc import Callable
 from urllib.parse import urlsplit
 
 LARGEST = 4 << 20  # bytes of a page
@@ -24,6 +25,8 @@ SAMPLE = re.compile(
     r"([+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?)(?:[ \t]+-?[\d.eE+]+)?[ \t]*(?:#[^\n]*)?\r?\n",
     re.MULTILINE | re.ASCII,
 )
+# Lines that are valid, and hold no number.
+IDLE = re.compile(r"[ \t]*(?:#|\r?$)|.*[ \t}](?:NaN|[+-]?Inf)(?:[ \t]+-?\d+)?[ \t]*\r?$")
 GOROUTINES = re.compile(r"^goroutine profile: total (\d+)\r?\n")
 # Buckets are most of a page, and what its runtime counts besides is Go's own business.
 NOISE = re.compile(r"_bucket\{|^go_(?!goroutines|threads|memstats_(heap_(alloc|inuse)|sys)_bytes)|^promhttp_")
@@ -62,12 +65,20 @@ def get(url: str, timeout: float, *, first_line: bool = False, largest: int = LA
     return body.decode("utf-8", "replace")
 
 
-def values(text: str) -> dict[str, float]:
-    """``{name{labels}: value}`` of a manager's page. ValueError for the page of anything but Warren."""
+def values(text: str, unreadable: Callable[[str], None] | None = None) -> dict[str, float]:
+    """``{name{labels}: value}`` of a manager's page. ValueError for the page of anything but Warren.
+
+    ``unreadable`` gets each line that cannot be parsed.
+    """
     # Prometheus itself listens on 9090 too, and tells its own memory under the same name.
     if "\nwarren_" not in "\n" + text:
         raise ValueError("it is not the metrics page of a Warren manager")
-    found = {name + labels: float(value) for name, labels, value in SAMPLE.findall(text)}
+    parts = SAMPLE.split(text)  # what lies between two samples, then a sample's name, labels and value
+    found = {name + (labels or ""): float(value) for name, labels, value in zip(parts[1::4], parts[2::4], parts[3::4])}
+    if unreadable is not None:
+        for line in "".join(parts[::4]).split("\n"):
+            if not IDLE.match(line):
+                unreadable(line)
     return {name: value for name, value in found.items() if math.isfinite(value) and not NOISE.search(name)}
 
 

@@ -200,7 +200,15 @@ def pids() -> list[int]:
 
 
 def usage(pid: int) -> Usage | None:
-    """Memory, CPU, open files and threads of a process; None if none runs."""
+    """Memory, CPU, open files and threads of a process; None if none runs, or its figures cannot be parsed."""
+    try:
+        return parse_usage(pid)
+    except ValueError:
+        return None
+
+
+def parse_usage(pid: int) -> Usage | None:
+    """As usage(), but raises ValueError with the record if that cannot be parsed."""
     return _usage_from_proc(pid) if has_proc() else _usage_from_ps(pid)
 
 
@@ -217,11 +225,23 @@ def waited(pid: int) -> float | None:
 
 def busy() -> float | None:
     """CPU seconds that all programs of the machine have used since it started; None where there is no /proc/stat."""
-    words = read_text(os.path.join(PROC, "stat")).partition("\n")[0].split()
-    if len(words) < 9:
+    times = _cpu_times()
+    if not times:
         return None
-    user, nice, system, _idle, _waiting, *interrupts = (int(word) for word in words[1:8])
-    return sum((user, nice, system, *interrupts)) / TICKS
+    user, nice, system, _idle, _waiting, *interrupts, _stolen = times
+    return sum((user, nice, system, *interrupts))
+
+
+def stolen() -> float | None:
+    """CPU seconds that the hypervisor has withheld from the machine since it started; None without /proc/stat."""
+    times = _cpu_times()
+    return times[7] if times else None
+
+
+def _cpu_times() -> list[float]:
+    """The first eight columns of the line `cpu` of /proc/stat, in seconds; empty if they are not there."""
+    words = read_text(os.path.join(PROC, "stat")).partition("\n")[0].split()[1:9]
+    return [int(word) / TICKS for word in words] if len(words) == 8 and all(map(str.isdecimal, words)) else []
 
 
 def open_files(pid: int) -> int | None:
@@ -271,11 +291,16 @@ def output_file(pid: int) -> str | None:
 def _usage_from_proc(pid: int) -> Usage | None:
     fields = _stat_fields(pid)
     try:
-        with open(os.path.join(PROC, str(pid), "statm"), encoding="ascii") as stream:
-            resident, shared = (int(word) * PAGE for word in stream.read().split()[1:3])
-    except (OSError, ValueError):
+        with open(os.path.join(PROC, str(pid), "statm"), encoding="ascii", errors="replace") as stream:
+            pages = stream.read().split()
+    except OSError:
         return None
-    if fields is None or fields[0] in ("Z", "X") or not resident:
+    if not fields or not pages or fields[0] in ("Z", "X"):
+        return None
+    if len(fields) < 20 or len(pages) < 3 or not "".join([*pages[1:3], *fields[11:13], fields[17]]).isdecimal():
+        raise ValueError(f"statm: {' '.join(pages)}; stat: {' '.join(fields[:20])}")
+    resident, shared = (int(word) * PAGE for word in pages[1:3])
+    if not resident:
         return None
     return Usage(
         pid=pid,
@@ -292,8 +317,10 @@ def _usage_from_proc(pid: int) -> Usage | None:
 def _usage_from_ps(pid: int) -> Usage | None:
     row = _ps(pid, "stat=,rss=,time=,lstart=")
     words = row.split() if row else []
-    if len(words) < 4 or words[0].startswith("Z"):
+    if not words or words[0].startswith("Z"):
         return None
+    if len(words) < 4 or not words[1].isdecimal() or _seconds(words[2]) is None:
+        raise ValueError(f"ps: {row}")
     return Usage(
         pid=pid,
         start=" ".join(words[3:]),

@@ -11,12 +11,14 @@ from __future__ import annotations
 import csv
 import gzip
 import json
+import math
 import os
 import platform
+import re
 import shutil
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
@@ -34,14 +36,17 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
     standalone,
     state_folder,
     supervision,
+    unmarked_state,
 )
 from ansible_collections.warren.load.plugins.module_utils.stats import trends
+from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 MEGABYTE = 1 << 20  # the guide's MB: its script divides ps's KiB by 1024
 PARTS = (
     sampling,
     identity,
     state_folder,
+    unmarked_state,
     containerd,
     containers,
     process_table,
@@ -49,6 +54,9 @@ PARTS = (
     metrics_page,
 )  # what the program is made of
 FILES = {"resources": "resources.csv", "metrics": "metrics.csv"}
+LOG = "the log"  # a source of unreadable records
+STALE = 60.0  # seconds: a running sampler that is this late with its next sample can no longer write
+GLUED = re.compile(r"\d{10}\.\d\d,")  # a second time stamp within a line
 READY_TIMEOUT = 15.0
 ORDINARY = 0.005  # CPU seconds that an ordinary host takes for sampling.WORK; an emulated one takes ten times as much
 SHORTEST = 300.0  # seconds: two and a half of the cycles in which Go collects its garbage at the latest
@@ -144,6 +152,7 @@ def collect(
 ) -> dict[str, Any]:
     """End the sampler and say what it saw: ``rows``, ``containerd``, ``sampler``, ``unavailable``, ``files`` (packed).
 
+    ``unreadable``: the records that could not be parsed; ``containerd`` has its own.
     ``window`` (Unix s) is when the load was steady; of less than ``shortest`` seconds no trend is told. The result's
     size depends on the number of processes alone.
     """
@@ -161,8 +170,9 @@ def collect(
     ran = bool(stop(folder))
     # What it uses from here on is the next run's.
     now = time.time()
-    series = read_series(os.path.join(folder, FILES["resources"]))
-    metrics = read_metrics(os.path.join(folder, FILES["metrics"]))
+    unreadable = _reported(os.path.join(folder, sampling.UNREADABLE_FILE))
+    series = read_series(os.path.join(folder, FILES["resources"]), unreadable.of(FILES["resources"]))
+    metrics = read_metrics(os.path.join(folder, FILES["metrics"]), unreadable.of(FILES["metrics"]))
     alive = read_metric(os.path.join(folder, FILES["metrics"]), sampling.GOROUTINES)
     own = series.pop(sampling.OWN, Series())
     told: dict[str, Any] = {"rows": [], "containerd": None, "unavailable": [], "sampler": None, "files": []}
@@ -186,6 +196,10 @@ def collect(
         begin = marks.get(target.name)
         counts = log_lines.since(begin) if begin is not None else None
         row["log"] = counts.row() if counts is not None else None
+        if counts is not None and counts.unreadable:
+            unreadable.add(LOG, counts.first["unreadable"], target.name, counts.unreadable)
+        if counts is not None and counts.lost:
+            row["log"]["lost"] = True
         told["rows"].append(row)
         for sentence in [*_missing(target, row), *([LOST] if counts is not None and counts.lost else [])]:
             missing.setdefault(sentence, []).append(target.name)
@@ -204,9 +218,13 @@ def collect(
     if told["sampler"]:
         told["sampler"]["missed"] = 0.0 if ran else round(now - own.times[-1], 1)
     told["files"] = [_packed(folder, name) for name in FILES.values()]
+    told["unreadable"] = unreadable.rows()
     if settings["images"]:
-        seen = containerd.lives(_lines(os.path.join(folder, "containers.csv")))
-        if not ran and seen["until"] is None:
+        events = Tally()
+        lines = _lines(os.path.join(folder, containerd.WATCH_FILE), events.of(containerd.WATCH_FILE))
+        seen = containerd.lives(lines, events.add) | {"unreadable": events.rows()}
+        stale = bool(own.times) and now - own.times[-1] > settings["interval"] + STALE
+        if (stale or not ran) and seen["until"] is None:
             seen["until"] = own.times[-1] if own.times else seen["since"]
         told["containerd"] = {**seen, "image_at_hand": settings["image_at_hand"]}
     return told
@@ -215,25 +233,45 @@ def collect(
 # --- what the series mean ---------------------------------------------------------------------------------------------
 
 
-def read_series(path: str) -> dict[str, Series]:
-    """Series by name of process; a line that was cut off is left out."""
+def _ignore(_record: str) -> None:
+    """For a second pass over a file whose unreadable lines are counted already."""
+
+
+def _reported(path: str) -> Tally:
+    """The records that the sampler could not parse."""
+    tally = Tally()
+    damaged = tally.of(sampling.UNREADABLE_FILE)
+    for line in _lines(path, damaged):
+        try:
+            source, name, count, example = next(csv.reader([line]))
+            tally.add(source, example, name, int(count))
+        except (ValueError, csv.Error):
+            damaged(line)
+    return tally
+
+
+def read_series(path: str, unreadable: Callable[[str], None] = _ignore) -> dict[str, Series]:
+    """Series by name of process. ``unreadable`` gets each damaged line."""
     found: dict[str, Series] = {}
-    for line in _lines(path):
+    for line in _lines(path, unreadable):
         words = line.rstrip("\n").split(",")
-        if len(words) < 9:
+        # A full disk can take the end of a line, and the next line then continues it.
+        if len(words) < 9 or GLUED.search(",".join(words[1:-7])):
+            unreadable(line)
             continue
         # The name alone may hold commas: it comes from an inventory.
         name = ",".join(words[1:-7])
         pid, start_time, rss, private, cpu, files, threads = words[-7:]
         series = found.setdefault(name, Series())
         try:
-            if not pid:
+            if not any(words[-7:]):
                 series.absent = True
                 series.began_absent = series.began_absent or not series.times
                 continue
-            values = (float(words[0]), (int(pid), start_time), int(rss), int(private or rss))
-            rest = (float(cpu) if cpu else None, int(files) if files else None, int(threads) if threads else None)
+            values = (_finite(words[0]), (int(pid), start_time), int(rss), int(private or rss))
+            rest = (_finite(cpu) if cpu else None, int(files) if files else None, int(threads) if threads else None)
         except ValueError:
+            unreadable(line)
             continue
         series.absent = False
         series.times.append(values[0])
@@ -246,30 +284,46 @@ def read_series(path: str) -> dict[str, Series]:
     return found
 
 
-def read_metrics(path: str) -> dict[str, dict[str, dict[str, float]]]:
+def read_metrics(path: str, unreadable: Callable[[str], None] = _ignore) -> dict[str, dict[str, dict[str, float]]]:
     """{process: {metric: {start, end, max}}}; a metric that did not change was written once."""
     found: dict[str, dict[str, dict[str, float]]] = {}
-    for words in csv.reader(_lines(path)):
-        try:
-            _time, name, metric, value = words[0], words[1], words[2], float(words[3])
-        except (IndexError, ValueError):
-            continue
-        known = found.setdefault(name, {}).setdefault(metric, {"start": value, "end": value, "max": value})
-        known["end"] = value
-        known["max"] = max(known["max"], value)
+    for _time, name, metric, value in _metric_lines(path, unreadable):
+        if value is not None:
+            known = found.setdefault(name, {}).setdefault(metric, {"start": value, "end": value, "max": value})
+            known["end"] = value
+            known["max"] = max(known["max"], value)
     return found
 
 
 def read_metric(path: str, metric: str) -> dict[str, dict[float, float | None]]:
     """{process: {Unix time: value}} of one metric, whenever it had changed; None from when its page was silent."""
     found: dict[str, dict[float, float | None]] = {}
-    for words in csv.reader(_lines(path)):
-        try:
-            if words[2] == metric:
-                found.setdefault(words[1], {})[float(words[0])] = float(words[3]) if words[3] else None
-        except (IndexError, ValueError):
-            continue
+    for when, name, each, value in _metric_lines(path, _ignore, metric):
+        if each == metric:
+            found.setdefault(name, {})[when] = value
     return found
+
+
+def _metric_lines(
+    path: str, unreadable: Callable[[str], None], containing: str = ""
+) -> Iterator[tuple[float, str, str, float | None]]:
+    """(Unix time, process, metric, value) of each line."""
+    for line in _lines(path, unreadable):
+        if containing.partition("{")[0] not in line:
+            continue
+        try:
+            # Line by line: a quote that was left open would swallow the lines after it.
+            when, name, metric, value = next(csv.reader([line]))
+            yield _finite(when), name, metric, None if (metric, value) == (sampling.GOROUTINES, "") else _finite(value)
+        except (ValueError, csv.Error):
+            unreadable(line)
+
+
+def _finite(text: str) -> float:
+    number = float(text)
+    if not math.isfinite(number):
+        raise ValueError(f"{text} is not a finite number")
+    return number
 
 
 def row_of(
@@ -393,7 +447,11 @@ def cpu_use(series: Series) -> tuple[float | None, float | None, float | None]:
 def _add_disturbance(
     rows: list[dict[str, Any]], series: dict[str, Series], path: str, window: tuple[float | None, float | None]
 ) -> None:
-    """Add to each manager's row how long it waited for a CPU that others used: ``disturbed``, or None if not known."""
+    """Add to each manager's row how long it waited for a CPU that others used, or None if not known.
+
+    ``disturbed``: other programs of its host. ``stolen``: other machines of its hypervisor.
+    """
+    stolen = read_metric(path, sampling.STOLEN).get(sampling.OWN, {})
     waited, busy = read_metric(path, sampling.WAITED), read_metric(path, sampling.BUSY).get(sampling.OWN, {})
     kinds = {row["name"]: row["kind"] for row in rows}
     own = [each for name, each in series.items() if kinds.get(name) in ("manager", "worker")]
@@ -401,6 +459,8 @@ def _add_disturbance(
         if row["kind"] == "manager":
             share = disturbance(waited.get(row["name"], {}), busy, own, window)
             row["disturbed"] = _number(share, "ms/s", None, 1)
+            share = steal(stolen, busy, series.get(row["name"], Series()), window)
+            row["stolen"] = _number(share, "ms/s", None, 1)
 
 
 def disturbance(
@@ -414,8 +474,7 @@ def disturbance(
     ``waited`` and ``busy``: seconds so far, of the manager and of the machine, by Unix time. Warren's processes, which
     are ``own``, wait for each other as well, so only the others' share of the CPU time counts.
     """
-    begin, end = window
-    times = [now for now in waited if now in busy and (begin is None or now >= begin) and (end is None or now <= end)]
+    times = _shared_times(waited, busy, window)
     if len(times) < 2:
         return None
     first, last = min(times), max(times)
@@ -423,6 +482,37 @@ def disturbance(
     warren = sum(_between(dict(zip(each.times, each.cpu)), first, last) for each in own)
     others = min(1.0, max(0.0, 1 - warren / used)) if used > 0 else 0.0
     return 1e3 * _between(waited, first, last) * others / (last - first)
+
+
+def steal(
+    stolen: dict[float, float | None],
+    busy: dict[float, float | None],
+    manager: Series,
+    window: tuple[float | None, float | None],
+) -> float | None:
+    """How many ms of each second a manager waited because the hypervisor withheld the CPU; None if not known.
+
+    The kernel counts steal time only for the whole machine, and only while something wants to run. So the manager gets
+    the share of it that it has of the CPU time. However many cores it uses, it is slowed by no more than the fraction
+    of the wanted time that was stolen.
+    """
+    times = _shared_times(stolen, busy, window)
+    if len(times) < 2 or not manager.times:
+        return None
+    first, last = min(times), max(times)
+    lost, used = _between(stolen, first, last), _between(busy, first, last)
+    if not used:
+        return 0.0
+    share = min(1.0, _between(dict(zip(manager.times, manager.cpu)), first, last) / used)
+    return 1e3 * min(lost * share / (last - first), lost / (lost + used))
+
+
+def _shared_times(
+    one: dict[float, float | None], other: dict[float, float | None], window: tuple[float | None, float | None]
+) -> list[float]:
+    """The times within the window at which both counters were read."""
+    begin, end = window
+    return [now for now in one if now in other and (begin is None or now >= begin) and (end is None or now <= end)]
 
 
 def _between(values: dict[float, float | None], first: float, last: float) -> float:
@@ -577,7 +667,7 @@ def _missing(target: sampling.Target, row: dict[str, Any]) -> list[str]:
     elif row["log"] is None and target.kind != "other":
         told.append(
             "Errors and warnings in the log of {} were not counted: it is no file and no journal that the login may "
-            "read (name it with the host variable warren_load_log_file)."
+            "read, or journalctl failed or timed out (name it with the host variable warren_load_log_file)."
         )
     if target.metrics_url and row["goroutines"] is None:
         if row["pid"] and not sampling.owns_page(target, row["pid"]):
@@ -605,17 +695,23 @@ def _runs(identity: tuple[int, str]) -> bool:
 
 
 def _nothing(sentence: str) -> dict[str, Any]:
-    return {"rows": [], "containerd": None, "unavailable": [sentence], "sampler": None, "files": []}
+    return {"rows": [], "containerd": None, "unavailable": [sentence], "unreadable": [], "sampler": None, "files": []}
 
 
-def _lines(path: str) -> Any:
-    """The lines of a series after its heading, but for one that was cut, maybe within a number; none if unreadable."""
+def _lines(path: str, unreadable: Callable[[str], None] = _ignore) -> Iterator[str]:
+    """The lines of a series after its heading. A last line without its end may be cut within a number."""
     try:
         with open(path, encoding="utf-8", errors="replace", newline="") as stream:
             next(stream, None)
-            yield from (line for line in stream if line.endswith("\n"))
-    except OSError:
-        return
+            for line in stream:
+                if line.endswith("\n"):
+                    yield line
+                else:
+                    unreadable(line)
+    except FileNotFoundError:
+        return  # nothing was sampled, which the callers report
+    except OSError as error:
+        unreadable(f"{error.strerror}")
 
 
 def _packed(folder: str, name: str) -> str:

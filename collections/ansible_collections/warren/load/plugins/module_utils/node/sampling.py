@@ -10,6 +10,7 @@ it is told to, when its time is over, or when its folder is gone; nobody has to 
     metrics.csv     METRIC_COLUMNS: only what has changed since the last page; GOROUTINES without a value where a page
                     that told them is silent from then on
     containers.csv  with images in the settings: what containerd.Watch writes of Warren's containers
+    unreadable.csv  UNREADABLE_COLUMNS: records of a page or of the process table that could not be parsed
 
 The row named ``-`` is the sampler itself. PRIVATE to the collection. Standard library only, Python 3.9 and newer.
 """
@@ -38,9 +39,14 @@ READY = "Sampling"
 OWN = "-"
 COLUMNS = "time,name,pid,start,rss_bytes,private_bytes,cpu_s,open_files,threads"
 METRIC_COLUMNS = "time,name,metric,value"
+UNREADABLE_FILE = "unreadable.csv"
+UNREADABLE_COLUMNS = "source,name,count,example"
+PAGE, PROCESS_TABLE = "the metrics page", "the process table"  # sources of unreadable records
 GOROUTINES = "go_goroutines"
+JUDGED = (GOROUTINES, "process_resident_memory_bytes")  # objectives depend on these, so a page must not drop them
 WAITED = "cpu_waited_s"  # of a manager: what its threads have waited for a CPU so far
 BUSY = "cpu_busy_s"  # of the whole machine: what all programs have used so far
+STOLEN = "cpu_stolen_s"  # of the whole machine: what the hypervisor has withheld so far
 CONTAINERS = ("containers", "containers_bytes", "shims_bytes")  # of a worker, as if they stood on a page of its own
 SEARCH = 5.0  # seconds between two searches of the whole process table
 LOOKING = 0.005  # of a core: what it may cost to look at containers, which then is done less often
@@ -89,6 +95,7 @@ class Watch:
     answered: bool = False  # its page did, once
     owner: tuple[int, bool] | None = None  # the pid that was looked at, and whether the page is its own
     told: dict[str, float] = field(default_factory=dict)
+    expected: set[str] = field(default_factory=set)  # those of JUDGED that its page has had
 
 
 def find(target: Target, *, everywhere: bool = True) -> tuple[int | None, str]:
@@ -133,13 +140,20 @@ class Sampler:
         self._containerd: containerd.Watch | None = None
         self._resources = open(os.path.join(folder, "resources.csv"), "w", encoding="utf-8")  # noqa: SIM115
         self._metrics = open(os.path.join(folder, "metrics.csv"), "w", encoding="utf-8")  # noqa: SIM115
+        self._unreadable = open(os.path.join(folder, UNREADABLE_FILE), "w", encoding="utf-8")  # noqa: SIM115
+        self._write(self._unreadable, UNREADABLE_COLUMNS + "\n")
         self._write(self._resources, COLUMNS + "\n")
         self._write(self._metrics, f"{METRIC_COLUMNS}\n{time.time():.2f},{OWN},work_s,{seconds_of_work():.6f}\n")
 
     def tick(self, now: float, *, pages: bool) -> None:
         """One sample of every process and, if ``pages``, of what the pages say. ``now`` in Unix seconds."""
         clock = time.monotonic()
-        rows = [self._row(watch, now, clock) for watch in self.watches]
+        rows = []
+        for watch in self.watches:
+            try:
+                rows.append(self._row(watch, now, clock))
+            except ValueError as error:
+                self._report(PROCESS_TABLE, watch, [str(error)])
         rows.append(self._line(now, OWN, process_table.usage(os.getpid())))
         self._write(self._resources, "".join(rows))
         if pages:
@@ -154,6 +168,7 @@ class Sampler:
             lines += [self._waited(watch, now) for watch in self.watches if watch.target.kind == "manager"]
             own = {
                 BUSY: process_table.busy(),
+                STOLEN: process_table.stolen(),
                 "scrapes": self.scrapes,
                 "scrape_s": round(self.scrape_seconds, 4),
                 "scrapes_failed": self.scrapes_failed,
@@ -163,7 +178,7 @@ class Sampler:
 
     def watch_containers(self) -> None:
         """Write down, as it happens, which of Warren's containers begin and end."""
-        stream = open(os.path.join(self.folder, "containers.csv"), "w", encoding="utf-8")  # noqa: SIM115
+        stream = open(os.path.join(self.folder, containerd.WATCH_FILE), "w", encoding="utf-8")  # noqa: SIM115
         self._write(stream, containerd.Watch.COLUMNS + "\n")
         self._containerd = containerd.Watch(lambda line: self._write(stream, line))
         self._containerd.start()
@@ -195,21 +210,28 @@ class Sampler:
         """Close the files, and end the watch of containers."""
         if self._containerd is not None:
             self._containerd.close()
-        for stream in (self._resources, self._metrics):
+        for stream in (self._resources, self._metrics, self._unreadable):
             try:
                 stream.close()
             except OSError:
                 pass
 
+    def _report(self, source: str, watch: Watch, records: list[str]) -> None:
+        """Write down how many records could not be parsed, and the first."""
+        if records:
+            example = " ".join(records[0].split())[:1000]
+            words = (source, watch.target.name, str(len(records)), example)
+            self._write(self._unreadable, ",".join(map(_quoted, words)) + "\n")
+
     def _row(self, watch: Watch, now: float, clock: float) -> str:
-        """The target's line; empty if there is nothing new to say."""
-        usage = process_table.usage(watch.pid) if watch.pid is not None else None
+        """The target's line; empty if there is nothing new to say. ValueError if its figures cannot be parsed."""
+        usage = process_table.parse_usage(watch.pid) if watch.pid is not None else None
         if usage is None or usage.start != watch.start:
             everywhere = clock >= watch.search_at
             if everywhere:
                 watch.search_at = clock + SEARCH
             watch.pid, _why = find(watch.target, everywhere=everywhere)
-            usage = process_table.usage(watch.pid) if watch.pid is not None else None
+            usage = process_table.parse_usage(watch.pid) if watch.pid is not None else None
             watch.start = usage.start if usage is not None else ""
         if usage is None:
             watch.pid = None
@@ -231,11 +253,7 @@ class Sampler:
                 watch.owner = (watch.pid or 0, self._owns(watch))
             if not watch.owner[1]:
                 return self._silent(watch, now)
-            if target.metrics_url:
-                found = metrics_page.values(metrics_page.get(url, PAGE_TIMEOUT))
-            else:
-                first = metrics_page.get(url, PAGE_TIMEOUT, first_line=True)
-                found = {GOROUTINES: float(metrics_page.goroutines(first))}
+            found = self._parse(watch, metrics_page.get(url, PAGE_TIMEOUT, first_line=not target.metrics_url))
             self.scrapes += 1
             watch.failures, watch.answered = 0, True
         except (OSError, ValueError):
@@ -248,8 +266,25 @@ class Sampler:
         finally:
             self.scrape_seconds += time.monotonic() - began
         changed = [(name, value) for name, value in found.items() if watch.told.get(name) != value]
+        gone = "" if GOROUTINES in found else self._silent(watch, now)
         watch.told = found
-        return "".join(f"{now:.2f},{target.name},{_quoted(name)},{value:.15g}\n" for name, value in changed)
+        return gone + "".join(f"{now:.2f},{target.name},{_quoted(name)},{value:.15g}\n" for name, value in changed)
+
+    def _parse(self, watch: Watch, text: str) -> dict[str, float]:
+        """The values of a target's page. Raises ValueError if it is not that kind of page."""
+        bad: list[str] = []
+        try:
+            if watch.target.metrics_url:
+                found = metrics_page.values(text, bad.append)
+            else:
+                found = {GOROUTINES: float(metrics_page.goroutines(text))}
+        except ValueError:
+            if watch.answered:  # a page that never worked is reported as unavailable
+                self._report(PAGE, watch, [text or "an empty page"])
+            raise
+        watch.expected |= found.keys() & JUDGED
+        self._report(PAGE, watch, bad or [f"a page without {name}" for name in sorted(watch.expected - found.keys())])
+        return found
 
     @staticmethod
     def _silent(watch: Watch, now: float) -> str:
@@ -302,7 +337,7 @@ class Sampler:
 
 
 def _quoted(name: str) -> str:
-    """A metric's name as a field of CSV."""
+    """Text as a field of CSV."""
     return '"' + name.replace('"', '""') + '"' if "," in name or '"' in name else name
 
 

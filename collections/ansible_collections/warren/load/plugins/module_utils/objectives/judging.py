@@ -30,7 +30,7 @@ The generator delays calls, and that only makes a value worse. ``best`` of a row
 generator can have added. If that misses the limit too, the row fails, however busy the generator was. Only where it
 could have made the difference is the row ``invalid``. And a pass is invalid where less was offered than planned.
 
-Other programs delay managers that share their CPUs. A manager that waited for a CPU in a third of the time would have
+Other programs and steal time delay managers. A manager that waited for a CPU in a third of the time would have
 answered in two thirds of it: where a value would not fail then, it is ``invalid``.
 
 A measured number can say what it covers (``coverage``) and that this is not everything (``complete: false``). Then it

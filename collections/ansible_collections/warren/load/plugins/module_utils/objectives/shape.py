@@ -57,6 +57,9 @@ def _spread(unit: str) -> Fields:
 
 _COUNTS = Each(Leaf("1"))
 _PEAKS = Each(Fields({"phase": Leaf(), "after": Leaf("s")}))
+_UNREADABLE = Items(
+    Fields({"count": Leaf("records"), **dict.fromkeys(("source", "host", "process", "example"), Leaf())})
+)
 _PROCESS = Fields(
     {
         "name": Leaf(),
@@ -81,9 +84,12 @@ _PROCESS = Fields(
         "goroutines_peak": Leaf("goroutines"),
         "restarts": Leaf("restarts"),
         "ended": Leaf(),
+        "disturbed": Leaf("ms/s"),
+        "stolen": Leaf("ms/s"),
         "log": Fields(
             {
                 "place": Leaf(),
+                "lost": Leaf(),
                 **{level: Leaf("1") for level in ("error", "warning", "refused")},
                 **{f"first_{level}": Leaf() for level in ("error", "warning", "refused")},
             }
@@ -235,6 +241,7 @@ _AUDIT_WRITES = Fields(
         **{name: Leaf("creations") for name in ("lost", "doubled", "resent_doubled")},
         **{name: Leaf("creations") for name in ("resurrected", "unasked", "broken")},
         "examples": Each(Items(Leaf())),
+        "unreadable": _UNREADABLE,
     }
 )
 _FAULT = ("kind", "target", "host", "undone_by", "outcome", "start", "end", "uncertainty")
@@ -277,6 +284,7 @@ _LEAKS = Fields(
             )
         ),
         "unavailable": Items(Leaf()),
+        "unreadable": _UNREADABLE,
     }
 )
 _RECOVERY = Fields(
@@ -325,6 +333,7 @@ _CONTAINERS = Fields(
         "silent": Items(Fields({"host": Leaf(), "seconds": Leaf("s"), "reason": Leaf()})),
         "silent_hosts": Leaf("nodes"),
         "create_to_process": _spread("s"),
+        "unreadable": _UNREADABLE,
     }
 )
 MEASUREMENTS = Fields(
@@ -496,6 +505,7 @@ MEASUREMENTS = Fields(
                 "open_files_growth": Leaf("1/min"),
                 "goroutines_growth": Leaf("1/min"),
                 "sampler": Items(_SAMPLER),
+                "unreadable": _UNREADABLE,
                 "unavailable": Items(Leaf()),
             }
         ),

@@ -23,6 +23,7 @@ _UNITS: dict[str, tuple[str, float]] = {
     "MB/min": ("growth", 1.0),
     "MB/h": ("growth", 1 / 60),
     "%": ("share", 0.01),
+    "ms/s": ("share", 0.001),
     "1": ("count", 1.0),
     "calls": ("count", 1.0),
     "containers": ("count", 1.0),

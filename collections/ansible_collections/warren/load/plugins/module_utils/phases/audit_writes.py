@@ -21,6 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.write_audit imp
     sentences,
     writes,
 )
+from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 from .observing import check_run_id
 from .retries import Retries
@@ -45,11 +46,9 @@ class Options:
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
     """Compare the journal with what the leader lists; measurements as M(audit_writes) documents them."""
-    said = {
-        name: write
-        for name, write in writes(journal.read(reporter.work_dir / "journal.jsonl")).items()
-        if run_id_of(name) == options.run_id
-    }
+    damaged = Tally()
+    events = journal.read(reporter.work_dir / "journal.jsonl", damaged.of("journal.jsonl"))
+    said = {name: write for name, write in writes(events).items() if run_id_of(name) == options.run_id}
     if not said:
         raise ValueError(f"the journal in {reporter.work_dir} knows no create of run {options.run_id}: create first")
     reporter.progress(0, len(said), "writes", f"{len(said)} creates to look for", now=True)
@@ -66,4 +65,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     reporter.problems.extend(sentences(found))
     verdict = "all as acknowledged" if found.kept else f"{measurements(found)['broken']} are not as acknowledged"
     reporter.progress(len(said), len(said), "writes", f"{len(said)} creates looked for, {verdict}", now=True)
-    return {"manager": answer.manager, "listed": len(listed), **measurements(found)}
+    measured = {"manager": answer.manager, "listed": len(listed), **measurements(found)}
+    if damaged.rows():
+        # A damaged line may have acknowledged a create that is now lost.
+        broken = {"value": measured["broken"], "unit": "creations", "low": None, "high": None, "n": 1}
+        measured["broken"] = broken | {"coverage": "unreadable records in the run's journal", "complete": False}
+        measured["unreadable"] = damaged.rows()
+    return measured

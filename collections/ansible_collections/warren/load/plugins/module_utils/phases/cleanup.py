@@ -26,6 +26,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import mess
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.node import supervision
 from ansible_collections.warren.load.plugins.module_utils.objectives.units import many
+from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 from .claims import release, renewing
 from .container_ids import Roll, of_run
@@ -361,8 +362,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     if options.tell_containers:
         now = time.time()
         Changes(reporter).take(cleanup.containers_left.values(), now)
-        events = list(journal.read(reporter.journal.path))
-        told = {"services": of_run(events), "records": of_journal(events)}
+        damaged = Tally()
+        events = list(journal.read(reporter.journal.path, damaged.of(reporter.journal.path.name)))
+        told = {"services": of_run(events), "records": of_journal(events), "unreadable": damaged.rows()}
         reporter.returned["containers"] = {"time": now, "running": reported, **told}
     vanished = cleanup.vanished
     if vanished and not options.losses_judged:

@@ -49,7 +49,7 @@ def test_events_become_lines():
         found = containerd.event(line)
         assert found[0] == pytest.approx(when, abs=1e-5)
         assert found[1:] == told
-    for nothing in (EXITED % "exec-1", STARTED[:-9], "", STARTED.replace("start", "create")):
+    for nothing in (EXITED % "exec-1", "", STARTED.replace("start", "create")):
         assert containerd.event(nothing)[1:] == ("", "", "")
     assert containerd.unix("2026-12-18 04:53:41 +0000 UTC") == containerd.unix("2026-12-18T04:53:41Z") == 1797569621.0
 

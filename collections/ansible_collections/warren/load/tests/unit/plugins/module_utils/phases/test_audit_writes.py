@@ -67,7 +67,7 @@ def test_a_double_of_a_create_that_was_sent_twice_is_no_broken_word(run_phase, c
     cluster.add_service(f"wl-{RUN_ID}-0002")
     journaled = journal.read
 
-    def sent_twice(path):
+    def sent_twice(path, _unreadable):
         for event in journaled(path):
             again = event["event"] == "created"
             yield {**event, "t": event["t"] + 6, "attempts": 2} if again else event
@@ -77,6 +77,15 @@ def test_a_double_of_a_create_that_was_sent_twice_is_no_broken_word(run_phase, c
     assert (ran.measurements["doubled"], ran.measurements["resent_doubled"], ran.measurements["broken"]) == (0, 1, 0)
     (sentence,) = ran.reporter.problems
     assert "Warren's double or ours" in sentence
+
+
+def test_a_damaged_journal_cannot_prove_that_nothing_was_lost(run_phase, cluster, created):
+    path = run_phase(audit_writes, OPTIONS).reporter.journal.path
+    with path.open("a") as stream:
+        stream.write('{"t": 1.0, "event": "crea\n')
+    measured = run_phase(audit_writes, OPTIONS).measurements
+    assert (measured["broken"]["value"], measured["broken"]["complete"]) == (0, False)
+    assert [(row["count"], row["example"]) for row in measured["unreadable"]] == [(1, '{"t": 1.0, "event": "crea')]
 
 
 def test_without_a_journal_there_is_nothing_to_say(run_phase, cluster):
