@@ -240,6 +240,7 @@ def _judge_row(
         "id": row.id,
         "label": row.label,
         "sentence": row.sentence,
+        **({} if row.junit_name in ("", row.sentence) else {"junit_name": row.junit_name}),
         "source": row.source,
         "statistic": row.statistic,
         "direction": row.direction,
