@@ -15,8 +15,11 @@ from ansible_collections.warren.load.plugins.plugin_utils.delivery import Delive
 class ActionModule(DeliveringAction):
     def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Copy the program if it is not there, and run the module once."""
-        source = None if self._task.check_mode or self._task.args.get("in_place") else self._missing()
-        if source is None:
+        try:
+            source = None if self._task.args.get("in_place") else self._missing()
+        except programs.ProgramError as error:
+            return {"failed": True, "msg": str(error)}
+        if source is None or self._task.check_mode:
             return super().act(task_vars)
         return self.deliver(source, "warren_load_binary", self._task.args, task_vars)
 
@@ -25,9 +28,13 @@ class ActionModule(DeliveringAction):
         files, shell = self._task.args["files"], self._connection._shell
         names = " ".join(f"warren-{file['sha256'][:12]}" for file in files.values())
         folder = shell.quote(self._remote_expand_user(self._task.args["dest"]))
-        look = f"uname -m; cd {folder} 2>/dev/null && {{ sha256sum {names} || shasum -a 256 {names}; }} 2>/dev/null"
+        look = f"uname -sm; cd {folder} 2>/dev/null && {{ sha256sum {names} || shasum -a 256 {names}; }} 2>/dev/null"
         words = str(self._low_level_execute_command(look).get("stdout")).lower().split()
         own = next((programs.NAMES[word] for word in words if word in programs.NAMES), programs.ANY)
         wanted = files.get(own) or files.get(programs.ANY)
         # For a host without a program of its architecture, the module has a sentence.
-        return None if wanted is None or wanted["sha256"] in words else str(wanted["path"])
+        if wanted is None:
+            return None
+        system = next((word for word in words if word in programs.SYSTEMS), programs.ANY)
+        programs.check_platform(wanted["path"], system, own)
+        return None if wanted["sha256"] in words else str(wanted["path"])

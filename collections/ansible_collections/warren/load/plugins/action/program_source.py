@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 from pathlib import Path
+from urllib.request import getproxies_environment
 
 from ansible.module_utils.urls import open_url
 
@@ -26,12 +27,14 @@ class ActionModule(ControllerAction):
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Find or load."""
+        # Without proxy variables, Python asks macOS for its proxies, and that crashes a forked Ansible worker.
+        use_proxy = bool(getproxies_environment())
         try:
             files = find(
                 options["source"],
                 options["sha256"],
                 Path(options["dest"]),
-                lambda url: open_url(url, timeout=PATIENCE, follow_redirects="safe"),
+                lambda url: open_url(url, timeout=PATIENCE, follow_redirects="safe", use_proxy=use_proxy),
                 self._task.check_mode,
             )
         except SourceError as error:

@@ -140,7 +140,7 @@ def settle(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
     if wanted is None:
         raise programs.ProgramError(
             f"warren_load_binary has no program for {own}, which this host is, only for {', '.join(sorted(files))}: "
-            "put {arch} into it where the architecture's name stands, or give hosts of one architecture."
+            f"{programs.build_advice(programs.own_system(), own)} (for mixed hosts, write {{arch}} in place of {own})."
         )
     path, digest = wanted["path"], wanted["sha256"]
     result: dict[str, t.Any] = {"changed": False, "architecture": own, "sha256": digest, "path": path}

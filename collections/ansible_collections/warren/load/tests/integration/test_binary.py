@@ -101,6 +101,10 @@ def test_a_host_gets_it_once_and_one_that_lets_nobody_in_is_named(
         assert "worker-1: the host cannot be reached (" in done.stdout
         assert "unreachable=1" not in done.stdout
         assert kept.read_bytes() == program.read_bytes()
+    program.with_name("mac").write_bytes(b"\xcf\xfa\xed\xfe" + bytes(64))
+    refused = " ".join(hosts.run(*words[:-1], f"warren_load_binary={program.with_name('mac')}").stdout.split())
+    assert "was built for macOS, and this host is Linux: run `make build-linux-" in refused
+    assert list(kept.parent.glob("warren-*")) == [kept]
     kept.write_bytes(b"torn")
     assert "manager-1                  : ok=4    changed=1" in hosts.run(*words).stdout
     assert kept.read_bytes() == program.read_bytes()

@@ -20,6 +20,9 @@ from ansible_collections.warren.load.plugins.module_utils.node import commands
 ANY = "any"  # a script, or a format that does not tell
 MACHINES = {3: "386", 40: "arm", 62: "amd64", 183: "arm64", 243: "riscv64"}  # of ELF headers, as Go calls them
 NAMES = {"x86_64": "amd64", "amd64": "amd64", "aarch64": "arm64", "arm64": "arm64", "riscv64": "riscv64"}
+SYSTEMS = {"linux": "Linux", "darwin": "macOS", "windows": "Windows", "freebsd": "FreeBSD"}  # by Go's names
+MACH_O = (b"\xcf\xfa\xed\xfe", b"\xce\xfa\xed\xfe", b"\xca\xfe\xba\xbe", b"\xca\xfe\xba\xbf")  # thin, universal
+ELF_FREEBSD = b"\x09"
 PATIENCE = 20.0  # seconds for the program to say what it can do
 SOCKET = "/var/run/warren.sock"  # v1.4 and later end where they cannot make it, and no flag changes that
 FLAGS = ("--manager-only", "--external-containerd")
@@ -38,6 +41,42 @@ def architecture(path: str) -> str:
     order = "little" if head[5] == 1 else "big"
     number = int.from_bytes(head[18:20], order)  # type: ignore[arg-type]  # Python 3.9's stubs want a literal
     return MACHINES.get(number, f"machine {number}")
+
+
+def system(path: str) -> str:
+    """The operating system that the file was built for, such as linux; `any` for a script."""
+    with open(path, "rb") as stream:
+        head = stream.read(8)
+    if head.startswith(b"\x7fELF"):
+        return "freebsd" if head[7:] == ELF_FREEBSD else "linux"
+    if head.startswith(MACH_O):
+        return "darwin"
+    return "windows" if head.startswith(b"MZ") else ANY
+
+
+def build_advice(host_system: str, host_architecture: str) -> str:
+    """How to get a Warren for such a host."""
+    if host_system == "linux" and host_architecture in ("amd64", "arm64"):
+        command, result = f"make build-linux-{host_architecture}", f"bin/warren-linux-{host_architecture}"
+    else:
+        result = f"bin/warren-{host_system}-{host_architecture}"
+        command = f"GOOS={host_system} GOARCH={host_architecture} go build -o {result} ./cmd/warren"
+    return f"run `{command}` in Warren's source and set warren_load_binary to {result}"
+
+
+def check_platform(path: str, host_system: str, host_architecture: str) -> None:
+    """Raise ProgramError if such a host cannot run the file."""
+    for built, own in ((system(path), host_system), (architecture(path), host_architecture)):
+        if ANY not in (built, own) and built != own:
+            raise ProgramError(
+                f"{path} was built for {SYSTEMS.get(built, built)}, and this host is {SYSTEMS.get(own, own)}: "
+                f"{build_advice(host_system, host_architecture)}."
+            )
+
+
+def own_system() -> str:
+    """This host's, as Go calls it."""
+    return platform.system().lower()
 
 
 def own_architecture() -> str:
@@ -60,9 +99,7 @@ def features(path: str) -> dict[str, Any]:
 
     Returns ``{dialect, flags, version, writes}``. Raises ProgramError for what is no Warren program that runs here.
     """
-    built, own = architecture(path), own_architecture()
-    if built not in (ANY, own):
-        raise ProgramError(f"{path} was built for {built}, and this host is {own}: give a program for {own}.")
+    check_platform(path, own_system(), own_architecture())
     if os.statvfs(path).f_flag & getattr(os, "ST_NOEXEC", 0):  # macOS has no such word
         raise ProgramError(
             f"{path} is on a file system that is mounted noexec: set warren_load_state_dir to a folder on another one."

@@ -62,6 +62,32 @@ def test_another_architecture_is_refused_before_it_runs(tmp_path: Path, monkeypa
         programs.features(elf(tmp_path / "p", 183))
 
 
+@pytest.mark.parametrize(
+    ("head", "name"),
+    [
+        (b"\xcf\xfa\xed\xfe\x0c\x00\x00\x01", "macOS"),
+        (b"\xca\xfe\xba\xbe\x00\x00\x00\x02", "macOS"),
+        (b"MZ\x90\x00", "Windows"),
+        (b"\x7fELF\x02\x01\x01\x09", "FreeBSD"),
+    ],
+)
+def test_a_build_for_another_system_is_refused_with_the_build_command(tmp_path, head, name):
+    (tmp_path / "p").write_bytes(head + bytes(64))
+    with pytest.raises(
+        programs.ProgramError, match=f"built for {name}, and this host is Linux: run `make build-linux-arm64`"
+    ):
+        programs.check_platform(str(tmp_path / "p"), "linux", "arm64")
+
+
+def test_a_mac_runs_its_own_build_and_refuses_a_linux_one(tmp_path):
+    (tmp_path / "mac").write_bytes(b"\xcf\xfa\xed\xfe" + bytes(64))
+    programs.check_platform(str(tmp_path / "mac"), "darwin", "arm64")
+    with pytest.raises(
+        programs.ProgramError, match="for Linux, and this host is macOS: run `GOOS=darwin GOARCH=arm64 go build"
+    ):
+        programs.check_platform(elf(tmp_path / "p", 183), "darwin", "arm64")
+
+
 def test_another_program_is_refused(tmp_path: Path) -> None:
     with pytest.raises(programs.ProgramError, match="is no Warren program that runs on this host"):
         programs.features(script(tmp_path / "p", "exit 1"))
