@@ -20,6 +20,7 @@ extends_documentation_fragment:
   - ansible.builtin.constructed
   - ansible.builtin.inventory_cache
 notes:
+  - VMs that playbook C(hosts_up) created have the variable C(lima_owner).
   - Ports change with every start of a VM. So the cache does not keep them. With a cache they are read from the
     C(ssh.config) that Lima writes at each start.
   - Expressions (O(compose), O(groups), O(keyed_groups), O(filters), O(hostname)) may use all host variables, and

@@ -99,6 +99,7 @@ SHORT_NAMES = {
     "generators": "warren_load_generator_hosts",
 }
 OF_STATE_DIR = re.compile(r"host|libraries|packed|programs|known_hosts|lima-.*")  # what lies there besides clusters
+OWNER_MARKS = {"lima": "lima_owner", "aws": "warren_load_host_id", "hetzner": "warren_load_host_id"}
 NAMESPACES = "warren.load.netns"  # the connection
 SIMULATED = (
     "Simulated managers have no profiles: profiles are of Warren's own program, so give its path in warren_load_binary."
@@ -508,6 +509,7 @@ def derive(public: Public, around: Surroundings) -> dict[str, t.Any]:
         # How many of them a run may do without.
         "workers_to_spare": int(len(workers) * public.percent("warren_load_missing_workers", 10) / 100),
         "worker_kind": kinds.get(around.host, ""),
+        "install_runtime": public.flag("warren_load_install_runtime", _created_by_hosts_up(public, around)),
         "generator": generator,
         "shares_host": _shares_host(around, watched, samplers),
         "hollow_workers": hollow,
@@ -699,6 +701,12 @@ def _kind(public: Public, around: Surroundings, host: str, simulated: bool) -> s
         return "hollow"
     own = around.host_vars.get(host, {}).get("warren_load_worker_kind")
     return str(own or public.choice("warren_load_worker_kind", CHOICES["warren_load_worker_kind"], "real"))
+
+
+def _created_by_hosts_up(public: Public, around: Surroundings) -> bool:
+    """A cloud inventory gives an id only to hosts with our tags. Lima's also lists other people's VMs."""
+    mark = OWNER_MARKS.get(public.text("warren_load_provider"))
+    return bool(mark and around.host_vars.get(around.host, {}).get(mark))
 
 
 def _unfit_hosts(public: Public, around: Surroundings, hosts: list[str], simulated: bool) -> t.Iterator[str]:

@@ -32,7 +32,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import state_fold
 from . import lima_records as records
 from .limactl import Limactl, LimactlError
 
-OWNER = "WARREN_LOAD_INVENTORY"
+OWNER = records.OWNER
 ROLE = "WARREN_LOAD_ROLE"
 CLONES = (1, 2)  # the first Lima that can clone
 GRACE = 60.0  # s beyond --timeout, which limactl may miss

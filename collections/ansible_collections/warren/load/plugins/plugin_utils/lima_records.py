@@ -20,6 +20,7 @@ import typing as t
 STATUSES = ("Running", "Stopped", "Broken", "Installing", "Uninitialized")
 ROLES = {"manager": "managers", "worker": "workers", "generator": "generators"}
 """Warren's roles, and the groups of their hosts."""
+OWNER = "WARREN_LOAD_INVENTORY"  # in the env of VMs that hosts-up created
 ROLE_VARIABLES = ("WARREN_LOAD_ROLE", "WARREN_ROLE")
 NOT_KNOWN = "unreadable"
 """Stands for the empty status of an instance whose lima.yaml does not load."""
@@ -210,6 +211,7 @@ def host_variables(instance: Instance, prefix: str) -> dict[str, t.Any]:
         "version": instance["lima_version"],
         "internal_name": internal_name(instance),
         "role": role_of(instance),
+        "owner": instance["env"].get(OWNER),
     }
     return {f"{prefix}{name}": value for name, value in known.items() if value not in (None, "")}
 

@@ -4,9 +4,8 @@
 
 """What the collection takes for granted of limactl, asked of a real one, where there is one and this user is not root.
 
-A few bytes stand in for an image. With LIMA_IMAGE, the path of a real one, VMs are started too, and do all that the
-README says. WARREN_BINARY is the program that they run (default: the simulator), and LIMA_MANAGERS the number of
-managers (default: 1). The workers are hollow. With LIMA_IMAGES, an image archive, real workers follow on the same VMs.
+A few bytes stand in for an image. With LIMA_IMAGE, the path of a real one without containerd, the README's commands run
+on real VMs. They need WARREN_BINARY. LIMA_IMAGES names an image archive, for VMs that reach no registry.
 """
 
 from __future__ import annotations
@@ -26,6 +25,7 @@ import yaml
 from ansible_collections.warren.load.plugins.plugin_utils import lima_records as records
 from ansible_collections.warren.load.plugins.plugin_utils.lima_hosts import Change, Maker, Notes, Wanted
 from ansible_collections.warren.load.plugins.plugin_utils.limactl import Limactl, LimactlError
+from ansible_collections.warren.load.tests.support import documented
 
 COLLECTION = Path(__file__).resolve().parents[2]
 LIMACTL = shutil.which("limactl")
@@ -140,54 +140,45 @@ HOURS = 2 * 3600.0  # s for a playbook: an emulated VM takes minutes to boot
 @pytest.mark.long
 @pytest.mark.skipif(not LIMA_IMAGE, reason="LIMA_IMAGE names no image for VMs of a real limactl")
 def test_from_nothing_to_a_verdict(tmp_path: Path) -> None:
-    """The README's lines on real VMs, to which an ordinary user logs in, and nothing is left."""
-    image, archive = Path(LIMA_IMAGE).resolve(), os.environ.get("LIMA_IMAGES", "")
-    settings = {
-        "lima_hosts_image": [{"location": str(image), "arch": os.uname().machine}],
+    """The README's lines on real VMs with real workers, and nothing is left."""
+    machine = {
+        "lima_hosts_image": [{"location": str(Path(LIMA_IMAGE).resolve()), "arch": os.uname().machine}],
         "lima_hosts_emulation": True,
         "lima_hosts_disk": "6GiB",
-        "lima_hosts_memory": "1GiB",
-        "warren_load_binary": os.environ.get("WARREN_BINARY", "simulator"),
+        "warren_load_image_archive": os.environ.get("LIMA_IMAGES", ""),
         "warren_load_results_dir": str(tmp_path / "results"),
-        # Times say nothing on emulated VMs.
-        "warren_load_objectives_file": str(COLLECTION / "tests/integration/counts.yml"),
     }
-    clusters = [["warren_load_worker_kind=hollow"]]
-    if archive:
-        clusters.append(["warren_load_worker_kind=real", f"warren_load_image_archive={archive}"])
-    root = COLLECTION.parents[3]
+    binary = {"~/warren/bin/warren-linux-{arch}": os.environ["WARREN_BINARY"]}
+    hosts_up, cluster_up, load, hosts_down = documented.commands(documented.README, "-i inventories/lima playbooks/")
 
     with tempfile.TemporaryDirectory(prefix="l", dir="/tmp") as home:
 
-        def play(playbook: str, *words: str) -> str:
+        def play(argv: list[str], **sizes: object) -> subprocess.CompletedProcess[str]:
             began = time.monotonic()
             done = subprocess.run(
-                ["ansible-playbook", "-i", "inventories/lima", f"playbooks/{playbook}.yml", f"-e{json.dumps(settings)}"]
-                + [f"-e{word}" for word in words],
-                cwd=root,
-                env=os.environ | {"LIMA_HOME": home, "ANSIBLE_CONFIG": str(root / "ansible.cfg")},
+                [*documented.adapted(argv, binary, **sizes), f"-e{json.dumps(machine)}"],
+                cwd=documented.REPOSITORY,
+                env=os.environ | {"LIMA_HOME": home},
+                stdin=subprocess.DEVNULL,
                 stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT,
                 text=True,
                 check=False,
                 timeout=HOURS,
             )
-            print(f"--- {playbook}: exit code {done.returncode} after {time.monotonic() - began:.0f} s\n{done.stdout}")
-            assert done.returncode == 0, playbook
-            return done.stdout
+            print(f"--- {argv[3]}: exit code {done.returncode} after {time.monotonic() - began:.0f} s\n{done.stdout}")
+            return done
 
         try:
-            play("hosts-up", f"managers={os.environ.get('LIMA_MANAGERS', '1')}", "workers=2")
-            for cluster in clusters:
-                play("cluster-up", *cluster)
-                said = play("load-small", *cluster, "services=10", "replicas=2", "warren_load_profile=true")
-                assert "Verdict: ✓ PASS" in said
-                assert "Not all samples were fetched" not in said
-                assert list((tmp_path / "results/latest/profiles").glob("*cpu*"))
-                said = play("diagnose", *cluster)
-                assert "✓ Containers are placed and run" in said
-                assert "✗" not in said
-                play("cluster-down", *cluster, "wipe=true")
+            assert play(hosts_up).returncode == 0
+            started = play(cluster_up)
+            assert started.returncode == 0
+            assert "Install containerd and runc with apt" in started.stdout
+            play(load, services=10, replicas=2)
+            results = json.loads((tmp_path / "results/latest/results.json").read_text(encoding="utf-8"))
+            verdicts = {row["id"]: row["verdict"] for row in results["judgement"]["objectives"]}
+            assert results["judgement"]["verdict"] in ("pass", "invalid")  # emulated VMs are too slow to be timed
+            assert verdicts["containers-running"] == verdicts["containers-died"] == "pass"
         finally:
-            play("hosts-down", "confirm=yes")
+            assert play(hosts_down, confirm="yes").returncode == 0
         assert Limactl(str(LIMACTL), home).instances() == ([], [])

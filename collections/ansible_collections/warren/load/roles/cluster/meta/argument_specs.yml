@@ -34,6 +34,11 @@ argument_specs:
           - With the simulator all workers are hollow.
         type: str
         default: real
+      warren_load_install_runtime:
+        description: >-
+          Whether to install the distribution's C(containerd) and C(runc) packages on real workers that lack them. The default is true on hosts that
+          C(hosts_up) created, and false on all others. The packages stay after C(cluster_down).
+        type: raw
       warren_load_missing_workers:
         description: >-
           Percentage of the hosts in the group C(workers) that may be unreachable or down. The run names them and continues without them. If more are missing,

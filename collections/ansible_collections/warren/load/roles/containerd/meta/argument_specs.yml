@@ -5,6 +5,7 @@ argument_specs:
     description:
       - In a host that is a network namespace, starts a containerd of its own. On other hosts it starts the service of the
         distribution, if that does not run.
+      - Installs the distribution's containerd and runc if they are missing and C(warren_load_install_runtime) allows it.
       - If C(warren_load_image_archive) is set, starts a registry on the host's loopback that serves the images of that archive.
     options:
       containerd_port:

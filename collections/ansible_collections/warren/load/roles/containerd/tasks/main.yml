@@ -9,20 +9,21 @@
     - containerd_archive != ''
     - containerd_archive is not file
 
-# The distribution's package may be installed without its service running.
+# Prints "missing" and the package manager, "started", or nothing. No Python has to start for it.
 - name: Start the containerd service
-  ansible.builtin.raw: test -S /run/containerd/containerd.sock || { systemctl start containerd && echo started; }
+  ansible.builtin.raw: |
+    test -S /run/containerd/containerd.sock && exit 0
+    systemctl start containerd && echo started && exit 0
+    PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin
+    command -v containerd >/dev/null || echo missing $(command -v apt-get)
+    exit 1
   register: containerd_service
-  changed_when: "'started' in containerd_service.stdout"
+  changed_when: "'started' in containerd_service.stdout_lines"
   failed_when: false
   when: not containerd_here
 
-- name: Check that containerd runs
-  ansible.builtin.fail:
-    msg: >-
-      {{ inventory_hostname }} runs no containerd, which real workers need
-      ({{ containerd_service.stdout_lines | default([]) | last | default('no reason given') }}):
-      install it there (on Debian and Ubuntu, apt install containerd runc), or take hollow workers (warren_load_worker_kind=hollow).
+- name: Install containerd or say why it does not run
+  ansible.builtin.include_tasks: install.yml
   when:
     - not containerd_here
     - not ansible_check_mode

@@ -884,3 +884,21 @@ def test_a_tilde_in_the_state_folder_is_the_home_on_each_host(own: dict[str, Any
     groups = {"managers": ["m"], "generators": ["m"], "all": ["m"]}
     found = facts(values, groups=groups, host_vars={"m": own}, host="m", local=False)
     assert found["state_dir"] == f"{home}/x/m-22"
+
+
+@pytest.mark.parametrize(
+    ("provider", "own", "given", "installs"),
+    [
+        ("lima", {"lima_owner": "inventories/lima"}, None, True),
+        ("lima", {}, None, False),  # one of Warren's own VMs
+        ("aws", {"warren_load_host_id": "i-0abc"}, None, True),
+        ("hetzner", {"warren_load_host_id": 42}, None, True),
+        ("hetzner", {}, None, False),  # added to hosts.yml by hand
+        ("google", {"warren_load_host_id": 42}, None, False),
+        ("", {}, "yes", True),
+        ("aws", {"warren_load_host_id": "i-0abc"}, "no", False),
+    ],
+)
+def test_the_runtime_is_installed_only_on_hosts_that_hosts_up_created(provider, own, given, installs):
+    values = {"warren_load_sandbox": False, "warren_load_provider": provider, "warren_load_install_runtime": given}
+    assert facts(values, host="worker-1", local=False, host_vars={"worker-1": own})["install_runtime"] is installs

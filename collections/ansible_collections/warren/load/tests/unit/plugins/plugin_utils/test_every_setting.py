@@ -28,7 +28,7 @@ missing_workers profile_seconds profile_interval churn latency_rate fault_after 
 probe_rate netns_latency netns_loss""")
 TIMES = names("hold churn_interval settle latency_seconds latency_warm_up answer_deadline")
 FLAGS = names("""sandbox wipe spot all_regions give_up follow_unlisted allow_foreign profile churn_purge
-fault_together fault_anyway keep confirm""")
+fault_together fault_anyway keep confirm install_runtime""")
 OTHERS = names("""cluster endpoint binary binary_sha256 worker_kind provider wheels netns_range netns_name
 netns_directory machine_types machine_image machine_prices owner zone ssh_from ssh_public_key scale image
 image_archive dialect tls ca_file tls_name client_cert_file client_key_file state_dir results_dir fail_at
