@@ -43,7 +43,7 @@ from collections.abc import Mapping
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.warren.load.plugins.module_utils.node import identity, state_folder
-from ansible_collections.warren.load.plugins.plugin_utils import cluster_facts, services_file
+from ansible_collections.warren.load.plugins.plugin_utils import cluster_facts, former_state, services_file
 from ansible_collections.warren.load.plugins.plugin_utils.places import COLLECTION, caller_folder, results_home
 from ansible_collections.warren.load.plugins.plugin_utils.public_variables import public_variables
 
@@ -177,6 +177,7 @@ class LookupModule(LookupBase):
             running=running,
             lost=lost,
             unsafe=unsafe,
+            stays=former_state.stays,
             services_file=lambda path: services_file.read(path, self._loader.get_text_file_contents),
         )
         return cluster_facts.derive(public_variables(self._templar, self._loader, variables), around)

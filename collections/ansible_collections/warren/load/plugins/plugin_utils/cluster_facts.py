@@ -31,7 +31,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.methods import 
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload
 from ansible_collections.warren.load.plugins.module_utils.untrusted import address
 
-from . import services_file
+from . import former_state, services_file
 from .fault_plans import candidates, fault_plan, unfair
 from .places import caller_folder
 from .planning import replaced
@@ -274,6 +274,7 @@ class Surroundings:
     running: t.Callable[[str], list[dict[str, t.Any]]] = lambda directory: []
     lost: t.Callable[[str], list[str]] = lambda directory: []
     unsafe: t.Callable[[str], str] = lambda directory: ""
+    stays: t.Callable[[str, str], bool] = lambda former, current: False
     is_file: t.Callable[[str], bool] = os.path.isfile
     is_folder: t.Callable[[str], bool] = os.path.isdir
     services_file: t.Callable[[str], str] = lambda path: ""  # the text of one
@@ -303,11 +304,11 @@ def derive(public: Public, around: Surroundings) -> dict[str, t.Any]:
     if wrong_names:  # and nothing is looked for there
         public.errors.extend(wrong_names)
         name = "none"
-    directory = f"{state_dir}/{name}"
+    directory = _own_cluster_dir(public, around, name)
     refused = around.unsafe(directory) if around.local else ""
     if refused:
         public.errors.append(refused)
-    controller_dir = f"{_state_dir(public, replace(around, local=True))}/{name}"
+    controller_dir = _own_cluster_dir(public, replace(around, local=True), name)
     # Namespaces of this machine see the controller's files.
     sees_files = around.local or around.host_vars.get(around.host, {}).get("ansible_connection") == NAMESPACES
     running: list[dict[str, t.Any]] = []
@@ -476,7 +477,7 @@ def derive(public: Public, around: Surroundings) -> dict[str, t.Any]:
         "controller_dir": controller_dir,
         "programs_dir": f"{_state_dir(public, replace(around, local=True))}/programs",
         "local": around.local,
-        "logins": _logins(around),
+        "logins": _logins(around, root_too=not public.text("warren_load_state_dir")),
         # Of a cluster that is not ours, nothing but memory is asked.
         "refusals": list(_refusals(around, _logins(around) if ours else [generator])),
         "state_dir": state_dir,
@@ -933,7 +934,25 @@ def _seen_from(around: Surroundings, host: str) -> Surroundings:
 
 def _cluster_dir(public: Public, around: Surroundings, cluster: str, host: str) -> str:
     """The cluster's folder on another host: state folders differ between hosts."""
-    return f"{_state_dir(public, _seen_from(around, host))}/{cluster}"
+    return _own_cluster_dir(public, _seen_from(around, host), cluster)
+
+
+def _own_cluster_dir(public: Public, around: Surroundings, cluster: str) -> str:
+    """The cluster's folder on ``around.host``. One in a former default state folder is used until it is removed."""
+    current = f"{_state_dir(public, around)}/{cluster}"
+    if public.text("warren_load_state_dir"):
+        return current
+    if around.local:
+        former = _whole(around, f"{former_state.OF_ROOT}/{cluster}")
+        moved = current == f"{state_folder.OF_ROOT}/{cluster}"
+        return former if moved and around.stays(former, current) else current
+    own = around.host_vars.get(around.host, {})
+    if own.get("ansible_connection") == NAMESPACES:
+        network = f"{public.text('warren_load_netns_directory')}/{public.text('warren_load_netns_name')}"
+        stays = around.is_folder(f"{network}/hosts/{around.host}{former_state.OF_HOSTS}")
+    else:
+        stays = cluster in (own.get("cluster_login") or {}).get("former_clusters", ())
+    return f"{former_state.OF_HOSTS}/{cluster}" if stays else current
 
 
 def _state_dir(public: Public, around: Surroundings) -> str:
@@ -972,15 +991,19 @@ def _whole(around: Surroundings, path: str) -> str:
     return os.path.normpath(os.path.join(around.folder, path))
 
 
-def _logins(around: Surroundings) -> list[str]:
-    """The hosts to ask which user tasks run as: a password for sudo may be wrong, or missing."""
+def _logins(around: Surroundings, root_too: bool = False) -> list[str]:
+    """The hosts to ask which user tasks run as: a password for sudo may be wrong, or missing.
+
+    ``root_too``: also those where root logs in, which may have a cluster in the former default state folder.
+    """
     hosts = [host for group in ("managers", "workers", "generators") for host in around.groups.get(group, [])]
-    return [host for host in dict.fromkeys(hosts) if not _is_known(around, host)]
+    return [host for host in dict.fromkeys(hosts) if not _is_known(around, host, root_too)]
 
 
-def _is_known(around: Surroundings, host: str) -> bool:
+def _is_known(around: Surroundings, host: str, root_too: bool = False) -> bool:
     own = around.host_vars.get(host, {})
-    known = own.get("ansible_connection") in ("local", NAMESPACES) or own.get("ansible_user") == "root"
+    root = own.get("ansible_user") == "root" and not root_too
+    known = own.get("ansible_connection") in ("local", NAMESPACES) or root
     return known or _is_here(around, host)
 
 
