@@ -92,7 +92,7 @@ class Comparison:
     rows: list[Row]
     program: str
     differences: list[str]
-    remarks: list[str]
+    remarks: list[str] = dataclasses.field(default_factory=list)
 
 
 def compare(base: dict[str, t.Any], new: dict[str, t.Any]) -> Comparison:

@@ -22,11 +22,13 @@ MARK = "--warren.load--"
 LARGEST = 256 * untrusted.MEGABYTE  # bytes of a file
 
 
-def fetch(action: ActionBase, source: str, dest: Path, limit: int = LARGEST) -> None:
+def fetch(action: ActionBase, source: str, dest: Path, limit: int = LARGEST, task_vars: object = None) -> None:
     """Copy one file of at most ``limit`` bytes. Raises AnsibleError, OSError.
 
     Ansible's own transfer reads as the user who logs in, who may not read what a task has written as root.
+    ``task_vars`` is deprecated and ignored, also in the place of ``limit``.
     """
+    limit = limit if isinstance(limit, int) else LARGEST
     connection = action._connection
     too_large = AnsibleError(f"{source} has more than {untrusted.megabytes(limit)}")
     if connection.become:

@@ -260,3 +260,8 @@ def machine_id() -> str:
             if said:
                 return said
     return socket.gethostname()
+
+
+def shortened(text: str) -> str:
+    """Deprecated: the text on one line, cut to fit the screen."""
+    return log_lines.shown(text)

@@ -33,6 +33,8 @@ if t.TYPE_CHECKING:
 
     from .banner import Line
 
+LARGEST = untrusted.PROFILE  # deprecated
+
 Row = dict[str, t.Any]
 
 # The functions that time and memory are put down to: all of Warren's but those that only hand records over.

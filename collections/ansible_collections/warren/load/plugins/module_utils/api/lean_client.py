@@ -18,6 +18,7 @@ from collections import Counter, deque
 
 from ansible_collections.warren.load.plugins.module_utils.api import asyncio_compat
 
+from . import http2
 from .call import Call, Request
 from .channel import Resolved, split_address, tls_context
 from .errors import Unreachable
@@ -30,6 +31,7 @@ if t.TYPE_CHECKING:
     from .dialect import Dialect
 
 LOOK_PERIOD = 0.1  # seconds between two looks for calls that nobody waits for any more
+SWEEP_PERIOD = LOOK_PERIOD  # deprecated
 FINEST = 0.001  # seconds; deadlines are kept that well
 TIMEOUT_MAX = 99_999_999  # ms; gRPC's protocol has eight digits for it
 REFUSALS = 4  # after which a call is sent again: after the first at once
@@ -261,3 +263,12 @@ class LeanClient:
         self._look_at = math.inf
         if (soonest := min(deadlines, default=math.inf)) < math.inf:
             self._look_by(soonest)
+
+
+if not t.TYPE_CHECKING:
+
+    def __getattr__(name: str) -> object:
+        """Deprecated: the constants of HTTP/2, which are now in http2.py."""
+        if name.isupper() and hasattr(http2, name):
+            return getattr(http2, name)
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")

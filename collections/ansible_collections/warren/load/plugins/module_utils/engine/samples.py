@@ -77,6 +77,16 @@ class Table:
             self._file = None
 
 
+def write(path: str | os.PathLike[str], columns: Sequence[str], rows: Iterable[Sequence[t.Any]]) -> str | None:
+    """Deprecated, use Table: write all rows to ``path`` (.csv.gz). Returns the error message, or None."""
+    table = Table(f"{path}.part", columns)
+    table.append(lines(rows))
+    table.close()
+    if table.error is None:
+        Path(f"{table.path}.gz").replace(path)
+    return table.error
+
+
 def lines(rows: Iterable[Sequence[t.Any]]) -> str:
     """Rows as CSV. Floats are written with µs and nothing below, as seconds."""
     text = io.StringIO(newline="")

@@ -74,7 +74,13 @@ class Lease:
     One that was taken away is a link that leads nowhere.
     """
 
-    def __init__(self, work_dir: Path, deadline: float | None, clock: Callable[[], float] = time.monotonic) -> None:
+    def __init__(
+        self,
+        work_dir: Path,
+        deadline: float | None,
+        clock: Callable[[], float] = time.monotonic,
+        wall: Callable[[], float] | None = None,  # deprecated and ignored
+    ) -> None:
         self._path = work_dir / "lease"
         self._clock = clock
         self._deadline = deadline

@@ -219,6 +219,10 @@ class Calls:
             found.append(row | {key: times[key] for key in _OF_A_PART})
         return found
 
+    def rows(self, recording: Recording) -> list[tuple[t.Any, ...]]:
+        """Deprecated, use samples.calls_into(): ``(intended, sent, done, failure, method)`` of every call."""
+        return [(*row, self.plan[index]) for row, index in zip(recording.rows(), recording.index, strict=True)]
+
     async def settle(self, reporter: Reporter, *recordings: Recording) -> None:
         """Where a write got no answer, wait until it can no longer take effect: cleanup must not come before it."""
         if any(one.failed for one in recordings) and any(name in WRITES for name in self.mix):
@@ -277,7 +281,7 @@ def totals(
     recording: Recording,
     calls: int,
     *,
-    timeout: float,
+    timeout: float = CallOptions.timeout,
     stalls: Stalls | None = None,
     planned: bool = True,
     regular: Collection[int] = (),

@@ -39,6 +39,8 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
+FAULT_OVER = journal.FAULT_OVER  # deprecated
+
 LOAD_OVER, HIT = "load-over", "hit-"
 LOOK_SHARE = 20  # a look takes at most one part in so many of the time
 # Warren's seconds after a fault until a worker that is gone is known to be: nothing has recovered before.

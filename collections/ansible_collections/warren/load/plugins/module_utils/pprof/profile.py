@@ -253,3 +253,11 @@ def _without_arguments(function: str) -> str:
         if found.group() == "(":
             return name[: found.start()]
     return name
+
+
+def expression(text: str) -> re.Pattern[str]:
+    """Deprecated, use expressions.matching(): compile a user's regular expression. Raises ProfileError."""
+    try:
+        return re.compile(text)
+    except re.error as error:
+        raise ProfileError(f"{text!r} is not a regular expression: {error}.") from error

@@ -18,6 +18,8 @@ from pathlib import Path
 from .. import untrusted
 from .profile import Frame, Label, Location, Profile, ProfileError, Sample, ValueType, nameless, totals
 
+LARGEST = untrusted.PROFILE  # deprecated
+
 GZIP = b"\x1f\x8b"
 LAYERS = 3  # of gzip: what served the profile packs it, and what stands in front of that may do it again
 # How the texts begin that Go's listener gives for ?debug=1 and ?debug=2.
