@@ -564,6 +564,7 @@ def derive(public: Public, around: Surroundings) -> dict[str, t.Any]:
         # Only simulated managers have certificates to make.
         "requirements": [each for each in around.requirements if sees_files or not each.startswith("cryptography")],
         "libraries_dir": f"{state_dir}/libraries",
+        "venv": f"{state_dir}/libraries",  # deprecated
         "packed_dir": f"{_state_dir(public, replace(around, local=True))}/packed",
         "wheels": wheels,
         "python": around.host_vars.get(generator, {}).get("generator_python") or around.playbook_python,
