@@ -374,7 +374,14 @@ def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
         "containerd does not answer on {count} hosts: {who}.",
         "Start it there; Warren's worker goes on without it, and reports what it ran before.",
     )
-    told = {host: one for host, one in seen.items() if not one.get("silent")}
+    yield from _alike(
+        "containerd",
+        {host: f"It printed: {one['unreadable']}" for host, one in seen.items() if one.get("unreadable")},
+        "The output of ctr on {who} cannot be parsed.",
+        "The output of ctr cannot be parsed on {count} hosts: {who}.",
+        "Report this as a bug, with the output of ctr version.",
+    )
+    told = {host: one for host, one in seen.items() if "running" in one}
     yield from _alike(
         "containers",
         {host: f"containerd has {one['stopped']}." for host, one in told.items() if one["stopped"] >= PILE},

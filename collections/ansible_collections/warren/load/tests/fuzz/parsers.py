@@ -81,6 +81,8 @@ LIVES = b"""1790000000.123,answers,,
 EVENT = (
     b"2026-12-18 04:53:41.223345 +0000 UTC warren /tasks/exit "
     b'{"container_id":"wl-a","id":"wl-a","exit_status":137,"exited_at":"2026-12-18T04:53:41.2Z"}\n'
+    b"2026-12-18 04:53:42.223345 +0000 UTC warren /tasks/exit "
+    b'{"container_id":"wl-b","id":"wl-b","exited_at":{"seconds":1797569622,"nanos":200000000}}\n'
 )
 # What breaks parsers, beside bytes that nobody thought of.
 PIECES = (
@@ -228,7 +230,7 @@ def read_limactl(content: bytes) -> None:
 
 def read_page(content: bytes) -> None:
     """As the sampler does."""
-    assert all(map(math.isfinite, metrics_page.values(content.decode("utf-8", "replace")).values()))
+    assert all(map(math.isfinite, metrics_page.values(content.decode("utf-8", "replace"), lambda _line: None).values()))
 
 
 def read_log(content: bytes) -> None:

@@ -78,11 +78,17 @@ def look(processes: list[dict[str, Any]], path: str) -> dict[str, Any]:
 
 
 def _containers() -> dict[str, Any]:
-    """How many containers of Warren's run and have stopped; ``silent`` says why containerd does not."""
+    """How many containers of Warren's run and have stopped; ``silent`` says why containerd does not.
+
+    ``unreadable``: the first line of ctr's lists that cannot be parsed. There are no counts then.
+    """
+    bad: list[str] = []
     try:
-        states = list(containerd.look(containerd.socket()).values())
+        states = list(containerd.look(containerd.socket(), unreadable=bad.append).values())
     except containerd.ContainerdError as error:
         return {"silent": str(error)}
+    if bad:
+        return {"unreadable": log_lines.shown(bad[0]) or "an empty list"}
     return {name: states.count(name) for name in (containerd.RUNNING, containerd.STOPPED)}
 
 

@@ -165,7 +165,14 @@ def packed(folder: str, lost: Sequence[str] = ()) -> dict[str, Any]:
 
     ``lost``: sentences on what no row tells of.
     """
-    rows = profiling.read_rows(folder)
+    damaged: list[str] = []
+    rows = profiling.read_rows(folder, damaged)
+    if damaged:
+        where = f"{profiling.ROWS} on {platform.node()}"
+        lost = [
+            *lost,
+            f"Profiles are missing: {where} has damaged lines ({len(damaged)}), such as {damaged[0][:80]!r}.",
+        ]
     there = [row["file"] for row in rows if row.get("file")]
     target = os.path.join(folder, ARCHIVE) if there else ""
     if there:

@@ -408,14 +408,15 @@ def _safe(name: str) -> str:
     return re.sub(r"[^A-Za-z0-9._-]+", "_", name).lstrip(".") or "process"
 
 
-def read_rows(folder: str) -> list[dict[str, Any]]:
-    """What was taken into a folder; a line that was cut off is left out."""
+def read_rows(folder: str, damaged: list[str] | None = None) -> list[dict[str, Any]]:
+    """What was taken into a folder. A line that cannot be parsed is added to ``damaged``."""
     rows = []
     for line in process_table.read_text(os.path.join(folder, ROWS)).splitlines():
         try:
             rows.append(json.loads(line))
         except ValueError:
-            continue
+            if damaged is not None:
+                damaged.append(line)
     return rows
 
 

@@ -156,6 +156,12 @@ CASES: dict[str, tuple[Any, str, str, str]] = {
         "containerd on w1 does not answer",
         "Start it",
     ),
+    "unreadable ctr": (
+        lambda p: p["hosts"]["w1"].update(containers={"unreadable": "TASK PID STATE"}),
+        "containerd",
+        "The output of ctr on w1 cannot be parsed",
+        "ctr version",
+    ),
     "stopped containers": (
         lambda p: p["hosts"]["w1"].update(containers={"running": 2, "stopped": 16}),
         "containers",

@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.warren.load.plugins.module_utils.node import commands, containerd, footprint
+from ansible_collections.warren.load.plugins.module_utils.node import commands, containerd, evidence, footprint
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 from ansible_collections.warren.load.plugins.modules.containers import clean
 
@@ -95,6 +95,7 @@ def test_an_unreadable_task_is_reported_and_is_no_death(ctr, old, new):
     assert (found["runs"], found["killed"], len(bad)) == ("running", "stopped", 1)
     result = clean({"ids": ["runs"], "known": None, "orphans": False, "patience": 0}, check_mode=True)
     assert [(row["source"], row["count"]) for row in result["unreadable"]] == [(containerd.LISTS, 1)]
+    assert evidence._containers() == {"unreadable": " ".join(bad[0].split())}
 
 
 @pytest.mark.parametrize(

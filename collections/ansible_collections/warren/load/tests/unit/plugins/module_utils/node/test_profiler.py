@@ -373,6 +373,9 @@ def test_another_run_has_its_own(listener, folder):
 def test_lines_that_were_cut_off_are_left_out(tmp_path):
     (tmp_path / profiling.ROWS).write_text(json.dumps({"file": "a", "error": ""}) + '\n{"file": "b"', encoding="utf-8")
     assert [row["file"] for row in profiling.read_rows(str(tmp_path))] == ["a"]
+    (tmp_path / "a").touch()
+    (sentence,) = profiler.packed(str(tmp_path))["unavailable"]
+    assert """has damaged lines (1), such as '{"file": "b"'""" in sentence
 
 
 def until(condition, seconds=10.0):
