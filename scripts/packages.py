@@ -29,6 +29,8 @@ COLLECTION = "collections/ansible_collections/warren/load"
 CONSTRAINTS = ROOT / "constraints.txt"
 OLDEST_PYTHON = "3.11"
 OLDEST_ON_HOSTS = "3.10"
+# Later versions have no wheel for Intel Macs, so constraints.txt has a second pin for them.
+INTEL_MACS = 'cryptography<49; sys_platform == "darwin" and platform_machine == "x86_64"'
 # ansible-core imports what current versions of cryptography warn about, in every run.
 NO_WARNING = 'import warnings; warnings.filterwarnings("ignore", "DSA is deprecated")\n'
 OTHER_HASH = re.compile(r"Hash mismatch|DO NOT MATCH THE HASHES")
@@ -105,8 +107,9 @@ def update(uv: list[str], env: dict[str, str]) -> int:
     command += ["--generate-hashes", "--no-annotate", "--custom-compile-command", "make constraints"]
     tests = [f"{COLLECTION}/tests/{name}requirements.txt" for name in ("", "lint-")]
     everything = ["--universal", "--python-version", OLDEST_PYTHON, "--output-file", str(CONSTRAINTS)]
-    code = subprocess.call([*command, *everything, "requirements.txt", *tests], cwd=ROOT, env=env)
-    return code or pin_host_libraries(command, env)
+    everything += ["requirements.txt", *tests, "-"]
+    done = subprocess.run([*command, *everything], cwd=ROOT, env=env, input=INTEL_MACS, text=True, check=False)
+    return done.returncode or pin_host_libraries(command, env)
 
 
 def pin_host_libraries(command: list[str], env: dict[str, str]) -> int:
