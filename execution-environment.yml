@@ -21,7 +21,7 @@ dependencies:
     collections:
       - {name: ./warren, type: dir}
       - {name: amazon.aws, version: ">=10.0.0"}
-      - {name: hetzner.hcloud, version: ">=5.0.0"}
+      - {name: hetzner.hcloud, version: ">=6.4.0"}
       - {name: google.cloud, version: ">=1.10.0"}
   python:
     - boto3>=1.34
