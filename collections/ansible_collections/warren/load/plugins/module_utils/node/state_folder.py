@@ -88,9 +88,9 @@ def make(path: str, marked: bool = True) -> None:
 
     Raises StateFolderError, OSError.
     """
+    if marked and os.path.isabs(path):
+        _migrate(path)  # first: the new folder may not fit the old layout
     os.close(_opened(path, make=True))
-    if marked:
-        _migrate(path)
     if marked and not _is_marked(path) and _holds_only_ours(path):
         write(os.path.join(path, MARKER), MARKER_TEXT)
 
