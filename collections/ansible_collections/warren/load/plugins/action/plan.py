@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import time
 import typing as t
 
@@ -17,6 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils import unfinished
 from ansible_collections.warren.load.plugins.plugin_utils.banner import plan_lines, render
 from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.earlier_runs import with_containers
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import expiry
 from ansible_collections.warren.load.plugins.plugin_utils.planning import make_plan, plan_facts
 from ansible_collections.warren.load.plugins.plugin_utils.redaction import known_to
 from ansible_collections.warren.load.plugins.plugin_utils.results import plain, run_folder
@@ -106,6 +108,11 @@ class ActionModule(ControllerAction):
                 options["results_dir"], options["cluster"], at_hand=options["image_at_hand"]
             )
         plan = make_plan(options)
+        too_long = expiry.refusal(task_vars, plan["seconds"]["total"][1], dt.datetime.now(dt.UTC))
+        if too_long and not self._task.check_mode:
+            return {"failed": True, "msg": too_long}
+        if too_long:
+            plan["notes"].append(f"A run would be refused now: {too_long}")
         title = f"Plan of run {options['run_id']}, scale {options['scale']}"
         lines = plan_lines(plan_facts(options, plan), plan["notes"], options["marks"], title)
         show(lines)

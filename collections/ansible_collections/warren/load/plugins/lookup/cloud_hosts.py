@@ -39,6 +39,16 @@ options:
     description: What was looked through, in words.
     type: str
     default: ""
+  _capacity:
+    description: Private to the collection. The account's machine types and limits.
+    type: dict
+    default: {}
+  _network:
+    description: Private to the collection. The address range of the hosts.
+    type: str
+  _removal:
+    description: Private to the collection. The results of the removal tasks.
+    type: dict
 """
 
 EXAMPLES = r"""
@@ -65,7 +75,8 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.warren.load.plugins.plugin_utils import cloud_hosts
+from ansible_collections.warren.load.plugins.plugin_utils import cloud_hosts, services_file
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import failures, hetzner
 from ansible_collections.warren.load.plugins.plugin_utils.public_variables import public_variables
 
 
@@ -89,21 +100,27 @@ class LookupModule(LookupBase):
             owner=owner(),
             now=now,
             read=lambda path: self._loader.load_from_file(path) or {},
+            services_file=lambda path: services_file.read(path, self._loader.get_text_file_contents),
         )
         facts = cloud_hosts.derive(public_variables(self._templar, self._loader, variables), around)
         machines = self.get_option("machines")
         there = None if machines is None else cloud_hosts.rows(facts["provider"], machines)
         refused = self.get_option("refused")
         if refused is not None:
-            facts["sentence"] = cloud_hosts.refusal(facts, refused, there)
+            facts["sentence"] = failures.refusal(cloud_hosts.CLOUDS[facts["provider"]], facts, refused, there)
+        removal = self.get_option("_removal")
+        if removal is not None:
+            facts["_removal"] = failures.removal_report(facts, there, removal)
         if there is None:
             return [facts]
         facts["prices"] = {
-            **cloud_hosts.hetzner_prices(self.get_option("pricing"), facts["place"]),
+            **hetzner.prices(self.get_option("pricing"), facts["place"]),
             **facts["prices"],
         }
         facts["image"] = self.get_option("image") or facts["image"]
         facts["ssh_from"] = facts["ssh_from"] or self.get_option("ssh_from") or []
+        facts["capacity"] = self.get_option("_capacity")
+        facts["network"] = self.get_option("_network") or facts["network"]
         facts["there"] = there
         facts["plan"] = cloud_hosts.plan(facts, there, now)
         facts["table"] = cloud_hosts.table(there, now, self.get_option("where"))

@@ -19,6 +19,7 @@ import tempfile
 from pathlib import Path
 
 from ansible_collections.warren.load.tests.benchmark.playbooks import machine
+from ansible_collections.warren.load.tests.support.aws_api import aws
 from ansible_collections.warren.load.tests.support.clouds import Cloud, aws_environment, moto
 
 LIMIT_S = 60.0
@@ -30,7 +31,8 @@ def main() -> int:
     options = parser.parse_args()
     print(machine())
     total = 0.0
-    with tempfile.TemporaryDirectory() as made, moto(Path(made)) as address:
+    with tempfile.TemporaryDirectory() as made, moto(Path(made)) as backend, aws(backend) as (address, account):
+        account.vcpus = 2 * options.hosts
         cloud = Cloud(Path(made), "aws", aws_environment(address))
         size = {"managers": 3, "workers": options.hosts - 4, "generators": 1}
         for playbook in ("hosts-up", "hosts-list", "hosts-down"):

@@ -5,68 +5,48 @@
 
 from __future__ import annotations
 
+import base64
+import json
+import threading
+import time
 from collections import Counter
+from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from ansible_collections.warren.load.tests.support.clouds import REGION, Cloud, aws_environment, moto, needs, quota
+from ansible_collections.warren.load.plugins.plugin_utils.hosts.aws import user_data
+from ansible_collections.warren.load.tests.support.aws_api import Aws, aws
+from ansible_collections.warren.load.tests.support.clouds import Cloud, aws_environment, moto, needs
 from ansible_collections.warren.load.tests.support.google_api import google, google_environment
 from ansible_collections.warren.load.tests.support.hetzner_api import TOKEN, Hetzner, hetzner
+from ansible_collections.warren.load.tests.support.loopback_http import serving
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-aws = needs("amazon.aws", "boto3", "moto", "flask")
+on_aws = needs("amazon.aws", "boto3", "moto", "flask")
 on_hetzner = needs("hetzner.hcloud", "requests", "dateutil")
 on_google = needs("google.cloud", "requests", "google.auth")
 
 
-@pytest.fixture(scope="module")
-def moto_address(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
-    with moto(tmp_path_factory.mktemp("moto")) as address:
-        yield address
-
-
-class Account:
-    """What is in the account, asked for past the playbooks."""
-
-    def __init__(self, address: str) -> None:
-        import boto3
-
-        keys = {"aws_access_key_id": "testing", "aws_secret_access_key": "testing"}
-        self.ec2 = boto3.client("ec2", region_name=REGION, endpoint_url=address, **keys)
-
-    def instances(self) -> list[dict[str, Any]]:
-        pages = self.ec2.get_paginator("describe_instances").paginate()
-        found = [each for page in pages for some in page["Reservations"] for each in some["Instances"]]
-        return [each for each in found if each["State"]["Name"] not in ("shutting-down", "terminated")]
-
-    def everything(self) -> Counter[str]:
-        return Counter(
-            instances=len(self.instances()),
-            networks=len(self.ec2.describe_vpcs()["Vpcs"]),
-            subnets=len(self.ec2.describe_subnets()["Subnets"]),
-            gateways=len(self.ec2.describe_internet_gateways()["InternetGateways"]),
-            routes=len(self.ec2.describe_route_tables()["RouteTables"]),
-            groups=len(self.ec2.describe_security_groups()["SecurityGroups"]),
-            keys=len(self.ec2.describe_key_pairs()["KeyPairs"]),
-            templates=len(self.ec2.describe_launch_templates()["LaunchTemplates"]),
-        )
+@pytest.fixture
+def aws_cloud(tmp_path: Path) -> Iterator[tuple[Cloud, Aws]]:
+    with moto(tmp_path) as backend, aws(backend) as (address, account):
+        yield Cloud(tmp_path, "aws", aws_environment(address)), account
 
 
 def tags(instance: dict[str, Any]) -> dict[str, str]:
     return {tag["Key"]: tag["Value"] for tag in instance["Tags"]}
 
 
-@aws
+@on_aws
 @pytest.mark.long
-def test_aws_from_up_to_down(moto_address: str, tmp_path: Path) -> None:
-    account = Account(moto_address)
+def test_aws_from_up_to_down(aws_cloud: tuple[Cloud, Aws]) -> None:
+    cloud, account = aws_cloud
     account.ec2.run_instances(ImageId="ami-0debian12", MinCount=1, MaxCount=1, InstanceType="t3.small")
     before = account.everything()
-    cloud = Cloud(tmp_path, "aws", aws_environment(moto_address))
     size = {"managers": 1, "workers": 2}
 
     unconfirmed = cloud.play("hosts-up", **size)
@@ -76,19 +56,23 @@ def test_aws_from_up_to_down(moto_address: str, tmp_path: Path) -> None:
     )
     assert account.everything() == before
 
-    up = cloud.play("hosts-up", confirm="yes", **size)
+    up = cloud.follow("aws", "hosts-up")
     assert up.returncode == 0
     for line in (
         "1 to make  c6i.large",
         "2 to make  t3.medium",
         "203.0.113.7/32, and from nowhere else",
         "USD an hour",
+        "quota       8 vCPUs needed, 30 free",
+        "real workers fit small (",
     ):
         assert line in up.output
     ours = [each for each in account.instances() if "Tags" in each]
     assert Counter(tags(each)["warren-load-role"] for each in ours) == {"manager": 1, "worker": 2, "generator": 1}
     assert {tags(each)["warren-load-run"] for each in ours} == {"cluster-1"}
     assert all(tags(each)["warren-load-expires"] for each in ours)
+    stored = account.ec2.describe_instance_attribute(InstanceId=ours[0]["InstanceId"], Attribute="userData")
+    assert base64.b64decode(stored["UserData"]["Value"]).decode() == user_data(tags(ours[0])["warren-load-expires"])
     (group,) = [
         each
         for each in account.ec2.describe_security_groups()["SecurityGroups"]
@@ -134,42 +118,126 @@ def test_aws_from_up_to_down(moto_address: str, tmp_path: Path) -> None:
     assert another.returncode == 2
     assert "belong to me.here, and you are you.there: give yours another name" in another.output
 
+    (cloud.folder / "home/.ssh/id_ed25519.pub").unlink()
     listed = cloud.play("hosts-list")
     assert "4 hosts (eu-central-1" in listed.output
 
     kept = cloud.play("hosts-down")
     assert kept.returncode == 2
     assert "Nothing was removed: nobody confirmed it." in kept.output
-    assert cloud.play("hosts-down", confirm="yes").returncode == 0
+    down = cloud.follow("aws", "hosts-down")
+    assert down.returncode == 0
+    assert "Nothing of cluster-1 costs money any more." in down.output
     assert account.everything() == before
     assert not cloud.pinned
     twice = cloud.play("hosts-down")
     assert (twice.returncode, twice.changed) == (0, 0)
 
 
-@aws
+@on_aws
 @pytest.mark.long
-def test_aws_refuses_half_way(moto_address: str, tmp_path: Path) -> None:
-    account = Account(moto_address)
+def test_aws_with_104_hosts(aws_cloud: tuple[Cloud, Aws]) -> None:
+    cloud, account = aws_cloud
     before = account.everything()
-    with quota(moto_address, machines=1) as limited:
-        cloud = Cloud(tmp_path, "aws", aws_environment(limited))
-        refused = cloud.play("hosts-up", managers=1, workers=2, warren_load_spot=True, confirm="yes")
-        assert refused.returncode == 2
-        assert "since a quota is reached (VcpuLimitExceeded)" in refused.output
-        assert "of 4 are there, tagged and paid for" in refused.output
-        assert "Traceback" not in refused.output
-        made = [each for each in account.instances() if "Tags" in each]
-        assert made
-        assert all(tags(each)["warren-load-run"] == "cluster-1" for each in made)
-        assert cloud.play("hosts-down", confirm="yes").returncode == 0
+    older: dict[str, Any] = {"rpc": "ListTasks", "managers": 3}  # only Warren before v1.1 can have 3 managers
+
+    refused = cloud.follow("aws", "hosts-up", "workers=100", **older)
+    assert refused.returncode == 2
+    assert "need 208 vCPUs, but the quota in eu-central-1 is 32 and 0 are in use" in refused.output
+    assert account.everything() == before
+
+    account.vcpus = 208
+    account.drained = {"RunInstances": 20, "TerminateInstances": 20}
+    assert cloud.follow("aws", "hosts-up", "workers=100", **older).returncode == 0
+    assert account.launches == [3, 1, 20, 20, 20, 20, 20]
+    found = cloud.hosts()
+    assert [len(found[group]["hosts"]) for group in ("managers", "workers", "generators")] == [3, 100, 1]
+
+    down = cloud.follow("aws", "hosts-down")
+    assert down.returncode == 0
+    assert "Nothing of cluster-1 costs money any more." in down.output
+    assert account.everything() == before
+    assert account.throttled["RunInstances"]
+    assert account.throttled["TerminateInstances"]
+
+
+@on_aws
+@pytest.mark.long
+def test_aws_resumes_in_another_zone(aws_cloud: tuple[Cloud, Aws]) -> None:
+    """Takes five minutes, since amazon.aws waits for capacity before it gives up."""
+    cloud, account = aws_cloud
+    before = account.everything()
+    account.capacity = {"eu-central-1a": 2}
+    full = cloud.follow("aws", "hosts-up")
+    assert full.returncode == 2
+    assert "(InsufficientInstanceCapacity): 2 of 4 are there" in full.output
+    assert "choose another warren_load_zone" in full.output
+
+    assert cloud.follow("aws", "hosts-up", warren_load_zone="eu-central-1b").returncode == 0
+    placed = Counter(
+        (tags(one)["warren-load-role"], one["Placement"]["AvailabilityZone"]) for one in account.instances()
+    )
+    assert placed == {
+        ("manager", "eu-central-1a"): 1,
+        ("generator", "eu-central-1a"): 1,
+        ("worker", "eu-central-1b"): 2,
+    }
+    (routes,) = account.ec2.describe_route_tables(Filters=[{"Name": "tag-key", "Values": ["warren-load-run"]}])[
+        "RouteTables"
+    ]
+    assert {each["SubnetId"] for each in routes["Associations"]} == {each["SubnetId"] for each in account.instances()}
+
+    assert cloud.follow("aws", "hosts-down").returncode == 0
     assert account.everything() == before
 
 
-@aws
+@on_aws
+@pytest.mark.long
+def test_aws_refuses_half_way_and_hosts_down_goes_on_past_errors(aws_cloud: tuple[Cloud, Aws]) -> None:
+    cloud, account = aws_cloud
+    before = account.everything()
+    account.vcpus, account.denied = 4, {"GetServiceQuota"}
+    refused = cloud.play("hosts-up", managers=1, workers=2, warren_load_spot=True, confirm="yes")
+    assert refused.returncode == 2
+    assert "not checked (servicequotas:GetServiceQuota failed with AccessDeniedException)" in refused.output
+    assert "since a quota is reached (VcpuLimitExceeded): 2 of 4 are there, tagged and paid for" in refused.output
+    assert "Traceback" not in refused.output
+
+    protected = account.instances()[0]["InstanceId"]
+    account.ec2.modify_instance_attribute(InstanceId=protected, DisableApiTermination={"Value": True})
+    ours = [{"ResourceType": "volume", "Tags": [{"Key": "warren-load-run", "Value": "cluster-1"}]}]
+    volume = account.ec2.create_volume(AvailabilityZone="eu-central-1a", Size=20, TagSpecifications=ours)["VolumeId"]
+    partly = cloud.follow("aws", "hosts-down")
+    assert partly.returncode == 2
+    assert "OperationNotPermitted" in partly.output
+    billed = partly.output.partition("Still costing money:")[2]
+    assert f"host {protected} (c6i.large, running)" in billed
+    assert f"volume {volume} (20 GB, not attached)" in billed
+    assert [each["InstanceId"] for each in account.instances()] == [protected]
+    assert (account.everything()["keys"], account.everything()["templates"]) == (0, 0)
+
+    account.ec2.modify_instance_attribute(InstanceId=protected, DisableApiTermination={"Value": False})
+    account.ec2.delete_volume(VolumeId=volume)
+    account.denied = {"DeleteInternetGateway"}
+    denied = cloud.follow("aws", "hosts-down")
+    assert denied.returncode == 2
+    assert "UnauthorizedOperation" in denied.output
+    assert "Nothing of cluster-1 costs money any more." in denied.output
+    assert account.everything()["routes"] == before["routes"] + 1  # the VPC's main table
+
+    account.denied = set()
+    account.ec2.delete_internet_gateway(
+        InternetGatewayId=account.ec2.describe_internet_gateways()["InternetGateways"][0]["InternetGatewayId"]
+    )
+    assert cloud.follow("aws", "hosts-down").returncode == 0
+    assert account.everything() == before
+
+
+@on_aws
 def test_aws_without_credentials(tmp_path: Path) -> None:
-    cloud = Cloud(tmp_path, "aws", {"AWS_EC2_METADATA_DISABLED": "true", "AWS_ENDPOINT_URL": "http://127.0.0.1:9"})
-    refused = cloud.play("hosts-up", confirm="yes")
+    with serving(BaseHTTPRequestHandler) as address:
+        cloud = Cloud(tmp_path, "aws", {"AWS_ENDPOINT_URL": address})
+        refused = cloud.play("hosts-up", confirm="yes")
     assert refused.returncode == 2
     assert "since there are no credentials: set AWS_PROFILE" in refused.output
     assert "Traceback" not in refused.output
@@ -189,9 +257,8 @@ def counts(api: Hetzner) -> dict[str, int]:
 def test_hetzner_from_up_to_down(hetzner_cloud: tuple[Cloud, Hetzner]) -> None:
     cloud, api = hetzner_cloud
     api.make_servers({"name": "somebody-elses"})
-    size = {"managers": 1, "workers": 1}
 
-    up = cloud.play("hosts-up", confirm="yes", **size)
+    up = cloud.follow("hetzner", "hosts-up", workers=1)
     assert up.returncode == 0
     assert "about 0.02 EUR an hour" in up.output
     assert TOKEN not in up.output
@@ -210,9 +277,94 @@ def test_hetzner_from_up_to_down(hetzner_cloud: tuple[Cloud, Hetzner]) -> None:
         assert known["warren_load_node_address"] == each["private_net"][0]["ip"]
         assert known["warren_load_host_id"] == each["id"]
 
-    assert cloud.play("hosts-down", confirm="yes").returncode == 0
+    (cloud.folder / "home/.ssh/id_ed25519.pub").unlink()
+    down = cloud.follow("hetzner", "hosts-down")
+    assert down.returncode == 0
+    assert "Nothing of cluster-1 costs money any more." in down.output
     assert counts(api) == {"servers": 1}
     assert not cloud.pinned
+
+
+@on_hetzner
+@pytest.mark.long
+def test_hetzner_refuses_what_cannot_work_before_it_creates_anything(hetzner_cloud: tuple[Cloud, Hetzner]) -> None:
+    cloud, api = hetzner_cloud
+    refused = cloud.follow("hetzner", "hosts-up", managers=3, workers=100, scale="massive")
+    assert refused.returncode == 2
+    for reason in ("would have 104 servers", "cannot form a cluster of 3 managers", "all 10000 containers on one"):
+        assert reason in refused.output
+    assert counts(api) == {}
+    assert cloud.follow("hetzner", "hosts-up", "scale=massive").returncode == 0
+    assert counts(api)["servers"] == 2
+
+
+@on_hetzner
+@pytest.mark.long
+def test_hetzner_waits_out_throttling_and_hosts_down_goes_on_past_errors(hetzner_cloud: tuple[Cloud, Hetzner]) -> None:
+    cloud, api = hetzner_cloud
+
+    def throttle_first_attempt(request: str) -> None:
+        """Hetzner's client tries 6 times before its module fails."""
+        api.throttle = {request}
+
+        def release() -> None:
+            deadline = time.monotonic() + 300
+            while api.requests.count(request) < 6 and time.monotonic() < deadline:
+                time.sleep(0.05)
+            with api.lock:
+                api.throttle = set()
+
+        threading.Thread(target=release, daemon=True).start()
+
+    throttle_first_attempt("POST /v1/servers")
+    assert cloud.follow("hetzner", "hosts-up", workers=1, hetzner_hosts_at_a_time=1).returncode == 0
+    protected, throttled, _ = api.there["servers"].values()
+
+    protected["protection"]["delete"] = True
+    throttle_first_attempt(f"DELETE /v1/servers/{throttled['id']}")
+    partly = cloud.follow("hetzner", "hosts-down", hetzner_hosts_at_a_time=1)
+    assert partly.returncode == 2
+    assert "server is protected" in partly.output
+    assert "host manager-1 (cx23, running)" in partly.output.partition("Still costing money:")[2]
+    assert counts(api) == {"servers": 1, "networks": 1, "firewalls": 1}
+
+    api.spend_request("refill")
+    api.budget = 20
+    paced = cloud.follow("hetzner", "hosts-up", workers=1)
+    assert paced.returncode == 0
+    assert "s for Hetzner's rate limit of 3600 requests per hour." in paced.output
+    assert counts(api)["servers"] == 3
+
+
+@on_hetzner
+@pytest.mark.long
+def test_hetzner_asks_again_for_an_ipv4_address(hetzner_cloud: tuple[Cloud, Hetzner]) -> None:
+    answers = [b"2001:db8::7\n", b"203.0.113.9\n"]
+
+    class Handler(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            self.send_response(200)
+            self.end_headers()
+            self.wfile.write(answers.pop(0))
+
+    with serving(Handler) as address:
+        plan = hetzner_cloud[0].play("hosts-up", "--check", warren_load_ssh_from="", hetzner_hosts_address_url=address)
+    assert plan.returncode == 0
+    assert "SSH from    203.0.113.9/32" in plan.output
+
+
+@on_hetzner
+@pytest.mark.long
+def test_an_old_hetzner_collection_is_refused(hetzner_cloud: tuple[Cloud, Hetzner], tmp_path: Path) -> None:
+    cloud, api = hetzner_cloud
+    old = tmp_path / "old/ansible_collections/hetzner/hcloud"
+    old.mkdir(parents=True)
+    (old / "MANIFEST.json").write_text(json.dumps({"collection_info": {"version": "5.4.0"}}), encoding="utf-8")
+    cloud.environment["ANSIBLE_COLLECTIONS_PATH"] = f"{tmp_path / 'old'}:collections"
+    refused = cloud.follow("hetzner", "hosts-up")
+    assert refused.returncode == 2
+    assert "The collection hetzner.hcloud 5.4.0 is too old" in refused.output
+    assert counts(api) == {}
 
 
 @on_hetzner

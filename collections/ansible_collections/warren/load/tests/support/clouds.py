@@ -20,15 +20,15 @@ import subprocess
 import sys
 import time
 import typing as t
-import urllib.error
 import urllib.request
-from http.server import BaseHTTPRequestHandler
 from pathlib import Path
-from urllib.parse import parse_qs
 
 import pytest
+from ansible.module_utils.compat.version import LooseVersion
 
-from .loopback_http import serving
+from ansible_collections.warren.load.plugins.plugin_utils.cloud_hosts import CLOUDS, collection_version
+
+from . import documented
 from .worlds import COLLECTION
 
 if t.TYPE_CHECKING:
@@ -65,6 +65,9 @@ def needs(collection: str, *modules: str) -> pytest.MarkDecorator:
     except ModuleNotFoundError:
         there = False
     lacks += [] if there else [f"collection {collection}"]
+    minimum = next((cloud.minimum_version for cloud in CLOUDS.values() if cloud.collection == collection), "0")
+    if not lacks and LooseVersion(version := collection_version(collection) or minimum) < LooseVersion(minimum):
+        return pytest.mark.skip(reason=f"this Python's ansible package has {collection} {version}, which is refused")
     return pytest.mark.skipif(bool(lacks), reason=f"{', '.join(lacks)} not installed (tests/requirements.txt)")
 
 
@@ -72,6 +75,13 @@ def free_port() -> int:
     with socket.socket() as probe:
         probe.bind(("127.0.0.1", 0))
         return int(probe.getsockname()[1])
+
+
+def fake_warren(path: Path, rpc: str = "ListContainers", machine: int = 62) -> Path:
+    """A file with the ELF header (amd64 by default) and the RPC name by which hosts-up recognizes a Warren build."""
+    header = b"\x7fELF\x02\x01".ljust(18, b"\0") + machine.to_bytes(2, "little")
+    path.write_bytes(header + f"/warren.v1.WarrenAPI/{rpc}".encode())
+    return path
 
 
 class Ran(t.NamedTuple):
@@ -108,6 +118,7 @@ class Cloud:
             "HOME": str(home),
             "XDG_STATE_HOME": str(home / ".local/state"),
             "NO_PROXY": "127.0.0.1",
+            "AWS_EC2_METADATA_DISABLED": "true",
             "ANSIBLE_DEPRECATION_WARNINGS": "false",
             **environment,
         }
@@ -119,17 +130,33 @@ class Cloud:
 
     def play(self, playbook: str, *arguments: str, **variables: t.Any) -> Ran:
         """Run playbooks/PLAYBOOK.yml without a terminal."""
+        return self.run(
+            ["ansible-playbook", "-i", str(self.inventory), f"playbooks/{playbook}.yml", *arguments], **variables
+        )
+
+    def follow(self, guide: str, *containing: str, rpc: str = "ListContainers", **variables: t.Any) -> Ran:
+        """Run a command of docs/GUIDE.md on this inventory, and confirm its question."""
+        paths = {
+            f"inventories/{self.inventory.name}": self.inventory,
+            "/builds/warren": fake_warren(self.folder / "warren", rpc),
+        }
+        command = documented.command(documented.DOCS / f"{guide}.md", "ansible-playbook", *containing)
+        return self.run(documented.adapted(command, paths), confirm="yes", **variables)
+
+    def run(self, command: list[str], **variables: t.Any) -> Ran:
         given = {
             "warren_load_ssh_from": "203.0.113.7",
+            # No test may ask the public services.
+            "aws_hosts_address_url": "file:///dev/null",
+            "hetzner_hosts_address_url": "file:///dev/null",
             "warren_load_owner": "me.here",
             "warren_load_results_dir": str(self.folder / "results"),
             **variables,
         }
-        command = ["ansible-playbook", "-i", str(self.inventory), f"playbooks/{playbook}.yml", "-e", json.dumps(given)]
         started = time.monotonic()
-        done = self._run(*command, *arguments)
+        done = self._run(*command, "-e", json.dumps(given))
         ran = Ran(done.returncode, done.stdout, time.monotonic() - started)
-        print(f"--- {playbook} {variables}: exit code {ran.returncode}, {ran.seconds:.1f} s\n{ran.output}")
+        print(f"--- {command[3:]} {variables}: exit code {ran.returncode}, {ran.seconds:.1f} s\n{ran.output}")
         return ran
 
     def hosts(self) -> dict[str, t.Any]:
@@ -147,7 +174,7 @@ class Cloud:
             stdout=subprocess.PIPE,
             stderr=stderr,
             text=True,
-            timeout=300,
+            timeout=900,
             check=False,
         )
 
@@ -158,7 +185,6 @@ def aws_environment(address: str) -> dict[str, str]:
         "AWS_ENDPOINT_URL": address,
         "AWS_ACCESS_KEY_ID": "testing",
         "AWS_SECRET_ACCESS_KEY": "testing",
-        "AWS_EC2_METADATA_DISABLED": "true",
     }
 
 
@@ -171,7 +197,7 @@ def moto(folder: Path) -> Iterator[str]:
     with (folder / "moto.log").open("w") as log:
         server = subprocess.Popen(
             [sys.executable, "-m", "moto.server", "-H", "127.0.0.1", "-p", str(port)],
-            env=os.environ | {"MOTO_AMIS_PATH": str(images)},
+            env=os.environ | {"MOTO_AMIS_PATH": str(images), "AWS_EC2_METADATA_DISABLED": "true"},
             stdin=subprocess.DEVNULL,
             stdout=log,
             stderr=log,
@@ -191,41 +217,3 @@ def moto(folder: Path) -> Iterator[str]:
     finally:
         server.terminate()
         server.wait(30)
-
-
-@contextlib.contextmanager
-def quota(address: str, machines: int) -> Iterator[str]:
-    """The address of a go-between that lets no call make more than so many instances, in AWS's words."""
-
-    class Handler(BaseHTTPRequestHandler):
-        protocol_version = "HTTP/1.1"
-
-        def do_POST(self) -> None:
-            body = self.rfile.read(int(self.headers["Content-Length"]))
-            asked = parse_qs(body.decode())
-            if asked["Action"] == ["RunInstances"] and int(asked["MaxCount"][0]) > machines:
-                status, kind = 400, "text/xml"
-                answer = (
-                    b"<Response><Errors><Error><Code>VcpuLimitExceeded</Code><Message>You have requested more vCPU "
-                    b"capacity than your current vCPU limit of 32 allows.</Message></Error></Errors></Response>"
-                )
-            else:
-                headers = {name: value for name, value in self.headers.items() if name.lower() != "connection"}
-                request = urllib.request.Request(address + self.path, body, headers)
-                try:
-                    reply = urllib.request.urlopen(request, timeout=60)
-                except urllib.error.HTTPError as error:
-                    reply = error
-                with reply:
-                    status, kind, answer = reply.status, reply.headers.get("Content-Type", "text/xml"), reply.read()
-            self.send_response(status)
-            self.send_header("Content-Type", kind)
-            self.send_header("Content-Length", str(len(answer)))
-            self.end_headers()
-            self.wfile.write(answer)
-
-        def log_message(self, *words: object) -> None:
-            """Say nothing."""
-
-    with serving(Handler) as limited:
-        yield limited

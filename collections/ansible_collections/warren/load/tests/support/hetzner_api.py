@@ -4,8 +4,9 @@
 
 """A small Hetzner Cloud on loopback: what docs.hetzner.cloud says of servers, networks, firewalls, keys and prices.
 
-It keeps what is made in memory. A server takes a moment to be made, as an action that is asked for. More than ``limit``
-servers are refused as Hetzner refuses them. Nothing stands behind the addresses.
+It keeps what is made in memory. A server takes a moment to be made, as an action that is asked for. Nothing stands
+behind the addresses. It enforces the project's server ``limit``, 100 servers per network, delete protection, and
+3600 requests per hour, refilled at one per second.
 """
 
 from __future__ import annotations
@@ -15,6 +16,7 @@ import itertools
 import json
 import re
 import threading
+import time
 import typing as t
 from datetime import UTC, datetime
 from http.server import BaseHTTPRequestHandler
@@ -35,13 +37,6 @@ LOCATION = {
     "latitude": 50.47612,
     "longitude": 12.370071,
     "network_zone": "eu-central",
-}
-DATACENTER = {
-    "id": 4,
-    "name": "fsn1-dc14",
-    "description": "Falkenstein 1 DC14",
-    "location": LOCATION,
-    "server_types": {"supported": [114], "available": [114], "available_for_migration": [114]},
 }
 TYPE = {
     "id": 114,
@@ -88,6 +83,8 @@ PRICING = {
     "server_types": [{"id": 114, "name": "cx23", "prices": TYPE["prices"]}],
 }
 Record = dict[str, t.Any]
+NETWORK_SERVERS = 100
+HOURLY_REQUESTS = 3600
 KINDS = ("servers", "networks", "firewalls", "ssh_keys")
 
 
@@ -104,9 +101,20 @@ class Hetzner:
         self.limit = limit
         self.lock = threading.Lock()
         self.requests: list[str] = []
+        self.budget = float(HOURLY_REQUESTS)
+        self.throttle: set[str] = set()  # requests such as "POST /v1/servers" that another client's traffic blocks
+        self._refilled = time.monotonic()
         self._ids = itertools.count(1001)
         self._looks: dict[int, int] = {}  # by action, how often it was asked for
         self.there: dict[str, dict[int, Record]] = {kind: {} for kind in KINDS}
+
+    def spend_request(self, request: str) -> None:
+        now = time.monotonic()
+        self.budget = min(HOURLY_REQUESTS, self.budget + (now - self._refilled) * HOURLY_REQUESTS / 3600)
+        self._refilled = now
+        if self.budget < 1 or request in self.throttle:
+            raise Refused(429, "rate_limit_exceeded", f"limit of {HOURLY_REQUESTS} requests per hour reached")
+        self.budget -= 1
 
     # ------------------------------------------------------------------------------------------------- reading
 
@@ -115,7 +123,6 @@ class Hetzner:
             "locations": [LOCATION],
             "server_types": [TYPE],
             "images": [IMAGE],
-            "datacenters": [DATACENTER],
         }
         found = fixed[kind] if kind in fixed else list(self.there[kind].values())
         if "name" in query:
@@ -189,6 +196,10 @@ class Hetzner:
     def make_servers(self, asked: Record) -> Record:
         if len(self.there["servers"]) >= self.limit:
             raise Refused(403, "resource_limit_exceeded", "server limit reached")
+        attached = [each["network"] for server in self.there["servers"].values() for each in server["private_net"]]
+        if any(attached.count(network) >= NETWORK_SERVERS for network in asked.get("networks") or []):
+            # The limit is known from users' reports, which do not quote its error code.
+            raise Refused(403, "resource_limit_exceeded", "network has too many servers")
         number = len(self.there["servers"]) + 2
         made = self._new(
             "servers",
@@ -205,7 +216,6 @@ class Hetzner:
                 for each in asked.get("networks") or []
             ],
             server_type=TYPE,
-            datacenter=DATACENTER,
             location=LOCATION,
             image=IMAGE,
             iso=None,
@@ -268,7 +278,8 @@ class Hetzner:
         return {"actions": [done]} if kind == "firewalls" else {"action": done}
 
     def remove(self, kind: str, number: int) -> Record | None:
-        self.one(kind, number)
+        if self.one(kind, number).get("protection", {}).get("delete"):
+            raise Refused(423, "protected", f"{kind[:-1]} is protected")
         in_use = any(
             number in [each["id"] for each in server["public_net"]["firewalls"]]
             for server in self.there["servers"].values()
@@ -314,6 +325,7 @@ class _Handler(BaseHTTPRequestHandler):
             try:
                 if self.headers.get("Authorization") != f"Bearer {TOKEN}":
                     raise Refused(401, "unauthorized", "the token you provided is invalid")
+                self.cloud.spend_request(self.cloud.requests[-1])
                 status, answer = _answer(self.cloud, self.command, self.path, asked)
             except Refused as refused:
                 status = refused.status
@@ -321,6 +333,9 @@ class _Handler(BaseHTTPRequestHandler):
             body = json.dumps(answer).encode() if answer is not None else b""
         self.send_response(status)
         self.send_header("Content-Type", "application/json")
+        self.send_header("RateLimit-Limit", str(HOURLY_REQUESTS))
+        self.send_header("RateLimit-Remaining", str(int(self.cloud.budget)))
+        self.send_header("RateLimit-Reset", str(int(time.time() + HOURLY_REQUESTS - self.cloud.budget)))
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)

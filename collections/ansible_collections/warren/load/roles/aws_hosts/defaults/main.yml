@@ -14,7 +14,4 @@ aws_hosts_route_tags:
   warren-load-run: "{{ aws_hosts_settings.name }}"
 aws_hosts_alive: [pending, running, stopping, stopped]
 # A forgotten host ends itself: it is terminated when it shuts down, and it shuts down when its time is over.
-aws_hosts_user_data: |
-  #cloud-config
-  runcmd:
-    - [shutdown, -P, "+{{ aws_hosts_settings.hours | int * 60 }}"]
+aws_hosts_user_data: "{{ aws_hosts_plan.user_data }}"

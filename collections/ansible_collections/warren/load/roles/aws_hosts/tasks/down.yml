@@ -10,6 +10,7 @@
     region: "{{ aws_hosts_settings.place }}"
     filters: "{{ aws_hosts_mine }}"
   register: aws_hosts_vpcs
+  ignore_errors: true
 
 - name: Show the hosts to remove
   ansible.builtin.debug:
@@ -28,7 +29,7 @@
         in {{ aws_hosts_settings.place }} and their network go for ever.
       ask: Remove them
       kept: Nothing was removed
-  when: aws_hosts_found.instances | length > 0 or aws_hosts_vpcs.vpcs | length > 0
+  when: aws_hosts_found.instances | length > 0 or aws_hosts_vpcs.vpcs | default([]) | length > 0
 
 - name: Remove the hosts and their network
   ansible.builtin.include_tasks: remove.yml

@@ -1,22 +1,22 @@
 ---
 - name: Check the settings
   ansible.builtin.import_tasks: settings.yml
+  vars:
+    aws_hosts_creating: true
 
 - name: Find the existing hosts
   ansible.builtin.include_tasks: found.yml
 
+- name: Find the image for new hosts
+  ansible.builtin.include_tasks: image.yml
+  when: lookup('warren.load.cloud_hosts', machines=aws_hosts_found.instances).plan.total > 0
+
 - name: Find out which hosts are missing
   ansible.builtin.include_tasks: plan.yml
 
-- name: Find the image for new hosts
-  ansible.builtin.include_tasks: image.yml
-  when: aws_hosts_plan.total > 0
-
 - name: Show the hosts to create
   ansible.builtin.debug:
-    msg: >-
-      {{ lookup('warren.load.cloud_hosts', machines=aws_hosts_found.instances, ssh_from=aws_hosts_ssh_from,
-         image=aws_hosts_image.image_id ~ ' ' ~ aws_hosts_image.name | default('')).plan.text }}
+    msg: "{{ aws_hosts_plan.text }}"
   when: aws_hosts_plan.total > 0
 
 - name: Ask for confirmation

@@ -1,10 +1,11 @@
 ---
-# First what costs nothing, then the hosts, many by one call. All of it carries the tags by which hosts-down finds it.
+# First what costs nothing, then the hosts, in batches. All of it carries the tags by which hosts-down finds it.
 - name: Create the network and the hosts
   module_defaults:
     group/amazon.aws.aws:
       region: "{{ aws_hosts_settings.place }}"
   vars:
+    aws_hosts_expected: "{{ aws_hosts_found.instances | length + aws_hosts_plan.total }}"
     # The network outlives single hosts: it has no expiry of its own.
     aws_hosts_lasting_tags:
       Name: "{{ aws_hosts_settings.resource }}"
@@ -27,8 +28,8 @@
     - name: Create the subnet
       amazon.aws.ec2_vpc_subnet:
         vpc_id: "{{ aws_hosts_vpc.vpc.id }}"
-        cidr: "{{ aws_hosts_network }}"
-        az: "{{ aws_hosts_settings.zone | default(omit, true) }}"
+        cidr: "{{ aws_hosts_plan.subnet }}"
+        az: "{{ aws_hosts_plan.zone }}"
         map_public: true
         tags: "{{ aws_hosts_lasting_tags }}"
       register: aws_hosts_subnet
@@ -37,6 +38,8 @@
       amazon.aws.ec2_vpc_route_table:
         vpc_id: "{{ aws_hosts_vpc.vpc.id }}"
         subnets: ["{{ aws_hosts_subnet.subnet.id }}"]
+        # Hosts from an earlier attempt may be in another zone.
+        purge_subnets: false
         routes:
           - dest: 0.0.0.0/0
             gateway_id: "{{ aws_hosts_gateway.gateway_id }}"
@@ -78,39 +81,29 @@
         state: running
       when: aws_hosts_plan.asleep | length > 0
 
+    # Included, so that the first failed batch ends the loop.
     - name: Create the hosts
-      amazon.aws.ec2_instance:
-        count: "{{ aws_hosts_plan.missing[item] }}"
-        name: "{{ aws_hosts_settings.resource }}-{{ item }}"
-        tags: "{{ aws_hosts_tags | combine({'warren-load-role': item}) }}"
-        instance_type: "{{ aws_hosts_settings.types[item] }}"
-        image_id: "{{ aws_hosts_image.image_id }}"
-        launch_template: "{{ {'name': aws_hosts_settings.resource} if aws_hosts_settings.spot else omit }}"
-        key_name: "{{ aws_hosts_settings.resource }}"
-        vpc_subnet_id: "{{ aws_hosts_subnet.subnet.id }}"
-        security_group: "{{ aws_hosts_group.group_id }}"
-        network_interfaces:
-          - assign_public_ip: true
-        volumes:
-          - device_name: /dev/xvda
-            ebs: {volume_size: "{{ aws_hosts_settings.disk_gb }}", volume_type: gp3, delete_on_termination: true}
-        metadata_options: {http_tokens: required}
-        instance_initiated_shutdown_behavior: terminate
-        user_data: "{{ aws_hosts_user_data }}"
-        state: running
-        wait: true
-      loop: "{{ aws_hosts_plan.missing | dict2items | selectattr('value') | map(attribute='key') | list }}"
+      ansible.builtin.include_tasks: launch.yml
+      loop: "{{ aws_hosts_plan.batches }}"
       loop_control:
-        label: "{{ aws_hosts_plan.missing[item] }} {{ item }}s"
-      register: aws_hosts_made
-      failed_when: false
+        loop_var: aws_hosts_batch
 
-    - name: Check that all hosts were created
+    - name: Wait for the hosts to start
+      amazon.aws.ec2_instance_info:
+        filters: "{{ aws_hosts_mine | combine({'instance-state-name': 'running'}) }}"
+      register: aws_hosts_running
+      until: aws_hosts_running.instances | default([]) | length >= aws_hosts_expected | int
+      retries: 60
+      delay: 10
+      failed_when: false
+      when: aws_hosts_plan.total > 0
+
+    - name: Check that all hosts started
       ansible.builtin.fail:
-        msg: "{{ aws_hosts_failed[0].msg | default('') }}"
-      vars:
-        aws_hosts_failed: "{{ aws_hosts_made.results | rejectattr('instance_ids', 'defined') | list }}"
-      when: aws_hosts_failed | length > 0
+        msg: "{{ aws_hosts_running.msg | default('some hosts were not running after 10 minutes') }}"
+      when:
+        - aws_hosts_plan.total > 0
+        - aws_hosts_running.instances | default([]) | length < aws_hosts_expected | int
   rescue:
     - name: Report what failed
       ansible.builtin.import_tasks: refused.yml

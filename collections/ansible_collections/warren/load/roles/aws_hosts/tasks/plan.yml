@@ -1,5 +1,5 @@
 ---
-# What SSH is opened to, which image it is, and what is missing.
+# Where SSH is allowed from, which hosts are missing, and whether they fit.
 - name: Look up the public address of this machine
   ansible.builtin.uri:
     url: "{{ aws_hosts_address_url }}"
@@ -19,6 +19,20 @@
     - aws_hosts_settings.ssh_from | length == 0
     - aws_hosts_address.content | default('') | trim is not match('[0-9]+([.][0-9]+){3}$')
 
+- name: Read the limits of the account
+  warren.load._aws_capacity:
+    region: "{{ aws_hosts_settings.place }}"
+    name: "{{ aws_hosts_settings.name }}"
+    types: "{{ aws_hosts_settings.types.values() | list }}"
+    spot: "{{ aws_hosts_settings.spot }}"
+  register: aws_hosts_limits
+  failed_when: false
+
+- name: Check that the limits could be read
+  ansible.builtin.fail:
+    msg: "{{ lookup('warren.load.cloud_hosts', machines=aws_hosts_found.instances, refused=aws_hosts_limits.msg | default('')).sentence }}"
+  when: aws_hosts_limits.capacity is not defined
+
 - name: Remember which hosts are missing
   ansible.builtin.set_fact:
     aws_hosts_ssh_from: "{{ aws_hosts_facts.ssh_from }}"
@@ -26,7 +40,8 @@
     aws_hosts_tags: "{{ aws_hosts_facts.tags }}"
   vars:
     aws_hosts_facts: >-
-      {{ lookup('warren.load.cloud_hosts', machines=aws_hosts_found.instances,
+      {{ lookup('warren.load.cloud_hosts', machines=aws_hosts_found.instances, _capacity=aws_hosts_limits.capacity, _network=aws_hosts_network,
+         image=(aws_hosts_image.image_id ~ ' ' ~ aws_hosts_image.name | default('')) if aws_hosts_image is defined else '',
          ssh_from=[aws_hosts_address.content | default('') | trim ~ '/32']) }}
 
 - name: Check that the hosts belong to you
@@ -36,6 +51,11 @@
       {{ aws_hosts_settings.owner }}: give yours another name (warren-load-run in the inventory), or say -e warren_load_owner={{ aws_hosts_plan.foreign[0] }}
       if they are yours too.
   when: aws_hosts_plan.foreign | length > 0
+
+- name: Check the limits, the Warren version and the load
+  ansible.builtin.fail:
+    msg: "{{ (aws_hosts_plan.errors + ['Nothing was created.']) | join('\n') }}"
+  when: aws_hosts_plan.errors | length > 0
 
 - name: Report surplus hosts
   ansible.builtin.debug:

@@ -9,6 +9,7 @@
   hetzner.hcloud.network_info:
     label_selector: "{{ hetzner_hosts_mine }}"
   register: hetzner_hosts_networks
+  ignore_errors: true
 
 - name: Show the hosts to remove
   ansible.builtin.debug:
@@ -27,7 +28,7 @@
         {{ hetzner_hosts_count }} host{{ 's' if hetzner_hosts_count | int != 1 else '' }} of {{ hetzner_hosts_settings.name }} and their network go for ever.
       ask: Remove them
       kept: Nothing was removed
-  when: hetzner_hosts_found.hcloud_server_info | length > 0 or hetzner_hosts_networks.hcloud_network_info | length > 0
+  when: hetzner_hosts_found.hcloud_server_info | length > 0 or hetzner_hosts_networks.hcloud_network_info | default([]) | length > 0
 
 - name: Remove the hosts and their network
   ansible.builtin.include_tasks: remove.yml

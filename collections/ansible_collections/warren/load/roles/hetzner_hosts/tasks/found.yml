@@ -3,6 +3,9 @@
   hetzner.hcloud.server_info:
     label_selector: "{{ hetzner_hosts_selector | default(hetzner_hosts_mine) }}"
   register: hetzner_hosts_found
+  until: "'rate_limit_exceeded' not in hetzner_hosts_found.msg | default('')"
+  retries: 10
+  delay: 60
   failed_when: false
 
 - name: Check that Hetzner answered

@@ -1,6 +1,8 @@
 ---
 - name: Check the settings
   ansible.builtin.import_tasks: settings.yml
+  vars:
+    hetzner_hosts_creating: true
 
 - name: Find the existing hosts
   ansible.builtin.include_tasks: found.yml

@@ -55,7 +55,7 @@
       loop: "{{ hetzner_hosts_plan.asleep }}"
 
     - name: Create the hosts
-      ansible.builtin.include_tasks: servers.yml
+      ansible.builtin.include_tasks: create_batch.yml
       loop: "{{ hetzner_hosts_plan.names.values() | flatten | batch(hetzner_hosts_at_a_time) | list }}"
       loop_control:
         loop_var: hetzner_hosts_names

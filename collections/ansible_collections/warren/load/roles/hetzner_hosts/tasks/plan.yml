@@ -10,14 +10,28 @@
   failed_when: false
   when: hetzner_hosts_settings.ssh_from | length == 0
 
+# The service answers over IPv6 if this machine has it, but the hosts only have IPv4.
+- name: Look up the public IPv4 address of this machine  # noqa: command-instead-of-module
+  ansible.builtin.command:
+    argv: [curl, --ipv4, --silent, --fail, --max-time, "15", "{{ hetzner_hosts_address_url }}"]
+  register: hetzner_hosts_address_v4
+  check_mode: false
+  changed_when: false
+  failed_when: false
+  when: "':' in hetzner_hosts_address.content | default('')"
+
+- name: Remember the public address
+  ansible.builtin.set_fact:
+    hetzner_hosts_own_address: "{{ hetzner_hosts_address_v4.stdout | default(hetzner_hosts_address.content) | default('') | trim }}"
+
 - name: Check the public address
   ansible.builtin.fail:
     msg: >-
-      {{ hetzner_hosts_address_url }} did not tell by which address Hetzner sees this machine: say from where you log in, such as
+      {{ hetzner_hosts_address_url }} did not tell by which IPv4 address Hetzner sees this machine: say from where you log in, such as
       -e warren_load_ssh_from=203.0.113.7.
   when:
     - hetzner_hosts_settings.ssh_from | length == 0
-    - hetzner_hosts_address.content | default('') | trim is not match('[0-9]+([.][0-9]+){3}$')
+    - hetzner_hosts_own_address is not match('[0-9]+([.][0-9]+){3}$')
 
 - name: Fetch the prices
   ansible.builtin.uri:
@@ -29,6 +43,11 @@
   failed_when: false
   no_log: true
 
+- name: Fetch the machine types
+  hetzner.hcloud.server_type_info:
+  register: hetzner_hosts_types
+  failed_when: false
+
 - name: Remember which hosts are missing
   ansible.builtin.set_fact:
     hetzner_hosts_prices: "{{ hetzner_hosts_facts.prices }}"
@@ -38,7 +57,8 @@
   vars:
     hetzner_hosts_facts: >-
       {{ lookup('warren.load.cloud_hosts', machines=hetzner_hosts_found.hcloud_server_info, pricing=hetzner_hosts_pricing.json.pricing | default({}),
-         ssh_from=[hetzner_hosts_address.content | default('') | trim ~ '/32']) }}
+         _capacity={'types': hetzner_hosts_types.hcloud_server_type_info | default([])}, _network=hetzner_hosts_network,
+         ssh_from=[hetzner_hosts_own_address ~ '/32']) }}
 
 - name: Check that the machine types are offered
   ansible.builtin.fail:
@@ -59,6 +79,11 @@
       {{ hetzner_hosts_settings.owner }}: give yours another name (warren-load-run in the inventory), or say
       -e warren_load_owner={{ hetzner_hosts_plan.foreign[0] }} if they are yours too.
   when: hetzner_hosts_plan.foreign | length > 0
+
+- name: Check the limits, the Warren version and the load
+  ansible.builtin.fail:
+    msg: "{{ (hetzner_hosts_plan.errors + ['Nothing was created.']) | join('\n') }}"
+  when: hetzner_hosts_plan.errors | length > 0
 
 - name: Report surplus hosts
   ansible.builtin.debug:

@@ -1,37 +1,85 @@
 ---
-- name: Remove the hosts and their network
-  block:
-    - name: Remove the hosts
-      ansible.builtin.include_tasks: remove_servers.yml
-      loop: "{{ hetzner_hosts_found.hcloud_server_info | batch(hetzner_hosts_at_a_time) | list }}"
-      loop_control:
-        loop_var: hetzner_hosts_some
-        label: "{{ hetzner_hosts_some[0].name }} and more"
-      vars:
-        ansible_async_dir: "{{ hetzner_hosts_jobs }}"
+# An error does not stop the removal. The last task reports all errors, and what still costs money.
+- name: Reset the errors
+  ansible.builtin.set_fact:
+    hetzner_hosts_not_removed: []
 
+- name: Remove the hosts
+  ansible.builtin.include_tasks: remove_servers.yml
+  loop: "{{ hetzner_hosts_found.hcloud_server_info | batch(hetzner_hosts_at_a_time) | list }}"
+  loop_control:
+    loop_var: hetzner_hosts_some
+    label: "{{ hetzner_hosts_some[0].name }} and more"
+  vars:
+    ansible_async_dir: "{{ hetzner_hosts_jobs }}"
+
+# Other clients of the project can use up the budget.
+- name: Retry the hosts whose removal was throttled
+  ansible.builtin.include_tasks: remove_servers.yml
+  loop: >-
+    {{ hetzner_hosts_not_removed | selectattr('msg', 'defined') | selectattr('msg', 'search', 'rate_limit_exceeded')
+       | map(attribute='item.item') | batch(hetzner_hosts_at_a_time) | list }}
+  loop_control:
+    loop_var: hetzner_hosts_some
+    label: "{{ hetzner_hosts_some[0].name }} and more"
+  vars:
+    ansible_async_dir: "{{ hetzner_hosts_jobs }}"
+
+- name: List the remaining hosts
+  hetzner.hcloud.server_info:
+    label_selector: warren-load-run
+  register: hetzner_hosts_left
+  until: "'rate_limit_exceeded' not in hetzner_hosts_left.msg | default('')"
+  retries: 10
+  delay: 60
+  ignore_errors: true
+
+- name: Remove the SSH key
+  hetzner.hcloud.ssh_key:
+    name: "{{ hetzner_hosts_settings.resource }}"
+    state: absent
+  register: hetzner_hosts_key_removed
+  ignore_errors: true
+
+- name: Remember whether all hosts are gone
+  ansible.builtin.set_fact:
+    hetzner_hosts_all_gone: >-
+      {{ hetzner_hosts_left is succeeded
+         and hetzner_hosts_settings.name not in hetzner_hosts_left.hcloud_server_info | map(attribute='labels.warren-load-run') }}
+
+# These are free, and a remaining host still needs them.
+- name: Remove the firewall and the network
+  when: hetzner_hosts_all_gone
+  block:
     - name: Remove the firewall
       hetzner.hcloud.firewall:
         name: "{{ hetzner_hosts_settings.resource }}"
         state: absent
+      register: hetzner_hosts_firewall_removed
+      ignore_errors: true
 
     - name: Remove the network
       hetzner.hcloud.network:
         name: "{{ hetzner_hosts_settings.resource }}"
         state: absent
-
-    - name: Remove the SSH key
-      hetzner.hcloud.ssh_key:
-        name: "{{ hetzner_hosts_settings.resource }}"
-        state: absent
+      register: hetzner_hosts_network_removed
+      ignore_errors: true
 
     - name: Remove the pinned host keys
       ansible.builtin.file:
         path: "{{ lookup('warren.load.host_keys', 'file') }}"
         state: absent
-  rescue:
-    - name: Fail with the reason from Hetzner
-      ansible.builtin.fail:
-        msg: >-
-          Hetzner did not remove everything of {{ hetzner_hosts_settings.name }}: {{ ansible_failed_result.msg | default('no reason was given')
-          | regex_replace('\s+', ' ') | truncate(300) }} Run hosts-down once more; hosts-list shows what is left.
+      register: hetzner_hosts_pins_removed
+      ignore_errors: true
+
+- name: Report what still costs money
+  ansible.builtin.debug:
+    msg: "{{ hetzner_hosts_report.text }}"
+  failed_when: not hetzner_hosts_report.complete
+  vars:
+    hetzner_hosts_removal:
+      results: >-
+        {{ ([] if hetzner_hosts_all_gone else hetzner_hosts_not_removed) + [hetzner_hosts_left, hetzner_hosts_key_removed,
+           hetzner_hosts_firewall_removed, hetzner_hosts_network_removed, hetzner_hosts_pins_removed] }}
+    hetzner_hosts_report: >-
+      {{ lookup('warren.load.cloud_hosts', machines=hetzner_hosts_left.hcloud_server_info | default(none), _removal=hetzner_hosts_removal)['_removal'] }}

@@ -1,5 +1,10 @@
 ---
-# Some servers, removed side by side.
+# Removes one batch of servers in parallel, at about 10 requests each. Errors are collected for the final report.
+- name: Stay within the API rate limit
+  ansible.builtin.include_tasks: rate_limit.yml
+  vars:
+    hetzner_hosts_requests: "{{ hetzner_hosts_some | length * 10 }}"
+
 - name: Start removing hosts
   hetzner.hcloud.server:
     id: "{{ item.id }}"
@@ -24,9 +29,7 @@
   delay: 1
   failed_when: false
 
-- name: Check that the hosts were removed
-  ansible.builtin.fail:
-    msg: "{{ hetzner_hosts_failed[0].msg | default('') }}"
-  vars:
-    hetzner_hosts_failed: "{{ hetzner_hosts_gone.results | rejectattr('hcloud_server', 'defined') | list }}"
-  when: hetzner_hosts_failed | length > 0
+- name: Remember the hosts that were not removed
+  ansible.builtin.set_fact:
+    hetzner_hosts_not_removed: >-
+      {{ hetzner_hosts_not_removed + hetzner_hosts_gone.results | rejectattr('hcloud_server', 'defined') | map('combine', {'failed': true}) | list }}

@@ -1,5 +1,10 @@
 ---
-# Some servers, made side by side. What fails is said once, when all have ended.
+# Creates one batch of servers in parallel. The module polls while a server starts, which takes about 35 requests.
+- name: Stay within the API rate limit
+  ansible.builtin.include_tasks: rate_limit.yml
+  vars:
+    hetzner_hosts_requests: "{{ hetzner_hosts_names | length * 35 }}"
+
 - name: Start creating hosts
   hetzner.hcloud.server:
     # Names are unique in a project, in which others may have hosts too.
@@ -31,9 +36,6 @@
   delay: 1
   failed_when: false
 
-- name: Check that the hosts were created
-  ansible.builtin.fail:
-    msg: "{{ hetzner_hosts_failed[0].msg | default('') }}"
-  vars:
-    hetzner_hosts_failed: "{{ hetzner_hosts_made.results | rejectattr('hcloud_server', 'defined') | list }}"
-  when: hetzner_hosts_failed | length > 0
+- name: Remember the errors of this batch
+  ansible.builtin.set_fact:
+    hetzner_hosts_failed: "{{ hetzner_hosts_made.results | rejectattr('hcloud_server', 'defined') | map(attribute='msg', default='') | list }}"

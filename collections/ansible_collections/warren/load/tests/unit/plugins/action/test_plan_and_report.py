@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import gzip
 import json
 import os
@@ -85,6 +86,18 @@ def test_a_plan_of_nothing_is_refused(shown, wrong, said):
     assert result["failed"]
     assert said in result["msg"]
     assert shown == []
+
+
+def test_a_run_that_would_outlast_its_hosts_is_refused(shown):
+    end = dt.datetime.now(dt.UTC) + dt.timedelta(hours=8)
+    tags = {"warren-load-expires": f"{end:%Y%m%dT%H%M%SZ}"}
+    variables = {"groups": {"workers": ["worker-1"]}, "hostvars": {"worker-1": {"aws_ec2_tags": tags}}}
+    soak = {**PLAN, "scenario": "soak", "hold": 12 * 3600}
+    refused = run(plan, soak, variables=variables)
+    assert refused["failed"]
+    assert "warren_load_expires_after=13" in refused["msg"]
+    assert "worker-1 terminates" in run(plan, soak, variables=variables, check=True)["plan"]["notes"][-1]
+    assert "failed" not in run(plan, {**soak, "hold": 7 * 3600}, variables=variables)
 
 
 def test_a_plan_that_is_no_number_is_refused(shown):

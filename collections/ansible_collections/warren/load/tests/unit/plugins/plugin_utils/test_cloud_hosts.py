@@ -15,6 +15,7 @@ from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.plugin_utils import cloud_hosts
 from ansible_collections.warren.load.plugins.plugin_utils.cluster_facts import SHORT_NAMES, Public
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import failures, hetzner
 
 ROOT = Path(__file__).resolve().parents[8]
 NOW = dt.datetime(2026, 11, 23, 12, 0, tzinfo=dt.UTC)
@@ -27,6 +28,7 @@ def facts(
     lacking: frozenset[str] = LACKING,
     environment: dict[str, str] | None = None,
     content: dict[str, Any] | None = None,
+    version: str = "99.0.0",
     **values: Any,
 ) -> dict[str, Any]:
     """For an inventory as it is shipped, unless its content is given."""
@@ -39,6 +41,8 @@ def facts(
         read=lambda path: yaml.safe_load(Path(path).read_text(encoding="utf-8")) if content is None else content,
         is_file=lambda path: path == KEY or Path(path).is_file(),
         installed=lambda name: name not in lacking,
+        version=lambda name: version,
+        services_file=lambda path: Path(path).read_text(encoding="utf-8"),
     )
     public = Public({"warren_load_provider": provider, **values}, said=tuple(SHORT_NAMES))
     return cloud_hosts.derive(public, around)
@@ -96,8 +100,10 @@ def test_the_shipped_inventories_say_what_is_made(provider: str, place: str, typ
         (
             "aws",
             {"lacking": frozenset({"ansible_collections.amazon.aws"})},
-            "The collection amazon.aws is not installed: ansible-galaxy collection install amazon.aws, or pip install",
+            "The collection amazon.aws is not installed: run ansible-galaxy collection install --upgrade",
         ),
+        ("aws", {"version": "9.5.0"}, "The collection amazon.aws 9.5.0 is too old"),
+        ("hetzner", {"version": "5.4.0"}, "The collection hetzner.hcloud 5.4.0 is too old"),
         ("aws", {"lacking": frozenset({"boto3"})}, "Ansible's Python lacks boto3: pip install boto3."),
         (
             "hetzner",
@@ -185,16 +191,20 @@ def test_the_table_marks_what_has_expired() -> None:
         ("Unable to locate credentials", "there are no credentials: 1 of 6"),
         ('Could not connect to the endpoint URL: "http', "it cannot be reached: 1 of 6"),
         ("server limit reached (resource_limit_exceeded, x)", "a quota is reached (resource_limit_exceeded): 1 of 6"),
+        ("An error occurred (RequestLimitExceeded) when", "still throttling API requests (RequestLimitExceeded)"),
+        ("limit reached (rate_limit_exceeded, x)", "or wait a few minutes"),
         ("Task failed: Module failed: odd\n  thing.", "it says 'odd thing': 1 of 6"),
     ],
 )
 def test_a_refusal_is_one_sentence_with_a_remedy(words: str, part: str) -> None:
-    sentence = cloud_hosts.refusal(facts(), words, [row("manager")])
+    sentence = failures.refusal(cloud_hosts.CLOUDS["aws"], facts(), words, [row("manager")])
     assert part in sentence
     assert sentence.endswith("and run hosts-up again, which makes only what is missing.")
     assert "\n" not in sentence
-    assert "is there; hosts-down" in cloud_hosts.refusal(facts(), words, [])
-    assert cloud_hosts.refusal(facts(), words, None).startswith("AWS does not tell which hosts are there, since ")
+    assert "is there; hosts-down" in failures.refusal(cloud_hosts.CLOUDS["aws"], facts(), words, [])
+    assert failures.refusal(cloud_hosts.CLOUDS["aws"], facts(), words, None).startswith(
+        "AWS does not tell which hosts are there, since "
+    )
 
 
 def test_rows_come_from_what_the_modules_return() -> None:
@@ -214,8 +224,8 @@ def test_rows_come_from_what_the_modules_return() -> None:
         "",
         "eu-central-1a",
     )
-    hetzner = {"id": 5, "name": "a-worker-1", "status": "off", "labels": {"warren-load-host": "worker-1"}}
-    (one,) = cloud_hosts.rows("hetzner", [hetzner])
+    server = {"id": 5, "name": "a-worker-1", "status": "off", "labels": {"warren-load-host": "worker-1"}}
+    (one,) = cloud_hosts.rows("hetzner", [server])
     assert (one["id"], one["name"], one["state"], one["run"]) == ("5", "worker-1", "off", "")
 
 
@@ -226,8 +236,8 @@ def test_prices_of_hetzner_are_those_of_the_place_with_an_address() -> None:
         "server_types": [{"name": "cx23", "prices": [here]}, {"name": "far", "prices": [here | {"location": "ash"}]}],
         "primary_ips": [{"type": "ipv6", "prices": []}, {"type": "ipv4", "prices": [address]}],
     }
-    assert cloud_hosts.hetzner_prices(pricing, "fsn1") == {"cx23": pytest.approx(1.31)}
-    assert cloud_hosts.hetzner_prices({}, "fsn1") == {}
+    assert hetzner.prices(pricing, "fsn1") == {"cx23": pytest.approx(1.31)}
+    assert hetzner.prices({}, "fsn1") == {}
 
 
 @given(st.text())
@@ -236,3 +246,43 @@ def test_a_label_is_taken_by_every_cloud(text: str) -> None:
     assert 1 <= len(made) <= 60
     assert made.isascii()
     assert made[0].isalnum()
+
+
+@pytest.mark.parametrize("version", ["6.4.0", "6.12.0", "10.0.0-dev0", ""])
+def test_a_recent_or_unversioned_collection_is_accepted(version: str) -> None:
+    assert facts("hetzner", version=version)["errors"] == []
+
+
+def test_requirements_yml_has_the_versions_that_are_checked() -> None:
+    required = yaml.safe_load((ROOT / "requirements.yml").read_text(encoding="utf-8"))["collections"]
+    for cloud in cloud_hosts.CLOUDS.values():
+        assert {"name": cloud.collection, "version": f">={cloud.minimum_version}"} in required
+
+
+def test_listing_and_removing_need_credentials_but_no_ssh_key() -> None:
+    found = facts("hetzner", environment={}, warren_load_ssh_from="home")
+    assert len(found["errors"]) == 3
+    assert [error.partition(":")[0] for error in found["access_errors"]] == ["There are no credentials for Hetzner"]
+
+
+def test_the_removal_report_lists_errors_and_what_is_billed() -> None:
+    results = [{"results": [{"failed": True, "msg": "no\nway"}, {"changed": True}]}, {"skipped": True}]
+    there = [row("worker", "i-7"), row("worker", run="other")]
+    report = failures.removal_report(facts(), there, {"results": results, "volumes": [{"id": "vol-1", "size": 20}]})
+    assert not report["complete"]
+    assert report["text"].splitlines()[1:] == [
+        "  no way",
+        "Still costing money:",
+        "  host i-7 (c6i.large, running)",
+        "  volume vol-1 (20 GB, not attached)",
+        "Hosts of other clusters still cost money: other (1). hosts-list shows them.",
+    ]
+    assert failures.removal_report(facts(), there[1:], {"results": []})["complete"]
+
+
+@pytest.mark.parametrize(("there", "volumes"), [(None, []), ([], None)])
+def test_a_failed_listing_is_not_reported_as_nothing_left(there: Any, volumes: Any) -> None:
+    report = failures.removal_report(facts(), there, {"results": [], "volumes": volumes})
+    assert not report["complete"]
+    assert "Cannot list all that still costs money" in report["text"]
+    assert "Nothing" not in report["text"]

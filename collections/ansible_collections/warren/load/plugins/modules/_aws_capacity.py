@@ -1,0 +1,149 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Reads the limits of an AWS account. amazon.aws has no module for quotas or for the zones that offer a type."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _aws_capacity
+short_description: Read instance types, zones, subnets and the vCPU quota of an AWS region
+version_added: 0.1.0
+author:
+  - warren.load contributors (@warren-load)
+description:
+  - Private to the collection.
+requirements:
+  - boto3
+options:
+  region:
+    description: The region.
+    type: str
+    required: true
+  name:
+    description: The value of the tag C(warren-load-run) on the subnets to return.
+    type: str
+    required: true
+  types:
+    description: The instance types to look up, in addition to those of existing instances.
+    type: list
+    elements: str
+    required: true
+  spot:
+    description: Whether to read the quota and usage of spot instances instead of on-demand ones.
+    type: bool
+    default: false
+"""
+
+EXAMPLES = r"""
+- name: Read the limits of the account
+  warren.load._aws_capacity:
+    region: eu-central-1
+    name: cluster-1
+    types: [t3.medium]
+"""
+
+RETURN = r"""
+capacity:
+  description: Has the keys C(types), C(zones), C(subnets), C(quota), and C(running), the types that count against it.
+  returned: success
+  type: dict
+"""
+
+import typing as t
+
+from ansible.module_utils.basic import AnsibleModule, missing_required_lib
+
+try:
+    import boto3
+    from botocore.config import Config
+    from botocore.exceptions import BotoCoreError, ClientError
+except ImportError:
+    HAS_BOTO3 = False
+else:
+    HAS_BOTO3 = True
+
+ON_DEMAND_QUOTA, SPOT_QUOTA = "L-1216C47A", "L-34B43A08"  # vCPUs of the Standard instance families
+
+
+def describe(ec2: t.Any, what: str, key: str, filters: dict[str, list[str]], **options: str) -> list[t.Any]:
+    """All pages of a Describe call."""
+    named = [{"Name": name, "Values": values} for name, values in filters.items()]
+    return list(ec2.get_paginator(f"describe_{what}").paginate(Filters=named, **options).search(key))
+
+
+def read_quota(region: str, spot: bool) -> dict[str, t.Any]:
+    """The quota, or why it cannot be read: the permission is optional."""
+    code = SPOT_QUOTA if spot else ON_DEMAND_QUOTA
+    client = boto3.client("service-quotas", region, config=Config(connect_timeout=10, retries={"mode": "standard"}))
+    try:
+        return {
+            "code": code,
+            "vcpus": int(client.get_service_quota(ServiceCode="ec2", QuotaCode=code)["Quota"]["Value"]),
+        }
+    except ClientError as error:
+        return {"error": f"servicequotas:GetServiceQuota failed with {error.response['Error']['Code']}"}
+    except BotoCoreError:
+        return {"error": "Service Quotas cannot be reached"}
+
+
+def read_capacity(region: str, name: str, types: list[str], spot: bool) -> dict[str, t.Any]:
+    """See RETURN."""
+    ec2 = boto3.client("ec2", region, config=Config(retries={"mode": "standard", "max_attempts": 10}))
+    alive = {"instance-state-name": ["pending", "running", "stopping", "stopped"]}
+    instances = describe(ec2, "instances", "Reservations[].Instances[]", alive)
+    wanted = {"instance-type": sorted({*types, *(each["InstanceType"] for each in instances)})}
+    offers = describe(ec2, "instance_type_offerings", "InstanceTypeOfferings", wanted, LocationType="availability-zone")
+    zones = ec2.describe_availability_zones()["AvailabilityZones"]
+    return {
+        "types": {
+            each["InstanceType"]: {
+                "vcpus": each["VCpuInfo"]["DefaultVCpus"],
+                "memory": each["MemoryInfo"]["SizeInMiB"],
+                "architectures": each["ProcessorInfo"]["SupportedArchitectures"],
+                "zones": [offer["Location"] for offer in offers if offer["InstanceType"] == each["InstanceType"]],
+            }
+            for each in describe(ec2, "instance_types", "InstanceTypes", wanted)
+        },
+        # Local and Wavelength Zones last, so that they are used only on request.
+        "zones": [
+            zone["ZoneName"]
+            for zone in sorted(zones, key=lambda zone: ("ParentZoneName" in zone, zone["ZoneName"]))
+            if zone["State"] == "available"
+        ],
+        "subnets": [
+            {"zone": each["AvailabilityZone"], "cidr": each["CidrBlock"], "free": each["AvailableIpAddressCount"]}
+            for each in describe(ec2, "subnets", "Subnets", {"tag:warren-load-run": [name]})
+        ],
+        "running": [
+            each["InstanceType"]
+            for each in instances
+            if each["State"]["Name"] in ("pending", "running") and (each.get("InstanceLifecycle") == "spot") == spot
+        ],
+        "quota": read_quota(region, spot),
+    }
+
+
+def main() -> None:
+    """Run the module."""
+    module = AnsibleModule(
+        argument_spec={
+            "region": {"type": "str", "required": True},
+            "name": {"type": "str", "required": True},
+            "types": {"type": "list", "elements": "str", "required": True},
+            "spot": {"type": "bool", "default": False},
+        },
+        supports_check_mode=True,
+    )
+    if not HAS_BOTO3:
+        module.fail_json(msg=missing_required_lib("boto3"))
+    try:
+        module.exit_json(changed=False, capacity=read_capacity(**module.params))
+    except (BotoCoreError, ClientError) as error:
+        module.fail_json(msg=str(error))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,180 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""AWS: prices, vCPU quotas, zones and subnets, and self-termination. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import ipaddress
+import json
+import re
+import typing as t
+
+from .provider import ASLEEP, ROLES, TAG, Facts, Findings, MachineType, Provider, Row, moment, tagged
+
+ADDRESS_HOUR = 0.005  # USD for a public IPv4 address
+DISK_GB_HOUR = 0.08 / 730  # USD, gp3
+SUBNET_PREFIX = 20  # one subnet per zone
+RESERVED_ADDRESSES = 5  # in every subnet
+STANDARD = re.compile(r"(?!dl|hpc|inf|mac|trn)[acdhimrtz]")  # the families that share the Standard vCPU quota
+EXPIRY_SCRIPT = "/var/lib/cloud/scripts/per-boot/warren-load-expiry"
+
+
+class Aws(Provider):
+    title = "AWS"
+    file = "aws_ec2.yml"
+    place = "regions"
+    collection = "amazon.aws"
+    minimum_version = "10.0.0"
+    needs: t.Mapping[str, str] = {"boto3": "boto3"}
+    types: t.Mapping[str, str] = {"manager": "c6i.large", "worker": "t3.medium", "generator": "c6i.large"}
+    currency = "USD"
+    # On demand, Linux, us-east-1. AWS's pricing API needs extra permissions, so these are copied.
+    prices: t.ClassVar[t.Mapping[str, float]] = {
+        "t3.small": 0.0208,
+        "t3.medium": 0.0416,
+        "t3.large": 0.0832,
+        "t3.xlarge": 0.1664,
+        "c5.large": 0.085,
+        "c6i.large": 0.085,
+        "c6i.xlarge": 0.17,
+        "c6i.2xlarge": 0.34,
+        "m5.large": 0.096,
+        "m6i.large": 0.096,
+        "m6i.xlarge": 0.192,
+    }
+    has_spot = True
+    terminates = True
+    at_expiry = "the hosts then terminate themselves"
+
+    def run_name(self, inventory: t.Mapping[str, t.Any]) -> str:
+        found = (inventory.get("filters") or {}).get(f"tag:{TAG}-run", "")
+        return str(found[0] if isinstance(found, list) and found else found or "")
+
+    def row(self, machine: t.Mapping[str, t.Any]) -> dict[str, str]:
+        return {
+            **tagged(machine.get("tags") or {}),
+            "id": str(machine.get("instance_id", "")),
+            "name": str(machine.get("instance_id", "")),
+            "type": str(machine.get("instance_type", "")),
+            "state": str((machine.get("state") or {}).get("name", "")),
+            "address": str(machine.get("public_ip_address") or ""),
+            "place": str((machine.get("placement") or {}).get("availability_zone") or ""),
+            "made": str(machine.get("launch_time") or ""),
+        }
+
+    def machine_types(self, capacity: Facts) -> dict[str, MachineType]:
+        return {
+            name: MachineType(info["memory"], "arm64" if "arm64" in info["architectures"] else "amd64")
+            for name, info in capacity.get("types", {}).items()
+        }
+
+    def surcharge(self, facts: Facts) -> float:
+        return ADDRESS_HOUR + facts["disk_gb"] * DISK_GB_HOUR
+
+    def cost_note(self, facts: Facts) -> str:
+        burstable = any(re.match(r"t\d", name) for name in facts["types"].values())
+        excluded = "traffic, tax and the CPU credits of busy T instances" if burstable else "traffic and tax"
+        spot = "; spot costs less" if facts["spot"] else ""
+        return f"on demand in us-east-1, other places up to twice as much; without {excluded}{spot}"
+
+    def capacity_remedy(self, facts: Facts) -> str:
+        return "choose another warren_load_zone or warren_load_machine_types"
+
+    def check_limits(self, facts: Facts, mine: t.Sequence[Row], missing: t.Mapping[str, int]) -> Findings:
+        found = Findings(values={"user_data": user_data(facts["expires"])})
+        capacity = facts["capacity"]
+        if not capacity:
+            return found
+        new = [facts["types"][role] for role in ROLES for _ in range(missing[role])]
+        unavailable = sorted({name for name in new if not capacity["types"].get(name, {}).get("zones")})
+        if unavailable:
+            found.errors.append(
+                f"warren_load_machine_types: {facts['place']} does not offer {', '.join(unavailable)}: choose "
+                "another type."
+            )
+            return found
+        _check_quota(facts, new + [row["type"] for row in mine if row["state"] in ASLEEP], found)
+        zone = _choose_zone(facts, mine, set(new), found)
+        if zone:
+            _choose_subnet(facts, zone, len(new), found)
+        return found
+
+
+def user_data(expires: str) -> str:
+    """The cloud-config that powers a host off at its expiry. A reboot cancels a shutdown, so every boot sets it."""
+    deadline = moment(expires)
+    if deadline is None:
+        raise ValueError(f"{expires!r} is not an expiry stamp")
+    script = (
+        "#!/bin/sh\n"
+        f"minutes=$(( ({int(deadline.timestamp())} - $(date +%s) + 59) / 60 ))\n"
+        'shutdown -P "+$(( minutes > 0 ? minutes : 0 ))"\n'
+    )
+    files = [{"path": EXPIRY_SCRIPT, "permissions": "0755", "content": script}]
+    return f"#cloud-config\nwrite_files: {json.dumps(files)}\n"
+
+
+def _check_quota(facts: Facts, starting: t.Sequence[str], found: Findings) -> None:
+    capacity = facts["capacity"]
+
+    def vcpus(types: t.Iterable[str]) -> int:
+        return sum(capacity["types"].get(name, {}).get("vcpus", 0) for name in types if STANDARD.match(name))
+
+    needed, used, quota = vcpus(starting), vcpus(capacity["running"]), capacity["quota"]
+    if "error" in quota:
+        found.lines.append(("quota", f"not checked ({quota['error']}); the new hosts need {needed} vCPUs"))
+    elif needed and used + needed > quota["vcpus"]:
+        found.errors.append(
+            f"The new hosts need {needed} vCPUs, but the quota in {facts['place']} is {quota['vcpus']} and {used} are "
+            f"in use: create fewer hosts, or raise EC2 quota {quota['code']} to {used + needed} in Service Quotas."
+        )
+    else:
+        found.lines.append(("quota", f"{needed} vCPUs needed, {max(0, quota['vcpus'] - used)} free"))
+    if others := sorted({name for name in starting if not STANDARD.match(name)}):
+        found.lines.append(("quota", f"not checked for {', '.join(others)}"))
+
+
+def _choose_zone(facts: Facts, mine: t.Sequence[Row], types: t.Collection[str], found: Findings) -> str:
+    """The requested zone, else that of the newest host, else one with a subnet, else the first that has all types."""
+    capacity = facts["capacity"]
+    usable = [zone for zone in capacity["zones"] if all(zone in capacity["types"][name]["zones"] for name in types)]
+    in_use = [row["place"] for row in sorted(mine, key=lambda row: row["made"], reverse=True)]
+    preferred = [facts["zone"]] if facts["zone"] else [*in_use, *(net["zone"] for net in capacity["subnets"]), *usable]
+    zone = next((zone for zone in preferred if zone in usable), "")
+    names = " and ".join(sorted(types)) or "hosts"
+    if not usable:
+        found.errors.append(f"No zone of {facts['place']} offers {names}: choose other warren_load_machine_types.")
+    elif not zone:
+        found.errors.append(
+            f"warren_load_zone is {facts['zone']!r}, which does not offer {names}: choose one of {', '.join(usable)}."
+        )
+    else:
+        elsewhere = sorted(set(in_use) - {zone})
+        note = f"; traffic to the hosts in {', '.join(elsewhere)} is slower, and billed" if elsewhere else ""
+        found.lines.append(("zone", zone + note))
+    return zone
+
+
+def _choose_subnet(facts: Facts, zone: str, hosts: int, found: Findings) -> None:
+    """The zone's existing subnet, or the first free range of the VPC."""
+    subnets, network = facts["capacity"]["subnets"], ipaddress.ip_network(facts["network"])
+    subnet = next((each for each in subnets if each["zone"] == zone), None)
+    if subnet is None:
+        taken = [ipaddress.ip_network(each["cidr"]) for each in subnets]
+        ranges = network.subnets(new_prefix=max(network.prefixlen, SUBNET_PREFIX))
+        free = next((each for each in ranges if not any(each.overlaps(other) for other in taken)), None)
+        if free is None:
+            found.errors.append(
+                f"The network of {facts['name']} ({network}) has no room for a subnet in {zone}: stay in "
+                f"{subnets[0]['zone']} (warren_load_zone), or run hosts-down first."
+            )
+            return
+        subnet = {"cidr": str(free), "free": free.num_addresses - RESERVED_ADDRESSES}
+    if hosts > subnet["free"]:
+        found.errors.append(
+            f"Subnet {subnet['cidr']} in {zone} has {subnet['free']} free addresses for {hosts} new hosts: create "
+            "fewer hosts."
+        )
+    found.values |= {"zone": zone, "subnet": subnet["cidr"]}

@@ -1,0 +1,45 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Checks a run's planned length against the time at which its hosts terminate. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import datetime as dt
+import math
+import typing as t
+
+from .provider import ROLES, TAG, moment
+
+MARGIN = 900  # seconds: results must be collected, and a pending shutdown blocks logins for its last 5 minutes
+
+
+def hours_needed(seconds: float) -> int:
+    """A value of warren_load_expires_after for a run of this length, with half an hour to set the cluster up."""
+    return math.ceil((seconds + MARGIN + 1800) / 3600)
+
+
+def refusal(variables: t.Mapping[str, t.Any], seconds: float, now: dt.datetime) -> str:
+    """Why a run of this length cannot finish on the inventory's hosts; empty if it can.
+
+    Only AWS hosts terminate themselves. Their inventory exposes the expiry tag as a host variable.
+    """
+    groups = variables.get("groups") or {}
+    ends = []
+    for host in (host for role in ROLES for host in groups.get(f"{role}s", [])):
+        own = variables["hostvars"][host]
+        tags = own.get("aws_ec2_tags") or own.get("aws_tags")
+        if isinstance(tags, t.Mapping) and (end := moment(str(tags.get(f"{TAG}-expires", "")))):
+            ends.append((end, host))
+    if not ends:
+        return ""
+    end, host = min(ends)
+    left = (end - now).total_seconds()
+    if seconds + MARGIN <= left:
+        return ""
+    return (
+        f"The run may take {math.ceil(seconds / 60)} min and needs {MARGIN // 60} min to spare, but {host} terminates "
+        f"in {max(0, int(left / 60))} min ({end:%Y-%m-%d %H:%M} UTC): shorten the run, or run hosts-down and then "
+        f"hosts-up with -e warren_load_expires_after={hours_needed(seconds)}."
+    )

@@ -1,0 +1,116 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Messages for what a cloud refused to create or remove. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ansible_collections.warren.load.plugins.plugin_utils.columns import clean
+
+from .provider import TAG, Facts, Provider, Row
+
+# What the clouds' own words mean: pattern, meaning, remedy.
+REFUSALS = (
+    (
+        r"Unable to locate credentials|Partial credentials|ProfileNotFound|config profile .* could not be found",
+        "there are no credentials",
+        "set AWS_PROFILE, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, in the environment",
+    ),
+    (
+        r"AuthFailure|InvalidClientTokenId|SignatureDoesNotMatch|ExpiredToken|RequestExpired|unauthorized",
+        "it does not take the credentials",
+        "check AWS_PROFILE, the keys or HCLOUD_TOKEN in the environment, and whether they have expired",
+    ),
+    (
+        r"UnauthorizedOperation|AccessDenied|forbidden|token_readonly",
+        "the credentials may not do that",
+        "use some that may make and remove instances and networks",
+    ),
+    (
+        r"RequestLimitExceeded|Throttling|rate_limit_exceeded",
+        "it is still throttling API requests",
+        "wait a few minutes, with other clients of this account paused",
+    ),
+    (
+        r"LimitExceeded|MaxSpotInstanceCountExceeded|resource_limit_exceeded|limit_reached|server limit",
+        "a quota is reached",
+        "ask for fewer hosts or smaller types, or have the quota raised",
+    ),
+    (
+        r"InsufficientInstanceCapacity|InsufficientFreeAddresses|Unsupported\b|resource_unavailable|placement_error",
+        "it has no machine of that type free there",
+        "{capacity}",
+    ),
+    (
+        r"Could not connect|EndpointConnectionError|Connection refused|Max retries|Name or service not known|timed out",
+        "it cannot be reached",
+        "check the network, and the region's name in the inventory",
+    ),
+)
+
+
+def refusal(provider: Provider, facts: Facts, words: str, there: t.Sequence[Row] | None) -> str:
+    """One sentence about what a cloud refused: ``words`` are its own, ``there`` the hosts that it made all the same."""
+    said = _one_line(words)
+    code = re.search(r"An error occurred \((\w+)\)", said) or re.search(r"\b([a-z]+_[a-z_]+)\b", said)
+    known = next(((why, remedy) for pattern, why, remedy in REFUSALS if re.search(pattern, said)), None)
+    if known:
+        named = f" ({code[1]})" if code and re.search(r"LimitExceeded|Insufficient|_", code[1]) else ""
+        why, remedy = f"{known[0]}{named}", known[1].format(capacity=provider.capacity_remedy(facts))
+    else:
+        why, remedy = f"it says {said[:300].rstrip('.')!r}", "put that right"
+    if there is None:
+        return f"{facts['title']} does not tell which hosts are there, since {why}: {remedy}."
+    mine = [row for row in there if row["run"] == facts["name"]]
+    wanted = sum(facts["counts"].values())
+    made = f"{len(mine)} of {wanted} are there, tagged and paid for" if mine else f"none of the {wanted} is there"
+    return (
+        f"{facts['title']} did not make all hosts of {facts['name']}, since {why}: {made}; hosts-down removes what was "
+        f"made, or {remedy}, and run hosts-up again, which makes only what is missing."
+    )
+
+
+def removal_report(facts: Facts, there: t.Sequence[Row] | None, removal: Facts) -> dict[str, t.Any]:
+    """How hosts-down ends: ``text`` lists its errors and what still costs money, ``complete`` is true if none.
+
+    ``there`` are the hosts of all names, or None if listing them failed. ``removal`` has the ``results`` of the
+    removal tasks, and the unattached ``volumes`` of this name (None if listing them failed).
+    """
+    name, volumes = facts["name"], removal.get("volumes", [])
+    errors = list(dict.fromkeys(_errors(removal["results"])))
+    billed = [f"host {row['name']} ({row['type']}, {row['state']})" for row in there or [] if row["run"] == name]
+    billed += [f"volume {volume['id']} ({volume['size']} GB, not attached)" for volume in volumes or []]
+    unknown = there is None or volumes is None
+    complete = not (errors or billed or unknown)
+    lines = []
+    if not complete:
+        lines.append(f"{facts['title']} did not remove all of {name}: fix the cause and run hosts-down again.")
+        lines += [f"  {error}" for error in errors]
+    if billed:
+        lines += ["Still costing money:", *(f"  {clean(line)}" for line in billed)]
+    if unknown:
+        lines.append(f"Cannot list all that still costs money: look for {TAG}-run={name} in the provider's console.")
+    elif not billed:
+        lines.append(f"Nothing of {name} costs money any more.")
+    others = [row["run"] for row in there or [] if row["run"] != name]
+    if others:
+        counts = ", ".join(f"{clean(run)} ({others.count(run)})" for run in sorted(set(others)))
+        lines.append(f"Hosts of other clusters still cost money: {counts}. hosts-list shows them.")
+    return {"complete": complete, "text": "\n".join(lines)}
+
+
+def _errors(results: t.Iterable[Facts]) -> t.Iterator[str]:
+    """The messages of failed tasks and loop items."""
+    for result in results:
+        if result.get("results"):
+            yield from _errors(result["results"])
+        elif result.get("failed"):
+            yield _one_line(result.get("msg") or "no reason was given")[:400]
+
+
+def _one_line(words: str) -> str:
+    return " ".join(clean(words).split()).removeprefix("Task failed: ").removeprefix("Module failed: ")

@@ -1,0 +1,97 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The interface of a cloud provider, and the tags that all of them share. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import abc
+import datetime as dt
+import typing as t
+from dataclasses import dataclass, field
+
+ROLES = ("manager", "worker", "generator")
+TAG = "warren-load"
+ASLEEP = ("stopping", "stopped", "off")
+STAMP = "%Y%m%dT%H%M%SZ"  # Hetzner labels cannot contain a colon
+
+Facts = t.Mapping[str, t.Any]  # the result of cloud_hosts.derive()
+Row = t.Mapping[str, str]  # one host, see Provider.row()
+
+
+class MachineType(t.NamedTuple):
+    """Memory in MB, and the architecture as Go names it."""
+
+    memory: float
+    architecture: str
+
+
+@dataclass
+class Findings:
+    """The result of checks: reasons to refuse, (label, text) lines for the plan, and values for the role."""
+
+    errors: list[str] = field(default_factory=list)
+    lines: list[tuple[str, str]] = field(default_factory=list)
+    values: dict[str, t.Any] = field(default_factory=dict)
+
+
+class Provider(abc.ABC):
+    """What differs between clouds. ``capacity`` arguments are what the provider's role read from the account."""
+
+    title: str
+    file: str  # suffix of the inventory file
+    place: str  # the key in that file that names the region
+    collection: str
+    minimum_version: str
+    needs: t.Mapping[str, str]  # Python packages: import name to PyPI name
+    secrets: tuple[str, ...] = ()  # one of these environment variables must be set
+    types: t.Mapping[str, str]
+    image = "debian-12"
+    currency: str
+    prices: t.ClassVar[t.Mapping[str, float]] = {}  # per hour; empty if the API provides them
+    has_spot = False
+    names_hosts = False  # hosts are called worker-1, not after their id
+    terminates = False  # expired hosts end by themselves
+    at_expiry: str
+
+    @abc.abstractmethod
+    def run_name(self, inventory: t.Mapping[str, t.Any]) -> str:
+        """The cluster name that the inventory file filters by."""
+
+    @abc.abstractmethod
+    def row(self, machine: t.Mapping[str, t.Any]) -> dict[str, str]:
+        """One result of the provider's info module, as strings."""
+
+    @abc.abstractmethod
+    def machine_types(self, capacity: Facts) -> dict[str, MachineType]:
+        """The machine types that could be looked up."""
+
+    @abc.abstractmethod
+    def check_limits(self, facts: Facts, mine: t.Sequence[Row], missing: t.Mapping[str, int]) -> Findings:
+        """Check the missing hosts against the provider's limits, which are in ``facts["capacity"]``."""
+
+    @abc.abstractmethod
+    def cost_note(self, facts: Facts) -> str:
+        """What the cost estimate includes."""
+
+    def surcharge(self, facts: Facts) -> float:
+        """The hourly cost of a host on top of its type's price."""
+        return 0.0
+
+    def capacity_remedy(self, facts: Facts) -> str:
+        """What to do if the provider has run out of machines."""
+        return "choose another warren_load_machine_types"
+
+
+def tagged(tags: t.Mapping[str, t.Any]) -> dict[str, str]:
+    """The fields of a row that come from our tags."""
+    return {key: str(tags.get(f"{TAG}-{key}", "")) for key in ("run", "role", "owner", "expires")}
+
+
+def moment(stamp: str) -> dt.datetime | None:
+    """The time in an expiry tag, or None if it is unreadable."""
+    try:
+        return dt.datetime.strptime(stamp, STAMP).replace(tzinfo=dt.UTC)
+    except ValueError:
+        return None

@@ -1,0 +1,146 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether the hosts about to be created suit the Warren binary and the load. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import mmap
+import os
+import re
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.node.programs import ANY, ProgramError, check_platform
+from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload
+from ansible_collections.warren.load.plugins.plugin_utils import services_file
+from ansible_collections.warren.load.plugins.plugin_utils.cluster_facts import CHOICES, SCALES, SIMULATOR
+from ansible_collections.warren.load.plugins.plugin_utils.program_sources import PLACE, is_url
+
+from .expiry import MARGIN, hours_needed
+from .provider import ROLES, Facts, Findings, MachineType, Provider, Row
+
+if t.TYPE_CHECKING:
+    from ansible_collections.warren.load.plugins.plugin_utils.cluster_facts import Public
+
+# Every build reports its version as "dev", and a Linux binary may not run on the controller. Its RPC names tell.
+RPC_NAMES = {"containers": b"WarrenAPI/ListContainers", "tasks": b"WarrenAPI/ListTasks"}
+RELEASE_URL = re.compile(r"/releases/download/v(\d+)\.(\d+)\.")
+# Estimate of what containers can use: the kernel keeps a share, and the system, containerd and Warren need some MB.
+USABLE_SHARE, SYSTEM_MB = 0.9, 300
+
+
+def intended_use(public: Public, read_services: t.Callable[[str], str]) -> dict[str, t.Any]:
+    """What the settings say about the cluster and load to come. ``containers`` is 0 if they name no load."""
+    binary = public.text("warren_load_binary")
+    kind = public.choice("warren_load_worker_kind", CHOICES["warren_load_worker_kind"], "real")
+    return {
+        "binary": "" if binary == SIMULATOR else binary,
+        "dialect": public.choice("warren_load_dialect", CHOICES["warren_load_dialect"], "auto"),
+        "managers": public.whole("warren_load_managers", 0),
+        "real_workers": kind == "real",
+        "containers": _containers(public, read_services),
+        "container_memory": public.number("warren_load_container_memory"),
+        "seconds": max(public.duration("warren_load_hold", 0), public.duration("warren_load_settle", 0)),
+    }
+
+
+def _containers(public: Public, read_services: t.Callable[[str], str]) -> int:
+    if all(public.given(f"warren_load_{name}") is None for name in ("scale", "services", "replicas", "services_file")):
+        return 0
+    scale = SCALES[public.choice("warren_load_scale", SCALES, "small")]
+    replicas = public.whole("warren_load_replicas", scale["replicas"])
+    kinds = [Kind("any", replicas)]
+    if path := os.path.expanduser(public.text("warren_load_services_file")):
+        try:
+            kinds = services_file.parse(read_services(path), path, "any", replicas, whole_names=False)
+        except services_file.ServicesFileError as error:
+            public.errors.append(str(error))
+    shares = Workload(kinds).shares(public.whole("warren_load_services", scale["services"]))
+    return sum(count * kind.replicas for kind, count in zip(kinds, shares, strict=True))
+
+
+def check(provider: Provider, facts: Facts, mine: t.Sequence[Row], missing: t.Mapping[str, int]) -> Findings:
+    """Check the binary, the manager count, the workers' memory and the hosts' lifetime."""
+    found = Findings()
+    known = provider.machine_types(facts["capacity"])
+    types = {
+        role: [row["type"] for row in mine if row["role"] == role] + [facts["types"][role]] * missing[role]
+        for role in ROLES
+    }
+    use = facts["use"]
+    nodes = types["manager"] + (types["worker"] if use["real_workers"] else [])
+    dialect = _inspect_binary(use["binary"], {known[name].architecture for name in nodes if name in known}, found)
+    _check_managers(use["managers"] or len(types["manager"]), dialect or use["dialect"], found)
+    if use["real_workers"] and use["container_memory"] and types["worker"]:
+        _check_memory(use, set(types["worker"]), known, found)
+    if provider.terminates and use["seconds"] + MARGIN > facts["hours"] * 3600:
+        found.errors.append(
+            f"The hosts would terminate after {facts['hours']} h, before a run of {use['seconds'] / 3600:.3g} h can "
+            f"finish: set warren_load_expires_after to {hours_needed(use['seconds'])} or more."
+        )
+    return found
+
+
+def dialect_of(path: str) -> str:
+    """The dialect of a Warren binary, found without running it. Empty if the file does not tell."""
+    if not os.path.getsize(path):
+        return ""
+    with open(path, "rb") as stream, mmap.mmap(stream.fileno(), 0, access=mmap.ACCESS_READ) as content:
+        return next((dialect for dialect, name in RPC_NAMES.items() if content.find(name) >= 0), "")
+
+
+def _inspect_binary(source: str, architectures: t.Collection[str], found: Findings) -> str:
+    """Check that the binary can run on these architectures, and return its dialect if that is known."""
+    if not source or is_url(source):
+        release = RELEASE_URL.search(source)
+        return "" if not release else "containers" if (int(release[1]), int(release[2])) >= (1, 1) else "tasks"
+    dialect = ""
+    for architecture in sorted(architectures) or [ANY]:
+        path = os.path.expanduser(source.replace(PLACE, "amd64" if architecture == ANY else architecture))
+        try:
+            dialect = dialect_of(path)
+            check_platform(path, "linux", architecture)
+        except OSError as error:
+            found.errors.append(
+                f"warren_load_binary: cannot read {untrusted.line(path)} ({error.strerror}): give the path of a Linux "
+                "build of Warren."
+            )
+        except ProgramError as error:
+            found.errors.append(f"warren_load_binary: {error}".replace("this host is", "the hosts will run"))
+    return dialect
+
+
+def _check_managers(count: int, dialect: str, found: Findings) -> None:
+    if count > 1 and dialect == "containers":
+        found.errors.append(
+            f"Warren v1.1 and later cannot form a cluster of {count} managers, because `manager join` never succeeds: "
+            "use -e managers=1, or a warren_load_binary from before v1.1."
+        )
+    elif count > 1 and dialect != "tasks":
+        found.lines.append(
+            ("Warren", f"version not checked (warren_load_binary); {count} managers need one before v1.1")
+        )
+
+
+def _check_memory(use: Facts, types: t.Collection[str], known: t.Mapping[str, MachineType], found: Findings) -> None:
+    """Warren places all containers on one worker, so the smallest worker must hold the whole load."""
+    if unknown := sorted(name for name in types if name not in known):
+        found.lines.append(("loads", f"not checked: the memory of {', '.join(unknown)} is unknown"))
+        return
+    smallest = min(types, key=lambda name: known[name].memory)
+    each = use["container_memory"]
+    most = max(0, int((known[smallest].memory * USABLE_SHARE - SYSTEM_MB) / each))
+    if use["containers"] > most:
+        needed = (use["containers"] * each + SYSTEM_MB) / USABLE_SHARE / 1024
+        found.errors.append(
+            f"Warren places all {use['containers']} containers on one worker, and {smallest} has memory for about "
+            f"{most} of {each:g} MB: choose workers with at least {needed:.1f} GB (warren_load_machine_types), or use "
+            "-e warren_load_worker_kind=hollow."
+        )
+    sizes = {name: scale["services"] * scale["replicas"] for name, scale in SCALES.items() if name != "custom"}
+    fitting = [name for name, size in sizes.items() if size <= most]
+    others = [name for name in sizes if name not in fitting]
+    text = f"real workers fit {', '.join(fitting) or 'no scale'} (about {most} containers on one {smallest})"
+    found.lines.append(("loads", text + (f"; use hollow or larger workers for {', '.join(others)}" if others else "")))

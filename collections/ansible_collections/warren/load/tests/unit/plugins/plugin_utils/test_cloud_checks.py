@@ -1,0 +1,225 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What hosts-up checks before it spends money, the hosts' expiry, and the commands of the cloud guides."""
+
+from __future__ import annotations
+
+import datetime as dt
+import shutil
+import subprocess
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+
+from ansible_collections.warren.load.plugins.plugin_utils import cloud_hosts, cluster_facts
+from ansible_collections.warren.load.plugins.plugin_utils.cluster_facts import Public
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import aws, expiry
+from ansible_collections.warren.load.plugins.plugin_utils.public_variables import known
+from ansible_collections.warren.load.tests.support import documented
+from ansible_collections.warren.load.tests.support.clouds import fake_warren
+
+from .test_cloud_hosts import NOW, facts, row
+
+A, B, C = ZONES = ["eu-central-1a", "eu-central-1b", "eu-central-1c"]
+SMALL = {"vcpus": 2, "memory": 4096, "architectures": ["x86_64"], "zones": ZONES}
+CAPACITY: dict[str, dict[str, Any]] = {
+    "aws": {
+        "types": {
+            "c6i.large": SMALL,
+            "t3.medium": SMALL,
+            "m6i.large": SMALL | {"memory": 8192, "zones": [B, C]},
+            "t4g.medium": SMALL | {"architectures": ["arm64"]},
+            "g5.xlarge": SMALL | {"vcpus": 4},
+        },
+        "zones": ZONES,
+        "subnets": [],
+        "running": [],
+        "quota": {"code": "L-1216C47A", "vcpus": 256},
+    },
+    "hetzner": {"types": [{"name": "cx23", "memory": 4.0, "architecture": "x86"}]},
+}
+
+
+def plan(provider="aws", there=(), account=None, network=cloud_hosts.NETWORK, **values):
+    settings = facts(provider, **values)
+    assert settings["errors"] == []
+    settings |= {"capacity": CAPACITY[provider] | (account or {}), "network": network}
+    return cloud_hosts.plan(settings, there, NOW)
+
+
+def refusal(*arguments, **values):
+    (error,) = plan(*arguments, **values)["errors"]
+    return error
+
+
+def test_hosts_are_launched_in_batches_with_workers_last():
+    batches = [(batch["role"], batch["count"]) for batch in plan(workers=45)["batches"]]
+    assert batches == [("manager", 3), ("generator", 1), ("worker", 20), ("worker", 20), ("worker", 5)]
+    assert list(plan("hetzner")["names"]) == ["manager", "generator", "worker"]
+
+
+def test_a_hetzner_network_holds_100_servers_including_existing_ones():
+    assert plan("hetzner", workers=96)["errors"] == []
+    assert "104 servers, but its Hetzner network holds at most 100: use at most -e workers=96" in refusal(
+        "hetzner", workers=100
+    )
+    surplus = [row("generator", f"generator-{number}", type="cx23") for number in (1, 2)]
+    assert "101 servers" in refusal("hetzner", surplus, workers=96)
+    assert "at most 13" in refusal("hetzner", network="10.0.0.0/28", workers=10)
+
+
+def test_the_vcpu_quota_counts_running_instances_and_stopped_hosts():
+    account = {"quota": {"code": "L-1216C47A", "vcpus": 14}, "running": ["t3.medium", "g5.xlarge"]}
+    assert "12 vCPUs needed, 12 free" in plan(account=account)["text"]
+    stopped = [row("worker", state="stopped")]
+    assert "need 14 vCPUs, but the quota in eu-central-1 is 14 and 2 are in use" in refusal(
+        there=stopped, account=account, workers=3
+    )
+
+
+def test_a_quota_that_was_not_checked_is_named():
+    assert "not checked (denied); the new hosts need 12 vCPUs" in plan(account={"quota": {"error": "denied"}})["text"]
+    assert "not checked for g5.xlarge" in plan(warren_load_machine_types="g5.xlarge")["text"]
+
+
+def test_the_zone_offers_all_types():
+    assert plan(warren_load_machine_types={"workers": "m6i.large"})["zone"] == B
+    assert f"choose one of {B}, {C}" in refusal(warren_load_machine_types="m6i.large", warren_load_zone=A)
+    assert "does not offer x9.huge" in refusal(warren_load_machine_types="x9.huge")
+
+
+def test_a_second_attempt_stays_in_its_zone_unless_another_is_named():
+    there, account = [row("manager", place=C)], {"subnets": [{"zone": C, "cidr": "10.77.0.0/20", "free": 4090}]}
+    same = plan(there=there, account=account)
+    assert (same["zone"], same["subnet"]) == (C, "10.77.0.0/20")
+    other = plan(there=there, account=account, warren_load_zone=B)
+    assert (other["zone"], other["subnet"]) == (B, "10.77.16.0/20")
+    assert f"traffic to the hosts in {C} is slower" in other["text"]
+
+
+def test_a_subnet_that_fills_the_network_is_kept():
+    account = {"subnets": [{"zone": C, "cidr": "10.77.0.0/16", "free": 65531}]}
+    assert plan(account=account)["subnet"] == "10.77.0.0/16"
+    assert f"no room for a subnet in {B}" in refusal(account=account, warren_load_zone=B)
+
+
+def test_a_small_subnet_is_refused():
+    assert "has 59 free addresses for 104 new hosts" in refusal(network="10.0.0.0/26", workers=100)
+
+
+@pytest.mark.parametrize("provider", ["aws", "hetzner"])
+def test_several_managers_need_an_old_warren(provider, tmp_path):
+    new, old = str(fake_warren(tmp_path / "new-amd64")), str(fake_warren(tmp_path / "old", "ListTasks"))
+    release = "https://example.com/cuemby/warren/releases/download/v{}/warren.tar.gz"
+    for binary in (new, str(tmp_path / "new-{arch}"), release.format("1.6.0")):
+        assert "cannot form a cluster of 3 managers" in refusal(provider, warren_load_binary=binary)
+    assert "3 managers" in refusal(provider, warren_load_dialect="containers")
+    for values in (
+        {"warren_load_binary": old},
+        {"warren_load_binary": release.format("1.0.0")},
+        {"warren_load_binary": new, "managers": 1},
+        {"warren_load_binary": new, "warren_load_managers": 1},
+    ):
+        found = plan(provider, **values)
+        assert found["errors"] == []
+        assert "version not checked" not in found["text"]
+    assert "version not checked" in plan(provider)["text"]
+
+
+def test_a_binary_that_cannot_run_on_the_hosts_is_refused(tmp_path):
+    mac = tmp_path / "mac"
+    mac.write_bytes(b"\xcf\xfa\xed\xfe\x0c\0\0\x01".ljust(32, b"\0") + b"/warren.v1.WarrenAPI/ListContainers")
+    arm = str(fake_warren(tmp_path / "arm", machine=183))
+    for binary in (str(mac), arm):
+        assert "make build-linux-amd64" in refusal(managers=1, warren_load_binary=binary)
+    assert plan(managers=1, warren_load_binary=arm, warren_load_machine_types="t4g.medium")["errors"] == []
+    assert "cannot read" in refusal(managers=1, warren_load_binary=str(tmp_path / "absent"))
+
+
+@pytest.mark.parametrize("provider", ["aws", "hetzner"])
+def test_the_load_must_fit_into_one_real_worker(provider, tmp_path):
+    assert "real workers fit small (about 423 containers" in plan(provider)["text"]
+    assert "at least 5.5 GB" in refusal(provider, scale="medium")
+    assert "all 500 containers" in refusal(provider, services=100, replicas=5)
+    assert "all 150 containers" in refusal(provider, scale="small", warren_load_container_memory=50)
+    (tmp_path / "services.yml").write_text("- {replicas: 20}", encoding="utf-8")
+    assert "all 1000 containers" in refusal(provider, services_file=str(tmp_path / "services.yml"))
+    assert plan(provider, scale="massive", warren_load_worker_kind="hollow")["errors"] == []
+    assert plan(provider, scale="massive", workers=0)["errors"] == []
+
+
+def test_the_smallest_worker_counts_even_if_it_exists():
+    larger: dict[str, Any] = {"scale": "medium", "warren_load_machine_types": {"workers": "m6i.large"}}
+    assert plan(**larger)["errors"] == []
+    assert "t3.medium has memory" in refusal(there=[row("worker", type="t3.medium")], **larger)
+
+
+def test_hosts_must_outlast_a_named_soak():
+    assert "warren_load_expires_after to 13 or more" in refusal(hold="12h")
+    assert plan(hold="12h", warren_load_expires_after=13)["errors"] == []
+    assert plan("hetzner", hold="12h")["errors"] == []
+
+
+def test_an_expired_host_is_not_started():
+    assert "would terminate when started" in refusal(there=[row("worker", state="stopped", expires="20261123T110000Z")])
+
+
+@pytest.mark.parametrize("variable", ["aws_ec2_tags", "aws_tags"])
+def test_a_run_must_end_before_the_first_host_does(variable):
+    ends = {"m": "20261123T200000Z", "w": "20261123T140000Z", "g": "never"}
+    variables = {
+        "groups": {"managers": ["m"], "workers": ["w", "own"], "generators": ["g"]},
+        "hostvars": {host: {variable: {"warren-load-expires": end}} for host, end in ends.items()} | {"own": {}},
+    }
+    assert expiry.refusal(variables, 105 * 60, NOW) == ""
+    assert "but w terminates in 120 min (2026-11-23 14:00 UTC)" in expiry.refusal(variables, 106 * 60, NOW)
+    assert expiry.refusal({"groups": {"workers": ["own"]}, "hostvars": {"own": {}}}, 1e9, NOW) == ""
+
+
+@pytest.mark.parametrize(("booted", "minutes"), [(0, 480), (3 * 3600 + 30, 300), (9 * 3600, 0)])
+def test_every_boot_schedules_the_same_shutdown(booted, minutes, tmp_path):
+    (file,) = yaml.safe_load(aws.user_data("20261123T200000Z"))["write_files"]
+    assert (Path(file["path"]).parent, file["permissions"]) == (Path("/var/lib/cloud/scripts/per-boot"), "0755")
+    now = int((NOW + dt.timedelta(seconds=booted)).timestamp())
+    for name, body in {"date": f"echo {now}", "shutdown": 'echo "$@"'}.items():
+        (tmp_path / name).write_text(f"#!/bin/sh\n{body}\n", encoding="utf-8")
+        (tmp_path / name).chmod(0o755)
+    # PATH has only these two, so the real shutdown cannot run.
+    command = [shutil.which("sh"), "-c", file["content"]]
+    assert subprocess.check_output(command, env={"PATH": str(tmp_path)}, text=True) == f"-P +{minutes}\n"
+
+
+@pytest.mark.parametrize(("guide", "provider"), [("aws", "aws"), ("hetzner", "hetzner"), ("google", "google")])
+def test_the_commands_of_the_guides_are_valid_for_warren_1_6(guide, provider, tmp_path):
+    paths = {"/builds/warren": fake_warren(tmp_path / "warren")}
+    counts, loads = {"manager": 1, "worker": 1, "generator": 1}, 0  # the gcloud loop
+    for command in documented.commands(documented.DOCS / f"{guide}.md", "ansible-playbook -i"):
+        words = documented.adapted(command, paths)
+        playbook = Path(words[3]).stem
+        assert (documented.REPOSITORY / words[3]).is_file()
+        given: dict[str, Any] = dict(word.split("=", 1) for word in words[5::2])
+        if playbook == "hosts-up":
+            found = plan(provider, **given)
+            assert found["errors"] == []
+            counts, checked = found["missing"], given
+        elif playbook != "hosts-down":
+            groups = {f"{role}s": [f"{role}-{number}" for number in range(count)] for role, count in counts.items()}
+            hosts = [host for group in groups.values() for host in group]
+            own = {"warren_load_node_address": "10.77.0.2", "binary_program": {"dialect": "containers"}}
+            around = cluster_facts.Surroundings(
+                "localhost", True, groups | {"all": hosts}, dict.fromkeys(hosts, own), {"HOME": "/home/me"}, "python3"
+            )
+            if playbook.startswith("load-"):
+                loads += 1
+                given["scale"] = playbook.removeprefix("load-")
+                for name in ("scale", "warren_load_worker_kind") if provider != "google" else ():
+                    assert given.get(name) == checked.get(name), "hosts-up checked another load"
+            cluster = cluster_facts.derive(Public({"warren_load_provider": provider, **given}, known(), given), around)
+            assert cluster["errors"] == [], command
+            assert cluster["image_archive"] or not cluster["container_hosts"], "real workers would use a registry"
+            assert len(cluster["worker_hosts"]) + cluster["hollow_workers"] >= (100 if "massive" in playbook else 1)
+    assert loads
