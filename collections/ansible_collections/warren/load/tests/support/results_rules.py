@@ -77,5 +77,6 @@ def results_problems(folder: Path) -> list[str]:
     found += [f"{name} is missing" for name in document.get("files", []) if not (folder / name).is_file()]
     cases = {case.get("name", "") for case in ET.parse(folder / "junit.xml").getroot().iter("testcase")}
     objectives = document["judgement"]["objectives"]
-    found += [f"junit.xml lacks {row['id']}" for row in objectives if f"{row['id']}: {row['sentence']}" not in cases]
+    names = {row["id"]: f"{row['id']}: {row.get('junit_name', row['sentence'])}" for row in objectives}
+    found += [f"junit.xml lacks {objective}" for objective, name in names.items() if name not in cases]
     return [*found, *junit_problems(folder / "junit.xml")]

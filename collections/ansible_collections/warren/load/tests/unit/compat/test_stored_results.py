@@ -1,0 +1,181 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Results that a release wrote open whole, and new results keep the names and columns that tools rely on."""
+
+from __future__ import annotations
+
+import csv
+import gzip
+import json
+import shutil
+import xml.etree.ElementTree as ET
+from unittest.mock import Mock
+
+import pytest
+import yaml
+
+from ansible_collections.warren.load.plugins.action import compare, render
+from ansible_collections.warren.load.plugins.module_utils.engine import journal
+from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
+from ansible_collections.warren.load.plugins.module_utils.node import containerd, sampling
+from ansible_collections.warren.load.plugins.module_utils.objectives import judging, merging, rows
+from ansible_collections.warren.load.plugins.module_utils.objectives.units import number
+from ansible_collections.warren.load.plugins.module_utils.phases import await_containers, calling, create, probe
+from ansible_collections.warren.load.plugins.plugin_utils import junit, outcome, results
+from ansible_collections.warren.load.tests.support.results_rules import results_problems
+
+from .interface import RELEASED, RELEASES, ROOT
+
+CASES = yaml.safe_load((RELEASED / "7f81323/junit-cases.yml").read_text())
+OBJECTIVES = ROOT / "collections/ansible_collections/warren/load/roles/load/files/objectives.yml"
+BUILT_IN = yaml.safe_load(OBJECTIVES.read_text())
+READ_AND_WRITE = {"latency": {"methods": [{"method": "ListNodes"}, {"method": "DeleteSecret", "write": True}]}}
+REWORDED = [{**row, "sentence": "Other words."} for row in BUILT_IN]
+
+
+@pytest.fixture
+def stored(tmp_path):
+    """The folder of each release's run, in one results folder."""
+    folders = {}
+    for release in RELEASES:
+        source = RELEASED / release / "results"
+        folders[release] = tmp_path / json.loads((source / "results.json").read_text())["run"]["id"]
+        shutil.copytree(source, folders[release])
+    return folders
+
+
+def act(plugin, home, **args):
+    task = Mock(args={"results_dir": str(home), **args}, check_mode=False, async_val=0, no_log=False)
+    result = plugin.ActionModule(task, Mock(), Mock(), Mock(), Mock(), Mock()).run(task_vars={})
+    assert not result.get("failed"), result
+    return result
+
+
+def reported(path):
+    """The objectives of a junit.xml, with their outcomes."""
+    cases = (case for case in ET.parse(path).iter("testcase") if case.get("classname") == junit.OBJECTIVES)
+    return {case.get("name"): [part.tag for part in case if part.tag in junit.STATES] for case in cases}
+
+
+@pytest.mark.parametrize("release", RELEASES)
+def test_a_stored_run_is_reported_whole(stored, release):
+    folder, original = stored[release], RELEASED / release / "results"
+    document = json.loads((original / "results.json").read_text())
+    (folder / "junit.xml").unlink()
+    result = act(render, folder.parent, run=folder.name)
+    assert results.load(folder / "results.json") == document
+    assert (result["verdict"], result["green"]) == (document["judgement"]["verdict"], document["judgement"]["green"])
+    assert results_problems(folder) == []  # today's schema, and every file that the run lists
+    assert reported(folder / "junit.xml") == reported(original / "junit.xml")
+    for name in ("report.txt", "report.md"):
+        text = " ".join((folder / name).read_text().replace("\\", "").split())
+        for row in document["judgement"]["objectives"]:
+            assert row["label"] in text
+            assert row["value"] is None or (row.get("shown") or number(row["value"])) in text
+        assert [each["sentence"] for each in document["findings"] if each["sentence"] not in text] == []
+
+
+@pytest.mark.parametrize("order", [RELEASES, RELEASES[::-1]])
+def test_runs_of_different_releases_are_compared(stored, order):
+    base, new = stored[order[0]], stored[order[-1]]
+    compared = {row["label"]: row for row in act(compare, base.parent, base=base.name, new=new.name)["rows"]}
+    for side, folder in (("base", base), ("new", new)):
+        objectives = results.load(folder / "results.json")["judgement"]["objectives"]
+        labels = [row["label"] for row in objectives if row["value"] is not None]
+        assert len(labels) > 5
+        assert [label for label in labels if not compared[label][side][0].isdigit()] == []
+
+
+@pytest.mark.parametrize("release", RELEASES)
+def test_stored_samples_are_read_whole(release):
+    samples = RELEASED / release / "results/samples"
+    for path in samples.iterdir():
+        assert results.cleared(path.name, path.read_bytes(), Secrets()) == path.read_bytes()
+    lines = (samples / "journal.jsonl").read_text().splitlines()
+    assert list(journal.read(samples / "journal.jsonl")) == [json.loads(line) for line in lines]
+    measured = results.load(samples.parent / "results.json")["measurements"]
+    for phase, columns, count in (
+        ("create", create.COLUMNS, measured["create"]["services"]),
+        ("await", await_containers.COLUMNS, measured["await"]["expected"]),
+        ("latency", calling.COLUMNS, measured["latency"]["calls"]),
+    ):
+        with gzip.open(samples / f"{phase}-samples.csv.gz", "rt") as stream:
+            table = csv.DictReader(stream)
+            assert len(list(table)) == count
+            assert table.fieldnames == [name for name in columns if name in table.fieldnames]
+
+
+@pytest.mark.parametrize(
+    ("columns", "released"),
+    [
+        (create.COLUMNS, "origin_unix_s,service,sent_s,done_s,status,attempts,id,error"),
+        (
+            await_containers.COLUMNS,
+            "container,service,node,scheduling_latency_s,create_to_running_s,state,placed_unix_s",
+        ),
+        (calling.COLUMNS, "origin_unix_s,intended_s,sent_s,done_s,error,method"),
+        (probe.COLUMNS, "origin_unix_s,intended_s,sent_s,done_s,error,manager,method"),
+        (sampling.COLUMNS.split(","), "time,name,pid,start,rss_bytes,private_bytes,cpu_s,open_files,threads"),
+        (sampling.METRIC_COLUMNS.split(","), "time,name,metric,value"),
+        (containerd.Watch.COLUMNS.split(","), "time,what,container,value"),
+    ],
+)
+def test_csv_columns_are_only_ever_appended(columns, released):
+    assert list(columns)[: released.count(",") + 1] == released.split(",")
+
+
+def case_names(objectives, scenario, measurements=None):
+    """The JUnit cases of a run, by class, after a round trip through results.json."""
+    judged = judging.judge(measurements or {}, {}, rows.load_rows(objectives), scale="small", scenario=scenario)
+    options = {
+        **outcome.outcome({}, scenario),
+        "run": {"id": "20261123-120102-4f1a", "scale": "small", "scenario": scenario},
+        "judgement": judged,
+        "environment": {},
+        "marks": [],
+        "plan": {},
+        "findings": [],
+    }
+    names = {}
+    for case in junit.document_cases(json.loads(results.encode(results.assemble(options)))):
+        names.setdefault(case.classname, []).append(case.name)
+    return names
+
+
+@pytest.mark.parametrize("objectives", [BUILT_IN, REWORDED], ids=["as they are", "reworded"])
+@pytest.mark.parametrize("scenario", CASES["scenarios"])
+def test_junit_cases_keep_their_names(scenario, objectives):
+    released, names = CASES["scenarios"][scenario], case_names(objectives, scenario, READ_AND_WRITE)
+    assert [name for name in released["phases"] if name not in names["warren.load.phases"]] == []
+    wanted = [f"{name}: {CASES['objectives'][name]}" for name in released["objectives"]]
+    assert [name for name in wanted if name not in names["warren.load.objectives"]] == []
+    suite = junit.suite_name({"scenario": scenario, "scale": "small"})
+    assert suite == f"warren.load.{'small' if scenario == 'load' else scenario}"
+
+
+def test_the_cases_of_each_rpc_keep_their_names():
+    methods = {"ListServices": False, "ListNodes": False, "UpdateService": True, "DeleteSecret": True}
+    latency = {"methods": [{"method": method, "write": write} for method, write in methods.items()]}
+    names = case_names(REWORDED, "load", {"latency": latency})["warren.load.objectives"]
+    for method, write in methods.items():
+        for name in ("write-latency-p50", "write-latency-p99") if write else ("api-latency-p50", "api-latency-p99"):
+            assert f"{name}-{method.lower()}: {method}: {CASES['objectives'][name]}" in names
+
+
+def test_every_built_in_objective_has_a_fixed_junit_name():
+    assert [row["id"] for row in BUILT_IN if "junit_name" not in row] == []
+
+
+def test_a_users_sentence_names_the_case_unless_they_fix_its_name():
+    own = {key: value for key, value in BUILT_IN[0].items() if key in rows.REQUIRED}
+    changes = [
+        {**own, "id": "own", "sentence": "Mine."},
+        {**own, "id": "own-fixed", "sentence": "Mine.", "junit_name": "Fixed."},
+        {"id": "worker-memory", "sentence": "My words."},
+        {"id": "manager-memory", "limits": {"target": 100}},
+    ]
+    names = case_names(merging.merge(REWORDED, changes), "load")["warren.load.objectives"]
+    kept = f"manager-memory: {CASES['objectives']['manager-memory']}"
+    assert {"own: Mine.", "own-fixed: Fixed.", "worker-memory: My words.", kept} <= set(names)
