@@ -120,7 +120,7 @@ argument_specs:
         type: raw
         default: 300
       warren_load_zone:
-        description: Availability zone of AWS hosts. By default AWS chooses.
+        description: Availability zone of new AWS hosts. By default that of the existing hosts, or the first that offers the machine types.
         type: str
       warren_load_all_regions:
         description: Whether C(hosts_list) searches all regions of the AWS account, and not only that of the inventory.
