@@ -13,10 +13,11 @@ hostnames:
     separator: "-"
 # An instance's attributes are called aws_..., so that none of them is taken for a setting.
 hostvars_prefix: aws_
+# Older versions of amazon.aws only have aws_tags, which newer ones deprecate.
 groups:
-  managers: aws_tags['warren-load-role'] == 'manager'
-  workers: aws_tags['warren-load-role'] == 'worker'
-  generators: aws_tags['warren-load-role'] == 'generator'
+  managers: (aws_ec2_tags | default(aws_tags))['warren-load-role'] == 'manager'
+  workers: (aws_ec2_tags | default(aws_tags))['warren-load-role'] == 'worker'
+  generators: (aws_ec2_tags | default(aws_tags))['warren-load-role'] == 'generator'
 compose:
   ansible_host: aws_public_ip_address | default(aws_private_ip_address)
   warren_load_node_address: aws_private_ip_address
