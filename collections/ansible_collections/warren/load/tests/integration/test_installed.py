@@ -137,6 +137,15 @@ def test_other_refusals_are_reported(home, tmp_path, arguments, settings, reason
 
 
 @pytest.mark.long
+def test_a_refusal_of_the_role_is_reported(home, tmp_path):
+    (tmp_path / "site.yml").write_text("- {hosts: localhost, gather_facts: false, roles: [warren.load.load]}")
+    argv = ["ansible-playbook", "site.yml", "-e", "services=0"]
+    assert stats(run(argv, tmp_path, home, rc=2, ANSIBLE_SHOW_CUSTOM_STATS="1"))["verdict"] == "error"
+    (error,) = errors(tmp_path / "results/junit.xml")
+    assert "warren_load_services is '0'" in error
+
+
+@pytest.mark.long
 def test_every_playbook_refuses_a_missing_inventory(home, tmp_path):
     for playbook in (REPOSITORY / "playbooks").glob("*.yml"):
         assert "typo does not exist" in run(["ansible-playbook", "-i", "typo", playbook], tmp_path, home, rc=2)

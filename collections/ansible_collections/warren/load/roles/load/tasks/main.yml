@@ -1,4 +1,17 @@
 ---
+# A run that is refused or killed keeps these stats and this report.
+- name: Publish the verdict error until there is another
+  ansible.builtin.set_stats:
+    aggregate: false
+    data:
+      warren_load: {verdict: error, green: false, run_id: "", results: ""}
+  when: not ansible_check_mode
+
+- name: Write a pending JUnit report
+  warren.load._begin_junit:
+    results_dir: "{{ warren_load_results_dir | default(omit, true) }}"
+  register: load_junit
+
 - name: Check the settings
   ansible.builtin.import_role:
     name: warren.load.cluster

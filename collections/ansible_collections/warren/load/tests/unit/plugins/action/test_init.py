@@ -8,6 +8,7 @@ import configparser
 from pathlib import Path
 
 import starter
+from ansible import constants
 
 from ansible_collections.warren.load.plugins.action import _init
 
@@ -52,7 +53,7 @@ def test_a_file_in_place_of_a_folder_is_refused_before_anything_is_written(tmp_p
 
 
 def test_the_new_configuration_hides_no_collection(tmp_path, monkeypatch):
-    monkeypatch.setattr(_init.C, "COLLECTIONS_PATHS", [str(Path.home() / ".ansible/collections"), "/srv/collections"])
+    monkeypatch.setattr(constants, "COLLECTIONS_PATHS", [str(Path.home() / ".ansible/collections"), "/srv/collections"])
     monkeypatch.setattr(_init, "COLLECTION", "/opt/all/ansible_collections/warren/load")
     _init.init(tmp_path)
     written = configparser.ConfigParser()
