@@ -60,8 +60,13 @@ class Host:
     @property
     def running(self) -> bool:
         """True while its namespaces are there. After a restart of the machine, anybody can have that pid and start."""
-        recorded = self.pid > 0 and self.boot == process_table.boot_id()
-        return recorded and process_table.start_time(self.pid) == self.start_time
+        if self.pid <= 0 or process_table.start_time(self.pid) != self.start_time:
+            return False
+        if self.boot:
+            return self.boot == process_table.boot_id()
+        # Commit 2c78807 recorded no boot. Only a process of our own user shows its environment.
+        words = map(os.fsdecode, process_table.environment(self.pid))
+        return any(word.startswith(f"{namespaces.MARK}=") and word.endswith(f"/{self.name}") for word in words)
 
     def held_by(self, pid: int) -> bool:
         """Record its holder, 0 for none; whether that was recorded before."""

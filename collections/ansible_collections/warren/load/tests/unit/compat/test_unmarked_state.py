@@ -17,7 +17,14 @@ import zipfile
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import lock, process_table, state_folder, supervision
+from ansible_collections.warren.load.plugins.module_utils.node import (
+    lock,
+    namespaces,
+    netns_hosts,
+    process_table,
+    state_folder,
+    supervision,
+)
 from ansible_collections.warren.load.plugins.plugin_utils import cluster_facts, former_state
 
 RUN = "20261123-120102-4f1a"
@@ -159,6 +166,18 @@ def test_its_lock_binds_as_long_as_its_owner_runs(tmp_path):
     assert "expired" in lock.acquire(path, mine, lock.uptime() + 120)
     lay_out(tmp_path, {"sandbox.json": old_lock(os.getpid(), "ended", socket.gethostname())})
     assert "has ended" in lock.acquire(path, mine, lock.uptime())
+
+
+@pytest.mark.parametrize(("holds", "running"), [("manager-1", True), ("worker-1", False), (None, False)])
+def test_a_namespace_that_was_recorded_without_its_boot_is_known_by_its_holders_mark(holds, running):
+    environment = {namespaces.MARK: f"/networks/default/{holds}"} if holds else {}
+    with subprocess.Popen(["/bin/cat"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment) as holder:
+        holder.stdin.write(b"started\n")
+        holder.stdin.flush()
+        holder.stdout.readline()
+        start = process_table.start_time(holder.pid)
+        host = netns_hosts.Host("manager-1", "managers", "10.213.0.1", holder.pid, start)
+        assert host.running is (running and process_table.has_proc())
 
 
 def test_root_keeps_a_former_folder_that_is_the_only_one_or_in_use(tmp_path):
