@@ -29,7 +29,7 @@ pytestmark = [
     pytest.mark.skipif(not container_worlds.usable(), reason=container_worlds.WHY_NOT or "needs control groups"),
 ]
 PATIENCE = 240.0  # seconds: only a worker that does something else takes them
-CTR = "ctr --namespace warren"
+CTR = f"{container_worlds.CTR} --namespace warren"
 ENDED = (
     "complete",
     "failed",

@@ -30,7 +30,8 @@ pytestmark = [
     pytest.mark.skipif(not usable(), reason="needs root on Linux, and network namespaces"),
     pytest.mark.skipif(not container_worlds.usable(), reason=container_worlds.WHY_NOT or "needs control groups"),
 ]
-CTR = "ctr --namespace warren"
+CTR = f"{container_worlds.CTR} --namespace warren"
+PULL = f"images pull --plain-http {container_worlds.IMAGE} >/dev/null 2>&1; echo $?"
 RUN = f"{CTR} run --detach --null-io {container_worlds.IMAGE}"
 
 
@@ -42,10 +43,10 @@ def verdicts(plays: Plays, *ids: str) -> list[str]:
 
 def test_what_runs_on_the_hosts_decides(plays: Plays, hosts: Hosts) -> None:
     # The image is pulled by somebody's container, which no run knows.
-    assert "done" in hosts.run("worker-1", f"{CTR} images pull --plain-http {container_worlds.IMAGE}")
+    assert hosts.run("worker-1", f"{CTR} {PULL}") == "0\n"
     assert hosts.run("worker-1", f"{RUN} nobodys") == ""
-    others = "ctr --namespace others"
-    assert "done" in hosts.run("worker-1", f"{others} images pull --plain-http {container_worlds.IMAGE}")
+    others = f"{container_worlds.CTR} --namespace others"
+    assert hosts.run("worker-1", f"{others} {PULL}") == "0\n"
     assert hosts.run("worker-1", f"{others} run --detach --null-io {container_worlds.IMAGE} strangers") == ""
 
     # An image that cannot be had before the load ends the run before anything is created.
