@@ -32,7 +32,7 @@ def released(tmp_path_factory):
 def start(released, playbook, variables, *arguments, **environment):
     inherited = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "PYTHONPATH"))}
     argv = [
-        Path(sys.executable).with_name("ansible-playbook"),
+        str(Path(sys.executable).with_name("ansible-playbook")),
         f"playbooks/{playbook}.yml",
         "-e",
         json.dumps(variables),
@@ -93,7 +93,7 @@ def test_cleanup_stops_the_sandbox_of_a_killed_run_in_the_default_folder(release
 def test_a_cluster_on_hosts_is_found_in_their_former_default_folder(released, tmp_path):
     logins = {"manager-2": Login(variables={"ansible_user": "root", "ansible_become": False})}
     with made(tmp_path, dict.fromkeys(["manager-1", "manager-2"], "managers"), logins) as hosts:
-        settings = {"warren_load_binary": str(hosts.program()), "warren_load_workers": 2}
+        settings: dict = {"warren_load_binary": str(hosts.program()), "warren_load_workers": 2}
         state = {"XDG_STATE_HOME": str(tmp_path / "state")}
 
         def left(name):

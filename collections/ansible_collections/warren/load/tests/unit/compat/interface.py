@@ -33,7 +33,7 @@ NAME = "warren.load"
 PACKAGE = f"ansible_collections.{NAME}"
 PLUGIN_KINDS = ("action", "callback", "connection", "doc_fragments", "filter", "inventory", "lookup", "modules", "test")
 # The lookups that return a dictionary: the settings and options with which they return the most keys.
-LOOKUPS = {
+LOOKUPS: dict[str, tuple[dict, dict]] = {
     "cluster": ({"warren_load_sandbox": True, "warren_load_fault_target": "leader"}, {}),
     "hosts": ({"warren_load_provider": "netns"}, {}),
     "cloud_hosts": ({"warren_load_provider": "hetzner"}, {"machines": [], "refused": "no"}),
@@ -223,8 +223,8 @@ class Checkout:
 def _documentation(path, section):
     sections = {}
     for node in ast.walk(ast.parse(path.read_text())):
-        if isinstance(node, ast.Assign) and getattr(node.targets[0], "id", "") in (section, "RETURN"):
-            sections[node.targets[0].id] = load_yaml(node.value.value)
+        if isinstance(node, ast.Assign) and (name := getattr(node.targets[0], "id", "")) in (section, "RETURN"):
+            sections[name] = load_yaml(ast.literal_eval(node.value))
     return sections
 
 

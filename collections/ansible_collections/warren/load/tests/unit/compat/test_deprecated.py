@@ -13,6 +13,7 @@ import os
 import subprocess
 import sys
 import zlib
+from contextlib import nullcontext
 from pathlib import Path
 from unittest.mock import Mock
 
@@ -56,7 +57,7 @@ def phase(run, tmp_path, monkeypatch):
         return DoubleCluster()
 
     monkeypatch.setattr(wiring, "connect", connect)
-    monkeypatch.setattr(wiring, "renewing", lambda *_cluster: wiring.nullcontext())
+    monkeypatch.setattr(wiring, "renewing", lambda *_cluster: nullcontext())
     managers = [{"name": "manager-1", "api_address": "127.0.0.1:1"}]
     given = {"run_id": RUN_ID, "work_dir": str(tmp_path / "run"), "managers": managers, "clock_factor": 100}
     return lambda module, **options: run(module, **given, **options)
@@ -125,7 +126,7 @@ def test_deprecated_functions_do_what_they_did(tmp_path):
 
     digest = "ab" * 32
     assert (Secrets().out_of(digest, "sha256"), Secrets().out_of(digest)) == (digest, "(removed)")
-    assert lean_client.GOAWAY == http2.GOAWAY
+    assert lean_client.GOAWAY == http2.GOAWAY  # type: ignore[attr-defined]
 
 
 def test_fetch_takes_task_vars_by_position(tmp_path):
@@ -135,5 +136,5 @@ def test_fetch_takes_task_vars_by_position(tmp_path):
 
     (tmp_path / "there").write_text("fetched")
     action = Mock(_connection=Host(), _low_level_execute_command=shell)
-    fetching.fetch(action, str(tmp_path / "there"), tmp_path / "here", {"inventory_hostname": "manager-1"})
+    fetching.fetch(action, str(tmp_path / "there"), tmp_path / "here", {})  # type: ignore[arg-type]
     assert (tmp_path / "here").read_text() == "fetched"

@@ -138,7 +138,7 @@ def case_names(objectives, scenario, measurements=None):
         "plan": {},
         "findings": [],
     }
-    names = {}
+    names: dict[str, list[str]] = {}
     for case in junit.document_cases(json.loads(results.encode(results.assemble(options)))):
         names.setdefault(case.classname, []).append(case.name)
     return names

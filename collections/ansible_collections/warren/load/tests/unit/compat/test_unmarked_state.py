@@ -218,7 +218,7 @@ def test_a_host_names_the_clusters_that_stay_in_the_former_folder(tmp_path):
     ],
 )
 def test_each_host_uses_the_folder_that_it_has(host, settings, folder):
-    host_vars = {
+    host_vars: dict[str, dict] = {
         "old": {"ansible_user": "root", "cluster_login": {"former_clusters": ["c"]}},
         "new": {"ansible_user": "root", "cluster_login": {"former_clusters": ["other"]}},
         **{name: {"ansible_connection": "warren.load.netns"} for name in ("old-netns", "new-netns")},
