@@ -85,7 +85,7 @@ def test_what_runs_on_the_hosts_decides(plays: Plays, hosts: Hosts) -> None:
     assert "Earlier runs left 4 running and 0 stopped containers; 0 remain." in said
     assert "These containers belong to no service and no known run: nobodys running. They are being removed." in said
     assert hosts.run("worker-1", f"{CTR} containers list --quiet") == ""
-    assert re.findall(r"-id (\S+)", hosts.run("worker-1", "ps -C containerd-shim -o args")) == ["strangers"]
+    assert re.findall(r"-id (\S+)", hosts.run("worker-1", "ps -ww -C containerd-shim -o args")) == ["strangers"]
 
 
 def test_what_runs_on_without_its_worker_or_its_containerd(hosts: Hosts, tmp_path: Path) -> None:
