@@ -17,6 +17,15 @@ description:
   - Private to the collection.
 requirements:
   - boto3
+extends_documentation_fragment:
+  - warren.load.attributes
+attributes:
+  check_mode:
+    description: Only reads, so it also runs in check mode.
+    support: full
+  diff_mode:
+    description: Changes nothing.
+    support: none
 options:
   region:
     description: The region.
@@ -50,6 +59,7 @@ capacity:
   description: Has the keys C(types), C(zones), C(subnets), C(quota), and C(running), the types that count against it.
   returned: success
   type: dict
+  sample: {types: {}, zones: [eu-central-1a], subnets: [], running: [], quota: {code: L-1216C47A, vcpus: 32}}
 """
 
 import typing as t

@@ -206,7 +206,11 @@ def test_aws_refuses_half_way_and_hosts_down_goes_on_past_errors(aws_cloud: tupl
     protected = account.instances()[0]["InstanceId"]
     account.ec2.modify_instance_attribute(InstanceId=protected, DisableApiTermination={"Value": True})
     ours = [{"ResourceType": "volume", "Tags": [{"Key": "warren-load-run", "Value": "cluster-1"}]}]
-    volume = account.ec2.create_volume(AvailabilityZone="eu-central-1a", Size=20, TagSpecifications=ours)["VolumeId"]
+    snapshot = account.ec2.describe_snapshots()["Snapshots"][0]["SnapshotId"]  # as for a root volume
+    made = account.ec2.create_volume(
+        AvailabilityZone="eu-central-1a", Size=20, SnapshotId=snapshot, TagSpecifications=ours
+    )
+    volume = made["VolumeId"]
     partly = cloud.follow("aws", "hosts-down")
     assert partly.returncode == 2
     assert "OperationNotPermitted" in partly.output
@@ -223,12 +227,9 @@ def test_aws_refuses_half_way_and_hosts_down_goes_on_past_errors(aws_cloud: tupl
     assert denied.returncode == 2
     assert "UnauthorizedOperation" in denied.output
     assert "Nothing of cluster-1 costs money any more." in denied.output
-    assert account.everything()["routes"] == before["routes"] + 1  # the VPC's main table
+    assert account.everything() - before == {"gateways": 1}
 
     account.denied = set()
-    account.ec2.delete_internet_gateway(
-        InternetGatewayId=account.ec2.describe_internet_gateways()["InternetGateways"][0]["InternetGatewayId"]
-    )
     assert cloud.follow("aws", "hosts-down").returncode == 0
     assert account.everything() == before
 
@@ -300,7 +301,9 @@ def test_hetzner_refuses_what_cannot_work_before_it_creates_anything(hetzner_clo
 
 @on_hetzner
 @pytest.mark.long
-def test_hetzner_waits_out_throttling_and_hosts_down_goes_on_past_errors(hetzner_cloud: tuple[Cloud, Hetzner]) -> None:
+def test_hetzner_waits_out_throttling_and_hosts_down_goes_on_past_errors(
+    hetzner_cloud: tuple[Cloud, Hetzner], monkeypatch: pytest.MonkeyPatch
+) -> None:
     cloud, api = hetzner_cloud
 
     def throttle_first_attempt(request: str) -> None:
@@ -325,9 +328,18 @@ def test_hetzner_waits_out_throttling_and_hosts_down_goes_on_past_errors(hetzner
     partly = cloud.follow("hetzner", "hosts-down", hetzner_hosts_at_a_time=1)
     assert partly.returncode == 2
     assert "server is protected" in partly.output
+    assert "rate_limit_exceeded" not in partly.output
     assert "host manager-1 (cx23, running)" in partly.output.partition("Still costing money:")[2]
     assert counts(api) == {"servers": 1, "networks": 1, "firewalls": 1}
 
+    def make_then_throttle(asked: dict[str, Any]) -> dict[str, Any]:
+        """The server exists when its module fails."""
+        monkeypatch.undo()
+        made = api.make_servers(asked)
+        throttle_first_attempt(f"GET /v1/actions/{made['action']['id']}")
+        return made
+
+    monkeypatch.setattr(api, "make_servers", make_then_throttle)
     api.spend_request("refill")
     api.budget = 20
     paced = cloud.follow("hetzner", "hosts-up", workers=1)

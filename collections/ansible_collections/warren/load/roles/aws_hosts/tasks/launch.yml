@@ -1,6 +1,6 @@
 ---
 # One batch. The module backs off and retries while AWS throttles requests or lacks capacity.
-- name: Launch a batch of {{ aws_hosts_batch.role }}s
+- name: Launch a batch of {{ aws_hosts_batch.role ~ 's' }}
   amazon.aws.ec2_instance:
     count: "{{ aws_hosts_batch.count }}"
     name: "{{ aws_hosts_settings.resource }}-{{ aws_hosts_batch.role }}"

@@ -35,6 +35,21 @@
   register: aws_hosts_gateways_removed
   ignore_errors: true
 
+# An earlier attempt may have detached a gateway and then failed to delete it.
+- name: List the remaining internet gateways
+  amazon.aws.ec2_vpc_igw_info:
+    filters: "{{ aws_hosts_mine }}"
+  register: aws_hosts_gateways
+  ignore_errors: true
+
+- name: Remove detached internet gateways
+  amazon.aws.ec2_vpc_igw:
+    internet_gateway_id: "{{ item }}"
+    state: absent
+  loop: "{{ aws_hosts_gateways.internet_gateways | default([]) | rejectattr('attachments') | map(attribute='internet_gateway_id') | list }}"
+  register: aws_hosts_detached_removed
+  ignore_errors: true
+
 - name: Remove the route table
   amazon.aws.ec2_vpc_route_table:
     vpc_id: "{{ item }}"

@@ -14,7 +14,7 @@
     hetzner_hosts_hourly: "{{ hetzner_hosts_rate.ratelimit_limit | default(3600) | int }}"
     hetzner_hosts_short: >-
       {{ [hetzner_hosts_requests | int, hetzner_hosts_hourly] | min - hetzner_hosts_rate.ratelimit_remaining | default(hetzner_hosts_hourly) | int }}
-    hetzner_hosts_wait: "{{ (hetzner_hosts_short * 3600 / hetzner_hosts_hourly) | round(0, 'ceil') | int }}"
+    hetzner_hosts_wait: "{{ (hetzner_hosts_short | int * 3600 / hetzner_hosts_hourly | int(3600)) | round(0, 'ceil') | int }}"
   when: hetzner_hosts_short > 0
   block:
     - name: Announce the wait

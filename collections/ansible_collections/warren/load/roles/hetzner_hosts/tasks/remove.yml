@@ -77,9 +77,10 @@
     msg: "{{ hetzner_hosts_report.text }}"
   failed_when: not hetzner_hosts_report.complete
   vars:
+    hetzner_hosts_left_ids: "{{ hetzner_hosts_left.hcloud_server_info | default(hetzner_hosts_found.hcloud_server_info) | map(attribute='id') | list }}"
     hetzner_hosts_removal:
       results: >-
-        {{ ([] if hetzner_hosts_all_gone else hetzner_hosts_not_removed) + [hetzner_hosts_left, hetzner_hosts_key_removed,
-           hetzner_hosts_firewall_removed, hetzner_hosts_network_removed, hetzner_hosts_pins_removed] }}
+        {{ hetzner_hosts_not_removed | selectattr('item.item.id', 'in', hetzner_hosts_left_ids) | list
+           + [hetzner_hosts_left, hetzner_hosts_key_removed, hetzner_hosts_firewall_removed, hetzner_hosts_network_removed, hetzner_hosts_pins_removed] }}
     hetzner_hosts_report: >-
       {{ lookup('warren.load.cloud_hosts', machines=hetzner_hosts_left.hcloud_server_info | default(none), _removal=hetzner_hosts_removal)['_removal'] }}
