@@ -9,9 +9,9 @@ from __future__ import annotations
 import typing as t
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.plugin_utils import pending_junit
-from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.places import results_home
+from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.report import pending_junit
+from ansible_collections.warren.load.plugins.plugin_utils.results.places import results_home
 
 SPEC: dict[str, dict[str, t.Any]] = {"results_dir": {"type": "path"}}
 

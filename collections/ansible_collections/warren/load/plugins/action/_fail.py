@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.plugin_utils import pending_junit
-from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.junit import MISSING
-from ansible_collections.warren.load.plugins.plugin_utils.redaction import known_to
+from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.report import pending_junit
+from ansible_collections.warren.load.plugins.plugin_utils.report.junit import MISSING
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import known_to
 
 SPEC: dict[str, dict[str, t.Any]] = {"msg": {"type": "str"}}
 

@@ -15,10 +15,10 @@ import typing as t
 import yaml
 from ansible.errors import AnsibleError
 
-from ansible_collections.warren.load.plugins.module_utils.objectives.units import clock
-from ansible_collections.warren.load.plugins.module_utils.phases.fitness import disk_needed
-from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.planning import replaced, room, room_held
+from ansible_collections.warren.load.plugins.module_utils.phases.preflight_checks import disk_needed
+from ansible_collections.warren.load.plugins.module_utils.units import clock
+from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.planning import replaced, room, room_held
 
 SPEC: dict[str, dict[str, t.Any]] = {
     "results_dir": {"type": "path", "required": True},

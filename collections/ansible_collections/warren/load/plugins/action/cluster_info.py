@@ -11,9 +11,9 @@ import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.warren.load.plugins.module_utils.phases.claim import Claim
-from ansible_collections.warren.load.plugins.plugin_utils.owners import find_ended
-from ansible_collections.warren.load.plugins.plugin_utils.progress import ReachingAction
+from ansible_collections.warren.load.plugins.module_utils.ownership.claim import Claim
+from ansible_collections.warren.load.plugins.plugin_utils.actions.owners import find_ended
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction
 
 
 class ActionModule(ReachingAction):

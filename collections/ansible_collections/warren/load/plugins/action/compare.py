@@ -9,11 +9,11 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.warren.load.plugins.plugin_utils.comparison import compare, markdown, screen_lines
-from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.places import results_home
-from ansible_collections.warren.load.plugins.plugin_utils.reports import shown
-from ansible_collections.warren.load.plugins.plugin_utils.results import (
+from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.report.comparison import compare, markdown, screen_lines
+from ansible_collections.warren.load.plugins.plugin_utils.report.reports import shown
+from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import (
     ResultsError,
     find_run,
     load,
@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import (
     whole,
     write,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.screen import show
+from ansible_collections.warren.load.plugins.plugin_utils.results.places import results_home
 
 SPEC: dict[str, dict[str, t.Any]] = {
     "base": {"type": "str", "default": "previous"},

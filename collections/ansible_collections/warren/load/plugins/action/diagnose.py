@@ -13,10 +13,16 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.diagnosis import Picture, diagnose, journals, text, unseen
-from ansible_collections.warren.load.plugins.plugin_utils.redaction import known_to
-from ansible_collections.warren.load.plugins.plugin_utils.results import plain
+from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.findings.diagnosis import (
+    Picture,
+    diagnose,
+    journals,
+    text,
+    unseen,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import plain
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import known_to
 
 
 class ActionModule(ControllerAction):

@@ -12,8 +12,8 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction, playbook_pid
 from ansible_collections.warren.load.plugins.plugin_utils.own_host import OwnHostAction
-from ansible_collections.warren.load.plugins.plugin_utils.progress import ReachingAction, playbook_pid
 
 
 class ActionModule(OwnHostAction, ReachingAction):

@@ -12,10 +12,15 @@ import typing as t
 
 from ansible.utils.display import Display
 
-from ansible_collections.warren.load.plugins.plugin_utils import lima_hosts, lima_records
-from ansible_collections.warren.load.plugins.plugin_utils.cluster_facts import Public, controller_state_dir
-from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.limactl import Limactl, LimactlError, find_limactl, home_of
+from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_hosts, lima_records
+from ansible_collections.warren.load.plugins.plugin_utils.hosts.limactl import (
+    Limactl,
+    LimactlError,
+    find_limactl,
+    home_of,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import Public, controller_state_dir
 
 SPEC: dict[str, dict[str, t.Any]] = {
     "state": {"type": "str", "choices": ["present", "absent", "listed"], "default": "present"},

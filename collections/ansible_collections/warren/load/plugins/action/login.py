@@ -12,8 +12,8 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node.state_folder import OF_ROOT
-from ansible_collections.warren.load.plugins.plugin_utils import former_state
-from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.settings import former_state
 
 MARK = "--warren.load--"
 HOME = "--warren.load.home--"

@@ -9,10 +9,10 @@ from __future__ import annotations
 import typing as t
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.junit import callback_writes
-from ansible_collections.warren.load.plugins.plugin_utils.places import results_home
-from ansible_collections.warren.load.plugins.plugin_utils.results import part_with_earlier
+from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.report.junit import callback_writes
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import part_with_earlier
+from ansible_collections.warren.load.plugins.plugin_utils.results.places import results_home
 
 SPEC: dict[str, dict[str, t.Any]] = {
     "results_dir": {"type": "path"},

@@ -14,15 +14,15 @@ from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import MARKS, SCALES, ObjectiveError
 from ansible_collections.warren.load.plugins.module_utils.scenarios import SCENARIOS
-from ansible_collections.warren.load.plugins.plugin_utils import unfinished
-from ansible_collections.warren.load.plugins.plugin_utils.banner import plan_lines, render
-from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.earlier_runs import with_containers
+from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import expiry
-from ansible_collections.warren.load.plugins.plugin_utils.planning import make_plan, plan_facts
-from ansible_collections.warren.load.plugins.plugin_utils.redaction import known_to
-from ansible_collections.warren.load.plugins.plugin_utils.results import plain, run_folder
-from ansible_collections.warren.load.plugins.plugin_utils.screen import show
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import plan_lines, render
+from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
+from ansible_collections.warren.load.plugins.plugin_utils.results import unfinished
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import plain, run_folder
+from ansible_collections.warren.load.plugins.plugin_utils.results.earlier_runs import with_containers
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import known_to
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.planning import make_plan, plan_facts
 
 SPEC: dict[str, dict[str, t.Any]] = {
     "run_id": {"type": "str", "required": True},

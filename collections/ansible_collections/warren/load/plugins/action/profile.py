@@ -13,9 +13,9 @@ from pathlib import Path
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.warren.load.plugins.plugin_utils import profiles
-from ansible_collections.warren.load.plugins.plugin_utils.fetching import fetch
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.fetching import fetch
 from ansible_collections.warren.load.plugins.plugin_utils.own_host import OwnHostAction
+from ansible_collections.warren.load.plugins.plugin_utils.profiles import summary as profiles
 
 
 class ActionModule(OwnHostAction):

@@ -10,11 +10,11 @@ import json
 import typing as t
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.plugin_utils import profiles
-from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.reports import shown
-from ansible_collections.warren.load.plugins.plugin_utils.results import write
-from ansible_collections.warren.load.plugins.plugin_utils.screen import show
+from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.profiles import summary as profiles
+from ansible_collections.warren.load.plugins.plugin_utils.report.reports import shown
+from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import write
 
 
 class ActionModule(ControllerAction):

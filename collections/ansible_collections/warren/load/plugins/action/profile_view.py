@@ -9,9 +9,9 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError
-from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.profile_views import VIEWS, Question, answer
-from ansible_collections.warren.load.plugins.plugin_utils.screen import show
+from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.profiles.profile_views import VIEWS, Question, answer
+from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
 
 SPEC: dict[str, dict[str, t.Any]] = {
     "file": {"type": "path", "default": ""},

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.node import programs
-from ansible_collections.warren.load.plugins.plugin_utils.delivery import DeliveringAction
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.delivery import DeliveringAction
 
 
 class ActionModule(DeliveringAction):

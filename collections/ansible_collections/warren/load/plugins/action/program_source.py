@@ -12,8 +12,8 @@ from urllib.request import getproxies_environment
 
 from ansible.module_utils.urls import open_url
 
-from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.program_sources import SourceError, find
+from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import SourceError, find
 
 PATIENCE = 60  # seconds for a server to answer
 

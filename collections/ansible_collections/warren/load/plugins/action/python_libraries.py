@@ -11,8 +11,8 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.node.state_folder import StateFolderError
-from ansible_collections.warren.load.plugins.plugin_utils import wheels
-from ansible_collections.warren.load.plugins.plugin_utils.delivery import DeliveringAction
+from ansible_collections.warren.load.plugins.plugin_utils.deploy import wheels
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.delivery import DeliveringAction
 
 SPEC: dict[str, dict[str, t.Any]] = {
     "requirements": {"type": "list", "elements": "str", "required": True},

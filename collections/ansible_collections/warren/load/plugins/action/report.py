@@ -18,13 +18,13 @@ from ansible.release import __version__ as ansible_version
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import MARKS
-from ansible_collections.warren.load.plugins.plugin_utils import pending_junit, reports, unfinished
-from ansible_collections.warren.load.plugins.plugin_utils.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.fetching import fetch
-from ansible_collections.warren.load.plugins.plugin_utils.junit import MISSING, callback_writes
-from ansible_collections.warren.load.plugins.plugin_utils.places import collection_version
-from ansible_collections.warren.load.plugins.plugin_utils.redaction import Secrets, known_to
-from ansible_collections.warren.load.plugins.plugin_utils.results import (
+from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.fetching import fetch
+from ansible_collections.warren.load.plugins.plugin_utils.report import pending_junit, reports
+from ansible_collections.warren.load.plugins.plugin_utils.report.junit import MISSING, callback_writes
+from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
+from ansible_collections.warren.load.plugins.plugin_utils.results import unfinished
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import (
     SAMPLES,
     ResultsError,
     assemble,
@@ -37,7 +37,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import (
     whole,
     write,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.screen import show
+from ansible_collections.warren.load.plugins.plugin_utils.results.places import collection_version
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, known_to
 
 SPEC: dict[str, dict[str, t.Any]] = {
     "run": {"type": "dict", "required": True},

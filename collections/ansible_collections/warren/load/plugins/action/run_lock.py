@@ -10,9 +10,9 @@ import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ansible_collections.warren.load.plugins.plugin_utils.actions.owners import is_dead, owner
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction, playbook_pid
 from ansible_collections.warren.load.plugins.plugin_utils.own_host import OwnHostAction
-from ansible_collections.warren.load.plugins.plugin_utils.owners import is_dead, owner
-from ansible_collections.warren.load.plugins.plugin_utils.progress import ReachingAction, playbook_pid
 
 
 class ActionModule(OwnHostAction, ReachingAction):

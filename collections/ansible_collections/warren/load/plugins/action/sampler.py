@@ -12,7 +12,7 @@ from pathlib import Path
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.warren.load.plugins.plugin_utils.fetching import fetch
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.fetching import fetch
 from ansible_collections.warren.load.plugins.plugin_utils.own_host import OwnHostAction
 
 

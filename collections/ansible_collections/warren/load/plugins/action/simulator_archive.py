@@ -10,9 +10,9 @@ import base64
 import typing as t
 import zlib
 
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.simulator_archive import build
 from ansible_collections.warren.load.plugins.plugin_utils.own_host import OwnHostAction
-from ansible_collections.warren.load.plugins.plugin_utils.progress import ReachingAction
-from ansible_collections.warren.load.plugins.plugin_utils.simulator_archive import build
 
 
 class ActionModule(OwnHostAction, ReachingAction):

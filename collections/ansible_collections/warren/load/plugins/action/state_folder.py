@@ -6,8 +6,8 @@
 
 from __future__ import annotations
 
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction
 from ansible_collections.warren.load.plugins.plugin_utils.own_host import OwnHostAction
-from ansible_collections.warren.load.plugins.plugin_utils.progress import ReachingAction
 
 
 class ActionModule(OwnHostAction, ReachingAction):

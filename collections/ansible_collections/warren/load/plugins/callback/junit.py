@@ -66,9 +66,9 @@ from ansible.plugins.callback import CallbackBase
 from ansible.template import Templar
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.plugin_utils.delegation import host_of
-from ansible_collections.warren.load.plugins.plugin_utils.files import write_whole
-from ansible_collections.warren.load.plugins.plugin_utils.junit import (
+from ansible_collections.warren.load.plugins.module_utils.files import write_whole
+from ansible_collections.warren.load.plugins.plugin_utils.actions.delegation import host_of
+from ansible_collections.warren.load.plugins.plugin_utils.report.junit import (
     HOSTS,
     MISSING,
     PHASES,
@@ -82,9 +82,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.junit import (
     suite_name,
     suite_properties,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.places import results_home
-from ansible_collections.warren.load.plugins.plugin_utils.redaction import Gathered
-from ansible_collections.warren.load.plugins.plugin_utils.results import ResultsError, load
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError, load
+from ansible_collections.warren.load.plugins.plugin_utils.results.places import results_home
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Gathered
 
 PHASE_OF = {
     "beforehand": "preflight",

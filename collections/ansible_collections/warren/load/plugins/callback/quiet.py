@@ -70,8 +70,8 @@ from ansible.errors import AnsibleError
 from ansible.plugins.callback.default import CallbackModule as Default
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.plugin_utils.delegation import host_of
-from ansible_collections.warren.load.plugins.plugin_utils.redaction import Gathered
+from ansible_collections.warren.load.plugins.plugin_utils.actions.delegation import host_of
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Gathered
 
 SAYING = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 # These have progress lines of their own, or run beside others that have.

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.plugin_utils.container_lives import measured
+from ansible_collections.warren.load.plugins.plugin_utils.results.container_lives import measured
 
 
 class FilterModule:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.plugin_utils.leaks import leaks
+from ansible_collections.warren.load.plugins.plugin_utils.results.leaks import leaks
 
 
 class FilterModule:

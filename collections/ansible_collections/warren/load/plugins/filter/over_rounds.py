@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.plugin_utils.rounds import over_rounds
+from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import over_rounds
 
 
 class FilterModule:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.plugin_utils.tested_hosts import tested_hosts
+from ansible_collections.warren.load.plugins.plugin_utils.results.tested_hosts import tested_hosts
 
 
 class FilterModule:

@@ -154,8 +154,8 @@ import typing as t
 from ansible.errors import AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructable
 
-from ansible_collections.warren.load.plugins.plugin_utils import lima_records as records
-from ansible_collections.warren.load.plugins.plugin_utils.limactl import (
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_records as records
+from ansible_collections.warren.load.plugins.plugin_utils.hosts.limactl import (
     Limactl,
     LimactlError,
     find_limactl,

@@ -75,9 +75,9 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.warren.load.plugins.plugin_utils import cloud_hosts, services_file
-from ansible_collections.warren.load.plugins.plugin_utils.hosts import failures, hetzner
-from ansible_collections.warren.load.plugins.plugin_utils.public_variables import public_variables
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import cloud_hosts, failures, hetzner
+from ansible_collections.warren.load.plugins.plugin_utils.settings import services_file
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
 
 def owner() -> str:

@@ -43,9 +43,9 @@ from collections.abc import Mapping
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.warren.load.plugins.module_utils.node import identity, state_folder
-from ansible_collections.warren.load.plugins.plugin_utils import cluster_facts, former_state, services_file
-from ansible_collections.warren.load.plugins.plugin_utils.places import COLLECTION, caller_folder, results_home
-from ansible_collections.warren.load.plugins.plugin_utils.public_variables import public_variables
+from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION, caller_folder, results_home
+from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts, former_state, services_file
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
 # What an inventory says of a host and no task changes. Asking Ansible for a host's variables takes 2 ms, and every host
 # asks for every other's.

@@ -41,10 +41,11 @@ from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
-from ansible_collections.warren.load.plugins.plugin_utils import former_state, host_facts
-from ansible_collections.warren.load.plugins.plugin_utils.cluster_facts import controller_state_dir
-from ansible_collections.warren.load.plugins.plugin_utils.host_keys import known_hosts_file, ssh_arguments
-from ansible_collections.warren.load.plugins.plugin_utils.public_variables import public_variables
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import host_facts
+from ansible_collections.warren.load.plugins.plugin_utils.hosts.host_keys import known_hosts_file, ssh_arguments
+from ansible_collections.warren.load.plugins.plugin_utils.settings import former_state
+from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import controller_state_dir
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
 
 class LookupModule(LookupBase):

@@ -38,8 +38,8 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.warren.load.plugins.plugin_utils import host_facts
-from ansible_collections.warren.load.plugins.plugin_utils.public_variables import public_variables
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import host_facts
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
 
 class LookupModule(LookupBase):

@@ -41,7 +41,7 @@ import typing as t
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.warren.load.plugins.plugin_utils.simulator_archive import build
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.simulator_archive import build
 
 
 class LookupModule(LookupBase):

@@ -93,7 +93,7 @@ retries:
 """
 
 from ansible_collections.warren.load.plugins.module_utils.phases import audit_writes
-from ansible_collections.warren.load.plugins.module_utils.phases.wiring import run_phase
+from ansible_collections.warren.load.plugins.module_utils.phases.runner import run_phase
 
 
 def main() -> None:

@@ -136,7 +136,7 @@ retries:
 """
 
 from ansible_collections.warren.load.plugins.module_utils.phases import await_containers
-from ansible_collections.warren.load.plugins.module_utils.phases.wiring import Arguments, run_phase
+from ansible_collections.warren.load.plugins.module_utils.phases.runner import Arguments, run_phase
 
 ARGUMENTS: Arguments = {
     "expected": {"type": "int"},

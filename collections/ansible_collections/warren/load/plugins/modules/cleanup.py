@@ -154,7 +154,7 @@ retries:
 """
 
 from ansible_collections.warren.load.plugins.module_utils.phases import cleanup
-from ansible_collections.warren.load.plugins.module_utils.phases.wiring import Arguments, run_phase
+from ansible_collections.warren.load.plugins.module_utils.phases.runner import Arguments, run_phase
 
 ARGUMENTS: Arguments = {
     "run_id": {"type": "str", "required": False},

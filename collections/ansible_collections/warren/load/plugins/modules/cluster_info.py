@@ -227,7 +227,7 @@ containers:
 """
 
 from ansible_collections.warren.load.plugins.module_utils.phases import cluster_info
-from ansible_collections.warren.load.plugins.module_utils.phases.wiring import Arguments, run_query
+from ansible_collections.warren.load.plugins.module_utils.phases.runner import Arguments, run_query
 
 ARGUMENTS: Arguments = {
     "wait_for": {

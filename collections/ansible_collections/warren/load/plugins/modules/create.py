@@ -125,7 +125,7 @@ retries:
 """
 
 from ansible_collections.warren.load.plugins.module_utils.phases import create
-from ansible_collections.warren.load.plugins.module_utils.phases.wiring import Arguments, run_phase
+from ansible_collections.warren.load.plugins.module_utils.phases.runner import Arguments, run_phase
 
 ARGUMENTS: Arguments = {
     "services": {"type": "int", "required": True},

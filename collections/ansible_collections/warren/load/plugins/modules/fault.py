@@ -197,8 +197,9 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.warren.load.plugins.module_utils.node import fault_kinds, faults, identity, state_folder
-from ansible_collections.warren.load.plugins.module_utils.node.fault_kinds import Ask, FaultError
+from ansible_collections.warren.load.plugins.module_utils.faults import fault_kinds, watchdog
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import Ask, FaultError
+from ansible_collections.warren.load.plugins.module_utils.node import identity, state_folder
 
 ARGUMENTS: dict[str, t.Any] = {
     "state": {"type": "str", "choices": ["armed", "renewed", "undone", "queried"], "default": "armed"},
@@ -237,19 +238,19 @@ def refusal(params: dict[str, t.Any]) -> str:
     """Why the fault cannot be done here, other faults aside; empty where it can."""
     ask = ask_of(params)
     try:
-        faults.check(params["id"] or ask.kind, params["seconds"], params["lease"])
-        return faults.kind_of(ask.kind).refusal(ask) or ""
+        watchdog.check(params["id"] or ask.kind, params["seconds"], params["lease"])
+        return watchdog.kind_of(ask.kind).refusal(ask) or ""
     except FaultError as error:
         return str(error)
 
 
-def told(folder: str, found: list[faults.State]) -> list[dict[str, t.Any]]:
+def told(folder: str, found: list[watchdog.State]) -> list[dict[str, t.Any]]:
     """The faults as the task returns them."""
     return [
         {
             **{name: getattr(state, name) for name in SHOWN},
             "target": state.name,
-            "watched": faults.watchdog_runs(folder, state.id),
+            "watched": watchdog.watchdog_runs(folder, state.id),
         }
         for state in found
     ]
@@ -258,22 +259,22 @@ def told(folder: str, found: list[faults.State]) -> list[dict[str, t.Any]]:
 def run(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
     """Do what the task asks for. Raises FaultError."""
     folder, run_id, state = params["dir"], params["run_id"], params["state"]
-    found = faults.states(folder)
+    found = watchdog.states(folder)
     if state == "queried":
         if not params["kind"]:
             return {"changed": False, "faults": told(folder, found)}
-        reason = "" if params["together"] else faults.busy(folder) or ""
+        reason = "" if params["together"] else watchdog.busy(folder) or ""
         reason = reason or refusal(params)
         record = identity.running_record(params["pid_file"]) if params["pid_file"] else None
         pid = record.pid if record else 0
         return {"changed": False, "faults": told(folder, found), "possible": not reason, "reason": reason, "pid": pid}
     wanted = [one for one in found if one.going and run_id in (None, one.run_id)]
     if state == "renewed":
-        going = wanted if check_mode else faults.renew(folder, run_id)
+        going = wanted if check_mode else watchdog.renew(folder, run_id)
         return {"changed": bool(going), "faults": told(folder, going)}
     if state == "undone":
         wanted = [one for one in wanted if params["id"] in (None, one.id)]
-        undone = wanted if check_mode else faults.undo(folder, run_id, params["id"])
+        undone = wanted if check_mode else watchdog.undo(folder, run_id, params["id"])
         return {"changed": bool(undone), "faults": told(folder, undone)}
     if check_mode:
         refused = refusal(params)
@@ -282,7 +283,7 @@ def run(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
         return {"changed": True, "faults": []}
     ask = ask_of(params)
     how = {name: params[name] for name in ("seconds", "lease", "together")}
-    armed, done = faults.arm(folder, params["id"] or ask.kind, ask, run_id, **how)
+    armed, done = watchdog.arm(folder, params["id"] or ask.kind, ask, run_id, **how)
     return {"changed": done, "faults": told(folder, [armed])}
 
 

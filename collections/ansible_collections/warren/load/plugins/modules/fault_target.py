@@ -110,7 +110,7 @@ held:
 """
 
 from ansible_collections.warren.load.plugins.module_utils.phases import fault_target
-from ansible_collections.warren.load.plugins.module_utils.phases.wiring import Arguments, run_query
+from ansible_collections.warren.load.plugins.module_utils.phases.runner import Arguments, run_query
 
 ARGUMENTS: Arguments = {
     "role": {"type": "str", "choices": list(fault_target.ROLES), "required": True},

@@ -77,7 +77,8 @@ time:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.warren.load.plugins.module_utils.node import footprint, sampling
+from ansible_collections.warren.load.plugins.module_utils.node import footprint
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
 
 
 def main() -> None:

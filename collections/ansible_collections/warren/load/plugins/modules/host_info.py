@@ -142,7 +142,8 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.module_utils.node import host, sampling
+from ansible_collections.warren.load.plugins.module_utils.node import host
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
 
 ARGUMENTS: dict[str, t.Any] = {
     "name": {"type": "str", "required": True},

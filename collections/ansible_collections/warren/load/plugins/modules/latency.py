@@ -142,7 +142,7 @@ retries:
 """
 
 from ansible_collections.warren.load.plugins.module_utils.phases import latency
-from ansible_collections.warren.load.plugins.module_utils.phases.wiring import CALLS, Arguments, run_phase
+from ansible_collections.warren.load.plugins.module_utils.phases.runner import CALLS, Arguments, run_phase
 
 ARGUMENTS: Arguments = {
     **CALLS,

@@ -222,7 +222,7 @@ findings:
 """
 
 from ansible_collections.warren.load.plugins.module_utils.phases import preflight
-from ansible_collections.warren.load.plugins.module_utils.phases.wiring import Arguments, run_query
+from ansible_collections.warren.load.plugins.module_utils.phases.runner import Arguments, run_query
 
 ARGUMENTS: Arguments = {
     "run_id": {"type": "str"},

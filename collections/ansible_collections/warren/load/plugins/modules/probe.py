@@ -131,7 +131,7 @@ retries:
 """
 
 from ansible_collections.warren.load.plugins.module_utils.phases import probe
-from ansible_collections.warren.load.plugins.module_utils.phases.wiring import Arguments, run_phase
+from ansible_collections.warren.load.plugins.module_utils.phases.runner import Arguments, run_phase
 
 ARGUMENTS: Arguments = {
     "seconds": {"type": "float", "required": True},

@@ -131,7 +131,9 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.warren.load.plugins.module_utils.node import profiler, sampling, state_folder, supervision
+from ansible_collections.warren.load.plugins.module_utils.node import state_folder, supervision
+from ansible_collections.warren.load.plugins.module_utils.node.profiler import profiler
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
 
 ARGUMENTS: dict[str, t.Any] = {
     "state": {"type": "str", "choices": ["taken", "started", "load", "settled", "stopped"], "default": "taken"},

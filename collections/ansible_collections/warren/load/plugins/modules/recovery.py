@@ -115,7 +115,7 @@ retries:
 """
 
 from ansible_collections.warren.load.plugins.module_utils.phases import recovery
-from ansible_collections.warren.load.plugins.module_utils.phases.wiring import Arguments, run_phase
+from ansible_collections.warren.load.plugins.module_utils.phases.runner import Arguments, run_phase
 
 ARGUMENTS: Arguments = {
     "beside": {"type": "path", "required": True},

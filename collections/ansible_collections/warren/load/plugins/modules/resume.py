@@ -86,8 +86,8 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.resuming import resumed
-from ansible_collections.warren.load.plugins.module_utils.node import lock as locks
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
+from ansible_collections.warren.load.plugins.module_utils.ownership import lock as locks
 from ansible_collections.warren.load.plugins.module_utils.phases.create import Options
 
 PATIENCE = 15.0  # seconds for an engine to notice that its lease is gone

@@ -101,8 +101,8 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.warren.load.plugins.module_utils.node import lock as locks
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
+from ansible_collections.warren.load.plugins.module_utils.ownership import lock as locks
 
 ARGUMENTS: dict[str, t.Any] = {
     "path": {"type": "path", "required": True},

@@ -247,13 +247,8 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.warren.load.plugins.module_utils.node import (
-    identity,
-    sampler,
-    sampling,
-    state_folder,
-    supervision,
-)
+from ansible_collections.warren.load.plugins.module_utils.node import identity, state_folder, supervision
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampler, sampling
 
 ARGUMENTS: dict[str, t.Any] = {
     "state": {"type": "str", "choices": ["started", "stopped"], "default": "started"},

@@ -28,7 +28,8 @@ import typing as t
 import urllib.request
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.module_utils.node import profiling, sampling
+from ansible_collections.warren.load.plugins.module_utils.node.profiler import profiling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
 from ansible_collections.warren.load.plugins.module_utils.pprof.reading import parse
 from ansible_collections.warren.load.plugins.module_utils.pprof.sampling import growth, leaks, live, smallest
 from ansible_collections.warren.load.tests.benchmark.playbooks import machine

@@ -26,11 +26,11 @@ import yaml
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
-from ansible_collections.warren.load.plugins.plugin_utils import reports
-from ansible_collections.warren.load.plugins.plugin_utils.banner import render
-from ansible_collections.warren.load.plugins.plugin_utils.comparison import compare, markdown, screen_lines
-from ansible_collections.warren.load.plugins.plugin_utils.redaction import Secrets
-from ansible_collections.warren.load.plugins.plugin_utils.results import assemble, cleared, encode, load, write
+from ansible_collections.warren.load.plugins.plugin_utils.report import reports
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
+from ansible_collections.warren.load.plugins.plugin_utils.report.comparison import compare, markdown, screen_lines
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble, cleared, encode, load, write
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets
 
 COLLECTION = Path(__file__).parents[2]
 FIXTURE = COLLECTION / "tests/unit/plugins/plugin_utils/fixtures/measurements-large-failed.json"

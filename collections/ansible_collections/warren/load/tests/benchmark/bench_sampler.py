@@ -22,8 +22,8 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[5]))  # the folder that holds ansible_collections
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
-from ansible_collections.warren.load.plugins.module_utils.node import sampler
-from ansible_collections.warren.load.plugins.module_utils.node.sampling import Target
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampler
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Target
 from ansible_collections.warren.load.tests.support.worlds import Program, World, real, simulator
 
 CPU_PERCENT, MEMORY_MB = 1.0, 40.0

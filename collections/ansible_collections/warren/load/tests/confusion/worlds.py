@@ -21,22 +21,21 @@ from pathlib import Path
 import yaml
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import SCHEDULER_TICK
-from ansible_collections.warren.load.plugins.module_utils.engine import audit as generator_audit
-from ansible_collections.warren.load.plugins.module_utils.engine import write_audit
+from ansible_collections.warren.load.plugins.module_utils.engine import generator_audit, write_audit
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import MEGABYTE, Series, row_of
-from ansible_collections.warren.load.plugins.module_utils.node.sampling import Target
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import MEGABYTE, Series, row_of
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Target
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import Row, load_rows
 from ansible_collections.warren.load.plugins.module_utils.phases.await_report import by_ticks
 from ansible_collections.warren.load.plugins.module_utils.phases.calling import of_plan, shortfall
 from ansible_collections.warren.load.plugins.module_utils.phases.latency import Options
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import rate_number, summary
-from ansible_collections.warren.load.plugins.plugin_utils.cluster_facts import SCALES, Public, latency_plan
-from ansible_collections.warren.load.plugins.plugin_utils.findings import find
-from ansible_collections.warren.load.plugins.plugin_utils.leaks import leaks
-from ansible_collections.warren.load.plugins.plugin_utils.sampled import merged
+from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
+from ansible_collections.warren.load.plugins.plugin_utils.results.leaks import leaks
+from ansible_collections.warren.load.plugins.plugin_utils.results.sampled import merged
+from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import SCALES, Public, latency_plan
 
 OBJECTIVES = Path(__file__).parents[2] / "roles/load/files/objectives.yml"
 RUN_ID = "20260101-000000-0000"

@@ -22,9 +22,9 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.warren.load.plugins.plugin_utils import lima_records as records
-from ansible_collections.warren.load.plugins.plugin_utils.lima_hosts import Change, Maker, Notes, Wanted
-from ansible_collections.warren.load.plugins.plugin_utils.limactl import Limactl, LimactlError
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_records as records
+from ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_hosts import Change, Maker, Notes, Wanted
+from ansible_collections.warren.load.plugins.plugin_utils.hosts.limactl import Limactl, LimactlError
 from ansible_collections.warren.load.tests.support import documented
 
 COLLECTION = Path(__file__).resolve().parents[2]

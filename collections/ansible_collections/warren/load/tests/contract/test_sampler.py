@@ -11,13 +11,8 @@ import typing as t
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import (
-    log_lines,
-    metrics_page,
-    process_table,
-    sampler,
-    sampling,
-)
+from ansible_collections.warren.load.plugins.module_utils.node import process_table
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import log_lines, metrics_page, sampler, sampling
 from ansible_collections.warren.load.tests.support.worlds import World
 
 if t.TYPE_CHECKING:

@@ -28,13 +28,18 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Warr
 from ansible_collections.warren.load.plugins.module_utils.api.lean_client import LeanClient
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine import journal, write_audit
-from ansible_collections.warren.load.plugins.module_utils.node import containerd, footprint, log_lines, metrics_page
+from ansible_collections.warren.load.plugins.module_utils.node import containerd, footprint
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import log_lines, metrics_page
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError, load_rows
-from ansible_collections.warren.load.plugins.module_utils.phases import claims, container_ids, observing
+from ansible_collections.warren.load.plugins.module_utils.ownership import claims
+from ansible_collections.warren.load.plugins.module_utils.phases import container_ids, observing
 from ansible_collections.warren.load.plugins.module_utils.pprof import flame, reading
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError, Sample
-from ansible_collections.warren.load.plugins.plugin_utils import lima_records, profile_views, reports, results
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_records
+from ansible_collections.warren.load.plugins.plugin_utils.profiles import profile_views
+from ansible_collections.warren.load.plugins.plugin_utils.report import reports
+from ansible_collections.warren.load.plugins.plugin_utils.results import document as results
 from ansible_collections.warren.load.tests.support import image_archives
 from ansible_collections.warren.load.tests.unit.fixtures.pprof import made
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.record import HERE as PROFILES

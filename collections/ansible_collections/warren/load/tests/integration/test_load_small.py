@@ -18,7 +18,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import lock, ports
+from ansible_collections.warren.load.plugins.module_utils.node import ports
+from ansible_collections.warren.load.plugins.module_utils.ownership import lock
 
 from .conftest import Sandbox, new_sandbox
 

@@ -26,9 +26,10 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
-from ansible_collections.warren.load.plugins.module_utils.node import lock, state_folder
+from ansible_collections.warren.load.plugins.module_utils.node import state_folder
+from ansible_collections.warren.load.plugins.module_utils.ownership import lock
 from ansible_collections.warren.load.plugins.module_utils.phases import preflight
-from ansible_collections.warren.load.plugins.module_utils.phases.wiring import connect, sentence
+from ansible_collections.warren.load.plugins.module_utils.phases.runner import connect, sentence
 from ansible_collections.warren.load.tests.support.worlds import Program, World, real, simulator
 
 from .conftest import Sandbox

@@ -26,7 +26,7 @@ from pathlib import Path
 import pytest
 from ansible.module_utils.compat.version import LooseVersion
 
-from ansible_collections.warren.load.plugins.plugin_utils.cloud_hosts import CLOUDS, collection_version
+from ansible_collections.warren.load.plugins.plugin_utils.hosts.cloud_hosts import CLOUDS, collection_version
 
 from . import documented
 from .worlds import COLLECTION

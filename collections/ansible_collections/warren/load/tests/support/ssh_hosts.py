@@ -32,7 +32,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
-from ansible_collections.warren.load.plugins.plugin_utils import simulator_archive
+from ansible_collections.warren.load.plugins.plugin_utils.deploy import simulator_archive
 
 from . import netns
 from .plays import ROOT, eventually

@@ -20,15 +20,9 @@ from typing import Any
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
-from ansible_collections.warren.load.plugins.module_utils.node import (
-    commands,
-    containerd,
-    host,
-    log_lines,
-    metrics_page,
-    process_table,
-    sampling,
-)
+
+from . import commands, containerd, host, process_table
+from .sampler import log_lines, metrics_page, sampling
 
 LOOK = 0.5  # seconds over which CPU is measured
 PATIENCE = 3.0  # seconds for a process's own page

@@ -14,16 +14,11 @@ import struct
 import time
 from typing import Any, NamedTuple
 
-from ansible_collections.warren.load.plugins.module_utils.node import (
-    commands,
-    containerd,
-    containers,
-    metrics_page,
-    process_table,
-    profiling,
-    sampling,
-)
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
+
+from . import commands, containerd, containers, process_table
+from .profiler import profiling
+from .sampler import metrics_page, sampling
 
 PATIENCE = 15.0  # seconds for a page: the heap's comes after a collection of garbage
 LARGEST = 128 << 20  # bytes of a page: a finely sampled heap has many, and what is asked for comes last

@@ -50,9 +50,16 @@ import math
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import samples_to_bound
+from ansible_collections.warren.load.plugins.module_utils.units import (
+    convert,
+    dimension,
+    many,
+    number,
+    quantity,
+    singular,
+)
 
 from .rows import Row, search
-from .units import convert, dimension, many, number, quantity, singular
 
 LEVELS = ("target", "acceptable", "missed", "critical")
 """From best to worst."""

@@ -46,9 +46,9 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.scenarios import SCENARIOS
+from ansible_collections.warren.load.plugins.module_utils.units import UNITS, dimension
 
-from .shape import Each, Fields, Items, Leaf, UnknownPath, shape_of
-from .units import UNITS, dimension
+from .measurement_schema import Each, Fields, Items, Leaf, UnknownPath, shape_of
 
 try:
     import jmespath

@@ -14,8 +14,8 @@ from collections import Counter, defaultdict
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
 from ansible_collections.warren.load.plugins.module_utils.engine import journal, samples
-from ansible_collections.warren.load.plugins.module_utils.objectives.units import many
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, censored, number, summary
+from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from .await_report import by_looks, by_ticks, missing, scheduler_ticks, ticks
 from .observing import Observer, check_positive, check_run_id, is_running, nanoseconds, ready_workers

@@ -15,7 +15,7 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, SCHEDULER_TICK
-from ansible_collections.warren.load.plugins.module_utils.objectives.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from .observing import is_running, nanoseconds, ready_workers
 

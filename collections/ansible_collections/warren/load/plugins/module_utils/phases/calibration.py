@@ -17,8 +17,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Warr
 from ansible_collections.warren.load.plugins.module_utils.api.lean_client import LeanClient
 from ansible_collections.warren.load.plugins.module_utils.engine import null_server
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, schedule
-from ansible_collections.warren.load.plugins.module_utils.engine.audit import Audit
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import open_loop
+from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import collected
 from ansible_collections.warren.load.plugins.module_utils.node.standalone import source
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary

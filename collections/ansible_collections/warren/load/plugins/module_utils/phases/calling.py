@@ -24,7 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import r
 from ansible_collections.warren.load.plugins.module_utils.api.timers import cycles_seen, periods
 from ansible_collections.warren.load.plugins.module_utils.engine import calls as engine
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, lasting, parts
-from ansible_collections.warren.load.plugins.module_utils.engine.audit import Stalls
+from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Stalls
 from ansible_collections.warren.load.plugins.module_utils.stats import stalls as server_stalls
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import censored, number, summary
 

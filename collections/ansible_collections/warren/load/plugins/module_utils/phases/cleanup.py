@@ -25,10 +25,10 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import c
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.node import supervision
-from ansible_collections.warren.load.plugins.module_utils.objectives.units import many
+from ansible_collections.warren.load.plugins.module_utils.ownership.claims import release, renewing
+from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
-from .claims import release, renewing
 from .container_ids import Roll, of_run
 from .observing import Observer, check_positive, check_run_id, is_running
 from .record_watch import Changes, of_journal

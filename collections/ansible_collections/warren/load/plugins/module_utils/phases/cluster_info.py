@@ -19,8 +19,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     is_transient,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import claiming_run, run_id_of
+from ansible_collections.warren.load.plugins.module_utils.ownership.claims import claims_among, leaders_time
 
-from .claims import claims_among, leaders_time
 from .observing import Observer, by_run, check_positive, foreign, nanoseconds, ready_workers
 from .record_watch import ENDED
 from .retries import Query, Retries

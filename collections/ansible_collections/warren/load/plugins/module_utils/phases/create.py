@@ -14,13 +14,13 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import service_name
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
-from ansible_collections.warren.load.plugins.module_utils.engine.audit import Audit
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import (
     CUT_OFF,
     closed_loop,
     describe_by_type,
     open_loop,
 )
+from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import lines
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, rate_number, summary
 

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
-from ansible_collections.warren.load.plugins.module_utils.node.fault_kinds import FATAL, SILENCING
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, SILENCING
 
 from . import cluster_info
 from .recovery import LOAD_OVER

@@ -11,8 +11,8 @@ import time
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import lasting, schedule
-from ansible_collections.warren.load.plugins.module_utils.engine.audit import Audit
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import closed_loop, open_loop
+from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import collected
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into
 

@@ -10,12 +10,12 @@ import dataclasses
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NoLeader, UnlistedLeader, Unreachable
+from ansible_collections.warren.load.plugins.module_utils.ownership.claim import Claim
+from ansible_collections.warren.load.plugins.module_utils.ownership.claims import Claimant
 
-from .claim import Claim
-from .claims import Claimant
 from .cluster_info import look
-from .fitness import Wanted, findings, leaderless, memory_needed, nobody, refusals
 from .observing import check_positive, check_run_id
+from .preflight_checks import Wanted, findings, leaderless, memory_needed, nobody, refusals
 from .retries import Query, Retries
 
 if t.TYPE_CHECKING:

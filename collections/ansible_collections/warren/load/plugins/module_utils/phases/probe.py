@@ -27,12 +27,12 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
 )
 from ansible_collections.warren.load.plugins.module_utils.api.lean_client import LeanClient
 from ansible_collections.warren.load.plugins.module_utils.engine import calls as engine
-from ansible_collections.warren.load.plugins.module_utils.engine.audit import Audit
+from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import collected
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into, lines
-from ansible_collections.warren.load.plugins.module_utils.objectives.units import many
 from ansible_collections.warren.load.plugins.module_utils.stats.outages import blindness, outages, resolution, terms
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
+from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from .calling import describe
 from .methods import requests

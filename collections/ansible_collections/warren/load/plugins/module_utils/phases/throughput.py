@@ -23,8 +23,8 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import SCHEDULER_TICK
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import lasting, mean_share, schedule
-from ansible_collections.warren.load.plugins.module_utils.engine.audit import Audit, Share
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording, closed_loop, merged, open_loop
+from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit, Share
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import collected
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, rate_number

@@ -15,7 +15,8 @@ import html
 import math
 import typing as t
 
-from ..objectives.units import number
+from ansible_collections.warren.load.plugins.module_utils.units import number
+
 from .profile import ProfileError
 from .sampling import changes
 from .views import origin, shortened

@@ -14,7 +14,8 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ..objectives.units import quantity
+from ansible_collections.warren.load.plugins.module_utils.units import quantity
+
 from . import expressions
 
 if t.TYPE_CHECKING:

@@ -18,7 +18,8 @@ import re
 import statistics
 import typing as t
 
-from ..objectives.units import many, number
+from ansible_collections.warren.load.plugins.module_utils.units import many, number
+
 from ..stats.slopes import slope
 from .profile import ValueType
 from .sampling import growth, leaks, live, smallest

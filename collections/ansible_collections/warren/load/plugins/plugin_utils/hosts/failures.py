@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ansible_collections.warren.load.plugins.plugin_utils.columns import clean
+from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clean
 
 from .provider import TAG, Facts, Provider, Row
 

@@ -14,15 +14,15 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node.programs import ANY, ProgramError, check_platform
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload
-from ansible_collections.warren.load.plugins.plugin_utils import services_file
-from ansible_collections.warren.load.plugins.plugin_utils.cluster_facts import CHOICES, SCALES, SIMULATOR
-from ansible_collections.warren.load.plugins.plugin_utils.program_sources import PLACE, is_url
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import PLACE, is_url
+from ansible_collections.warren.load.plugins.plugin_utils.settings import services_file
+from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import CHOICES, SCALES, SIMULATOR
 
 from .expiry import MARGIN, hours_needed
 from .provider import ROLES, Facts, Findings, MachineType, Provider, Row
 
 if t.TYPE_CHECKING:
-    from ansible_collections.warren.load.plugins.plugin_utils.cluster_facts import Public
+    from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import Public
 
 # Every build reports its version as "dev", and a Linux binary may not run on the controller. Its RPC names tell.
 RPC_NAMES = {"containers": b"WarrenAPI/ListContainers", "tasks": b"WarrenAPI/ListTasks"}

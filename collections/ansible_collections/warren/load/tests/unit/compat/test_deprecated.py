@@ -25,9 +25,10 @@ from ansible.module_utils.testing import patch_module_args
 from ansible_collections.warren.load.plugins.module_utils.api import http2, lean_client
 from ansible_collections.warren.load.plugins.module_utils.engine import arrivals, samples
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
-from ansible_collections.warren.load.plugins.module_utils.phases import wiring
+from ansible_collections.warren.load.plugins.module_utils.phases import runner
 from ansible_collections.warren.load.plugins.modules import latency, simulator_archive, throughput
-from ansible_collections.warren.load.plugins.plugin_utils import fetching, junit
+from ansible_collections.warren.load.plugins.plugin_utils.deploy import fetching
+from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.tests.unit.plugins.action.conftest import Host
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID, DoubleCluster
 
@@ -56,8 +57,8 @@ def phase(run, tmp_path, monkeypatch):
     async def connect(_params):
         return DoubleCluster()
 
-    monkeypatch.setattr(wiring, "connect", connect)
-    monkeypatch.setattr(wiring, "renewing", lambda *_cluster: nullcontext())
+    monkeypatch.setattr(runner, "connect", connect)
+    monkeypatch.setattr(runner, "renewing", lambda *_cluster: nullcontext())
     managers = [{"name": "manager-1", "api_address": "127.0.0.1:1"}]
     given = {"run_id": RUN_ID, "work_dir": str(tmp_path / "run"), "managers": managers, "clock_factor": 100}
     return lambda module, **options: run(module, **given, **options)

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import copy
+import importlib
 
 import pytest
 
@@ -96,3 +97,10 @@ def test_a_redirected_package_takes_its_files_along():
 )
 def test_a_changed_signature_is_noticed(call, works):
     assert TODAY.missing("python module_utils.engine.arrivals", [call]) == ([] if works else [call])
+
+
+def test_a_plain_python_imports_moved_files_under_their_former_names():
+    redirects = TODAY.runtime["import_redirection"]
+    assert redirects
+    for former, route in redirects.items():
+        assert importlib.import_module(former) is importlib.import_module(route["redirect"])

@@ -19,11 +19,14 @@ import yaml
 from ansible_collections.warren.load.plugins.action import compare, render
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
-from ansible_collections.warren.load.plugins.module_utils.node import containerd, sampling
+from ansible_collections.warren.load.plugins.module_utils.node import containerd
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
 from ansible_collections.warren.load.plugins.module_utils.objectives import judging, merging, rows
-from ansible_collections.warren.load.plugins.module_utils.objectives.units import number
 from ansible_collections.warren.load.plugins.module_utils.phases import await_containers, calling, create, probe
-from ansible_collections.warren.load.plugins.plugin_utils import junit, outcome, results
+from ansible_collections.warren.load.plugins.module_utils.units import number
+from ansible_collections.warren.load.plugins.plugin_utils.report import junit
+from ansible_collections.warren.load.plugins.plugin_utils.results import document as results
+from ansible_collections.warren.load.plugins.plugin_utils.results import outcome
 from ansible_collections.warren.load.tests.support.results_rules import results_problems
 
 from .interface import RELEASED, RELEASES, ROOT

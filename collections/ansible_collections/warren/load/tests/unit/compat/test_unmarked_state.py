@@ -18,14 +18,14 @@ import zipfile
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import (
-    lock,
     namespaces,
     netns_hosts,
     process_table,
     state_folder,
     supervision,
 )
-from ansible_collections.warren.load.plugins.plugin_utils import cluster_facts, former_state
+from ansible_collections.warren.load.plugins.module_utils.ownership import lock
+from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts, former_state
 
 RUN = "20261123-120102-4f1a"
 

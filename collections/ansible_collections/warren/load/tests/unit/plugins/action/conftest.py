@@ -14,7 +14,7 @@ from unittest.mock import Mock
 import pytest
 from ansible.errors import AnsibleConnectionFailure
 
-from ansible_collections.warren.load.plugins.plugin_utils import screen
+from ansible_collections.warren.load.plugins.plugin_utils.report import screen
 
 
 class Host:

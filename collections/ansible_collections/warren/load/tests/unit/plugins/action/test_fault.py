@@ -13,7 +13,7 @@ from unittest.mock import Mock
 import pytest
 
 from ansible_collections.warren.load.plugins.action import fault
-from ansible_collections.warren.load.plugins.plugin_utils.progress import Ended
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import Ended
 
 
 @pytest.fixture

@@ -14,9 +14,9 @@ from unittest.mock import Mock
 import pytest
 
 from ansible_collections.warren.load.plugins.action import preflight
-from ansible_collections.warren.load.plugins.module_utils.phases.claim import SILENCE
-from ansible_collections.warren.load.plugins.plugin_utils import owners
-from ansible_collections.warren.load.plugins.plugin_utils.progress import Ended
+from ansible_collections.warren.load.plugins.module_utils.ownership.claim import SILENCE
+from ansible_collections.warren.load.plugins.plugin_utils.actions import owners
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import Ended
 
 
 @pytest.fixture

@@ -10,8 +10,8 @@ from unittest.mock import Mock
 import pytest
 
 from ansible_collections.warren.load.plugins.action import compare, render
-from ansible_collections.warren.load.plugins.plugin_utils import reports
-from ansible_collections.warren.load.plugins.plugin_utils.results import assemble, encode, point_latest
+from ansible_collections.warren.load.plugins.plugin_utils.report import reports
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble, encode, point_latest
 
 RUN = {"scale": "small", "services": 50, "replicas": 3}
 OPTIONS = {

@@ -16,7 +16,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.callback import junit
 from ansible_collections.warren.load.plugins.module_utils.scenarios import PHASES
-from ansible_collections.warren.load.plugins.plugin_utils.junit import report_output
+from ansible_collections.warren.load.plugins.plugin_utils.report.junit import report_output
 
 
 def result(action, data=None, *, name="a task", host="gen", uuid="1"):

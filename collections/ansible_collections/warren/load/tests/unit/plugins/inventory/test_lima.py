@@ -20,8 +20,8 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.warren.load.plugins.plugin_utils.lima_records import mac_address
-from ansible_collections.warren.load.plugins.plugin_utils.limactl import machine_id
+from ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_records import mac_address
+from ansible_collections.warren.load.plugins.plugin_utils.hosts.limactl import machine_id
 from ansible_collections.warren.load.tests.support import ansible_forks
 
 COLLECTION = Path(__file__).resolve().parents[4]

@@ -16,7 +16,7 @@ from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.node import profiling
+from ansible_collections.warren.load.plugins.module_utils.node.profiler import profiling
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError
 from ansible_collections.warren.load.plugins.module_utils.pprof.reading import parse
 

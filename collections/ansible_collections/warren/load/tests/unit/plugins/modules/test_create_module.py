@@ -11,7 +11,7 @@ from ansible.module_utils.testing import patch_module_args
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
-from ansible_collections.warren.load.plugins.module_utils.phases import wiring
+from ansible_collections.warren.load.plugins.module_utils.phases import runner
 from ansible_collections.warren.load.plugins.modules import create
 
 
@@ -21,7 +21,7 @@ def test_the_journal_holds_no_value_of_the_services_environment(tmp_path, capsys
     def unreachable(_params):
         raise Unreachable("connection refused")
 
-    monkeypatch.setattr(wiring, "connect", unreachable)
+    monkeypatch.setattr(runner, "connect", unreachable)
     kind = {
         "image": "shop:1",
         "replicas": 2,

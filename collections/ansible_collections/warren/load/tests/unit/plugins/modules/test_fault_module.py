@@ -10,7 +10,8 @@ import sys
 import pytest
 from ansible.module_utils.testing import patch_module_args
 
-from ansible_collections.warren.load.plugins.module_utils.node import faults, process_table, supervision
+from ansible_collections.warren.load.plugins.module_utils.faults import watchdog
+from ansible_collections.warren.load.plugins.module_utils.node import process_table, supervision
 from ansible_collections.warren.load.plugins.modules import fault
 
 pytestmark = pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
@@ -32,7 +33,7 @@ def run(tmp_path, capsys):
         return json.loads(capsys.readouterr().out)
 
     yield run
-    faults.undo(folder)
+    watchdog.undo(folder)
     supervision.stop(pid_file, 0.1)
 
 
@@ -67,13 +68,13 @@ def test_what_the_host_cannot_do_is_told_beforehand(run):
 
 
 def test_a_fault_that_is_too_long_is_told_beforehand(run, tmp_path):
-    long = {"kind": "pause", "seconds": faults.LONGEST + 1}
+    long = {"kind": "pause", "seconds": watchdog.LONGEST + 1}
     asked = run(state="queried", **long)
     assert asked["possible"] is False
     assert asked["reason"].startswith("seconds is 3601: a fault lasts more than 0 and at most 3600 s")
     assert run(run_id=RUN, _ansible_check_mode=True, **long)["msg"] == asked["reason"]
     assert run(run_id=RUN, **long)["msg"] == asked["reason"]
-    assert run(state="queried", kind="pause", seconds=faults.LONGEST)["possible"] is True
+    assert run(state="queried", kind="pause", seconds=watchdog.LONGEST)["possible"] is True
 
 
 def test_check_mode_does_nothing(run, tmp_path):

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.warren.load.plugins.plugin_utils.anatomy import STEPS, anatomy
+from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import STEPS, anatomy
 
 HOLLOW = {"marks": ["simulator", "hollow"]}
 

@@ -7,10 +7,10 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ansible_collections.warren.load.plugins.plugin_utils.banner import STYLES, banner, plan_lines, render
-from ansible_collections.warren.load.plugins.plugin_utils.columns import width
-from ansible_collections.warren.load.plugins.plugin_utils.reports import files
-from ansible_collections.warren.load.plugins.plugin_utils.results import assemble
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import STYLES, banner, plan_lines, render
+from ansible_collections.warren.load.plugins.plugin_utils.report.columns import width
+from ansible_collections.warren.load.plugins.plugin_utils.report.reports import files
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble
 
 
 def text_of(options):

@@ -15,10 +15,10 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.warren.load.plugins.plugin_utils import cloud_hosts, cluster_facts
-from ansible_collections.warren.load.plugins.plugin_utils.cluster_facts import Public
-from ansible_collections.warren.load.plugins.plugin_utils.hosts import aws, expiry
-from ansible_collections.warren.load.plugins.plugin_utils.public_variables import known
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import aws, cloud_hosts, expiry
+from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts
+from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import Public
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import known
 from ansible_collections.warren.load.tests.support import documented
 from ansible_collections.warren.load.tests.support.clouds import fake_warren
 

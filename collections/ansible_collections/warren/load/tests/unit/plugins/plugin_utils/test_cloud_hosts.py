@@ -13,9 +13,8 @@ import yaml
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.warren.load.plugins.plugin_utils import cloud_hosts
-from ansible_collections.warren.load.plugins.plugin_utils.cluster_facts import SHORT_NAMES, Public
-from ansible_collections.warren.load.plugins.plugin_utils.hosts import failures, hetzner
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import cloud_hosts, failures, hetzner
+from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import SHORT_NAMES, Public
 
 ROOT = Path(__file__).resolve().parents[8]
 NOW = dt.datetime(2026, 11, 23, 12, 0, tzinfo=dt.UTC)

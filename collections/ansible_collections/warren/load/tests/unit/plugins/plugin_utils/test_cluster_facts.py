@@ -14,7 +14,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.lookup.cluster import FOUND_ONCE, SETTLED
-from ansible_collections.warren.load.plugins.plugin_utils.cluster_facts import (
+from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import (
     SCALES,
     SHORT_NAMES,
     Public,

@@ -9,10 +9,15 @@ import re
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.phases.await_report import by_ticks
-from ansible_collections.warren.load.plugins.plugin_utils.banner import render
-from ansible_collections.warren.load.plugins.plugin_utils.columns import width
-from ansible_collections.warren.load.plugins.plugin_utils.comparison import CHANCE, compare, markdown, screen_lines
-from ansible_collections.warren.load.plugins.plugin_utils.results import assemble
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
+from ansible_collections.warren.load.plugins.plugin_utils.report.columns import width
+from ansible_collections.warren.load.plugins.plugin_utils.report.comparison import (
+    CHANCE,
+    compare,
+    markdown,
+    screen_lines,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.diagnosis import Picture, diagnose, text, unseen
+from ansible_collections.warren.load.plugins.plugin_utils.findings.diagnosis import Picture, diagnose, text, unseen
 
 
 def process(name: str, kind: str, **values: Any) -> dict[str, Any]:

@@ -8,7 +8,7 @@ import json
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.earlier_runs import with_containers
+from ansible_collections.warren.load.plugins.plugin_utils.results.earlier_runs import with_containers
 
 
 @pytest.fixture

@@ -22,10 +22,11 @@ from ansible_collections.warren.load.plugins.action import diagnose, evidence
 from ansible_collections.warren.load.plugins.module_utils.engine.status import Status
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, Secrets
 from ansible_collections.warren.load.plugins.module_utils.node import evidence as on_node
-from ansible_collections.warren.load.plugins.module_utils.node import log_lines, supervision
-from ansible_collections.warren.load.plugins.plugin_utils import reports
-from ansible_collections.warren.load.plugins.plugin_utils.comparison import compare, markdown
-from ansible_collections.warren.load.plugins.plugin_utils.results import assemble, cleared, encode, load
+from ansible_collections.warren.load.plugins.module_utils.node import supervision
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import log_lines
+from ansible_collections.warren.load.plugins.plugin_utils.report import reports
+from ansible_collections.warren.load.plugins.plugin_utils.report.comparison import compare, markdown
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble, cleared, encode, load
 from ansible_collections.warren.load.tests.support.secret_forms import DIGEST, FORMS, PACKED, SECRET
 
 VALUE = "vault: of/my+own&1"

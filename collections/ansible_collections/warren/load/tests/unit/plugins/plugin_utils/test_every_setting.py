@@ -11,9 +11,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils import cloud_hosts, cluster_facts, host_facts
-from ansible_collections.warren.load.plugins.plugin_utils.cluster_facts import Public
-from ansible_collections.warren.load.plugins.plugin_utils.public_variables import known
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import cloud_hosts, host_facts
+from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts
+from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import Public
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import known
 
 
 def names(text: str) -> list[str]:

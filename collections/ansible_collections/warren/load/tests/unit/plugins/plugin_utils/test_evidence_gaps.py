@@ -14,21 +14,14 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.warren.load.plugins.module_utils.node import (
-    footprint,
-    journal,
-    log_lines,
-    metrics_page,
-    process_table,
-    sampler,
-    sampling,
-)
+from ansible_collections.warren.load.plugins.module_utils.node import footprint, journald, process_table
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import log_lines, metrics_page, sampler, sampling
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
-from ansible_collections.warren.load.plugins.plugin_utils import container_lives, sampled
-from ansible_collections.warren.load.plugins.plugin_utils.findings import find
-from ansible_collections.warren.load.plugins.plugin_utils.leaks import leaks
+from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
+from ansible_collections.warren.load.plugins.plugin_utils.results import container_lives, sampled
+from ansible_collections.warren.load.plugins.plugin_utils.results.leaks import leaks
 
 from .test_container_lives import AWAITED, host, living, run
 from .test_leaks import moment, process, rounds
@@ -172,8 +165,8 @@ def test_a_log_line_that_may_hide_an_error(node, line):
     ("of_unit", "expected"),
     [
         ("echo '-- cursor: quoted'; echo '-- cursor: s=1'", "s=1"),
-        ("true", journal.START),
-        ('case "$*" in *--show-cursor*) exit 1 ;; esac', journal.START),  # as journalctl 252 does
+        ("true", journald.START),
+        ('case "$*" in *--show-cursor*) exit 1 ;; esac', journald.START),  # as journalctl 252 does
         ("exec sleep 60", ""),
         ("exit 1", ""),
         ("echo 'an entry without a cursor'", ""),
@@ -182,13 +175,13 @@ def test_a_log_line_that_may_hide_an_error(node, line):
 def test_a_failed_query_of_the_journal_is_not_an_empty_unit(tmp_path, monkeypatch, of_unit, expected):
     journalctl(tmp_path, monkeypatch, f'case "$*" in *--unit*) {of_unit} ;; *) echo "-- cursor: s=9" ;; esac')
     if "sleep" in of_unit:
-        monkeypatch.setattr(journal, "PATIENCE", 0.5)
-    assert journal.cursor(journal.OF_GUIDE) == expected
+        monkeypatch.setattr(journald, "PATIENCE", 0.5)
+    assert journald.cursor(journald.OF_GUIDE) == expected
 
 
 def test_a_journalctl_that_fails_midway_gives_no_counts(tmp_path, monkeypatch):
     journalctl(tmp_path, monkeypatch, "echo 'all is well'; exit 1")
-    assert log_lines.since(log_lines.Mark(journal.OF_GUIDE, [], "s=1")) is None
+    assert log_lines.since(log_lines.Mark(journald.OF_GUIDE, [], "s=1")) is None
 
 
 def journalctl(folder, monkeypatch, script):

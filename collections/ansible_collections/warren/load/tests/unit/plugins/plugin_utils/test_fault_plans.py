@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.cluster_facts import Public
-from ansible_collections.warren.load.plugins.plugin_utils.fault_plans import (
+from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import Public
+from ansible_collections.warren.load.plugins.plugin_utils.settings.fault_plans import (
     candidates,
     fault_plan,
     meaning,

@@ -11,8 +11,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils.scenarios import SCENARIOS
-from ansible_collections.warren.load.plugins.plugin_utils.findings import RULES, Evidence, find
-from ansible_collections.warren.load.plugins.plugin_utils.results import assemble
+from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import RULES, Evidence, find
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble
 
 
 def sentences(measurements=None, **rest):

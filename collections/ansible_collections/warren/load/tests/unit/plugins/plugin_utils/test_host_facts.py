@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.cluster_facts import SHORT_NAMES, Public
-from ansible_collections.warren.load.plugins.plugin_utils.host_facts import derive
+from ansible_collections.warren.load.plugins.plugin_utils.hosts.host_facts import derive
+from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import SHORT_NAMES, Public
 
 
 def hosts(**values: Any) -> dict[str, Any]:

@@ -10,7 +10,7 @@ import subprocess
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.host_keys import known_hosts_file, ssh_arguments
+from ansible_collections.warren.load.plugins.plugin_utils.hosts.host_keys import known_hosts_file, ssh_arguments
 
 
 def test_each_inventory_has_a_file_of_its_own() -> None:

@@ -9,7 +9,7 @@ import random
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.leaks import leaks
+from ansible_collections.warren.load.plugins.plugin_utils.results.leaks import leaks
 
 
 def settled(deleted=50, records=150, **more):

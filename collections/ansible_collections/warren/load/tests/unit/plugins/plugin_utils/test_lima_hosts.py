@@ -15,9 +15,15 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils import lima_hosts
-from ansible_collections.warren.load.plugins.plugin_utils.lima_hosts import Machine, Maker, Notes, Wanted, shortages
-from ansible_collections.warren.load.plugins.plugin_utils.limactl import Limactl, LimactlError
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_hosts
+from ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_hosts import (
+    Machine,
+    Maker,
+    Notes,
+    Wanted,
+    shortages,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.hosts.limactl import Limactl, LimactlError
 
 STUB = Path(__file__).resolve().parents[3] / "support/stub_limactl.py"
 DEFINITION = {"images": [{"location": "/srv/x.img"}], "cpus": 1, "memory": "1GiB", "disk": "8GiB", "plain": True}

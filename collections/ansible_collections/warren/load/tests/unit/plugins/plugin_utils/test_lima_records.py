@@ -14,7 +14,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.warren.load.plugins.plugin_utils import lima_records as records
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_records as records
 
 RECORDED = Path(__file__).resolve().parents[2] / "fixtures/limactl"
 VERSIONS = ("v1.0.7", "v1.2.2", "v2.0.3", "v2.2.0")

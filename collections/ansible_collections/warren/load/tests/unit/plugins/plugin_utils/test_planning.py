@@ -11,7 +11,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils.scenarios import SCENARIOS
-from ansible_collections.warren.load.plugins.plugin_utils.planning import (
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.planning import (
     durations,
     make_plan,
     plan_facts,

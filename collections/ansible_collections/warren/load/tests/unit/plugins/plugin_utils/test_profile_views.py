@@ -14,8 +14,8 @@ from ansible.template import Templar, trust_as_template
 
 from ansible_collections.warren.load.plugins.action import profile_view
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import Frame, Location, ProfileError, Sample
-from ansible_collections.warren.load.plugins.plugin_utils.banner import render
-from ansible_collections.warren.load.plugins.plugin_utils.profile_views import VIEWS, Question, answer
+from ansible_collections.warren.load.plugins.plugin_utils.profiles.profile_views import VIEWS, Question, answer
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.tests.unit.fixtures.pprof import made
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.record import HERE
 

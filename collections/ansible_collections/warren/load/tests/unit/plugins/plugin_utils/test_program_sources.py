@@ -16,8 +16,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils import program_sources
-from ansible_collections.warren.load.plugins.plugin_utils.program_sources import SourceError, find
+from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import SourceError, find
 
 CONTENT = b"#!/bin/sh\n"
 DIGEST = hashlib.sha256(CONTENT).hexdigest()

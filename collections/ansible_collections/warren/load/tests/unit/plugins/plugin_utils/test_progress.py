@@ -15,9 +15,10 @@ import pytest
 from ansible.errors import AnsibleConnectionFailure
 
 from ansible_collections.warren.load.plugins.action import cleanup
-from ansible_collections.warren.load.plugins.module_utils.node import lock, process_table
-from ansible_collections.warren.load.plugins.plugin_utils import progress
-from ansible_collections.warren.load.plugins.plugin_utils.progress import (
+from ansible_collections.warren.load.plugins.module_utils.node import process_table
+from ansible_collections.warren.load.plugins.module_utils.ownership import lock
+from ansible_collections.warren.load.plugins.plugin_utils.actions import progress
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import (
     Lines,
     ProgressAction,
     parse_poll,

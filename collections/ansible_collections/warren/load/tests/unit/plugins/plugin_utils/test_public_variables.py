@@ -8,7 +8,7 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 
-from ansible_collections.warren.load.plugins.plugin_utils import public_variables
+from ansible_collections.warren.load.plugins.plugin_utils.settings import public_variables
 
 PLAYBOOKS = "/venv/bin/python"
 

@@ -13,8 +13,7 @@ from pathlib import Path
 import jsonschema
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.redaction import Secrets
-from ansible_collections.warren.load.plugins.plugin_utils.results import (
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import (
     LIMIT,
     ResultsError,
     assemble,
@@ -30,6 +29,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import (
     run_folder,
     write,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets
 
 SCHEMA = json.loads((Path(__file__).parents[4] / "docs/results.schema.json").read_text())
 VALIDATOR = jsonschema.Draft202012Validator(SCHEMA)

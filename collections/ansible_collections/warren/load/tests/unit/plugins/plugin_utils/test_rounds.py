@@ -14,8 +14,8 @@ import yaml
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
-from ansible_collections.warren.load.plugins.plugin_utils.outcome import outcome
-from ansible_collections.warren.load.plugins.plugin_utils.rounds import over_rounds
+from ansible_collections.warren.load.plugins.plugin_utils.results.outcome import outcome
+from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import over_rounds
 
 ROLE = Path(__file__).parents[4] / "roles/load"
 

@@ -8,8 +8,8 @@ import copy
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import IN_MANAGER
-from ansible_collections.warren.load.plugins.plugin_utils.sampled import located, merged
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import IN_MANAGER
+from ansible_collections.warren.load.plugins.plugin_utils.results.sampled import located, merged
 
 
 def rate(value, low, high):

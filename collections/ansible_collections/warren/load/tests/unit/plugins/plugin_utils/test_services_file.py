@@ -12,7 +12,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload, workload
-from ansible_collections.warren.load.plugins.plugin_utils.services_file import ServicesFileError, parse, read
+from ansible_collections.warren.load.plugins.plugin_utils.settings.services_file import ServicesFileError, parse, read
 
 NGINX, PAUSE = "docker.io/library/nginx:alpine", "registry.k8s.io/pause:3.9"
 EXAMPLE = Path(__file__).parents[8] / "examples/services.yml"

@@ -11,7 +11,7 @@ import shutil
 import subprocess
 import sys
 
-from ansible_collections.warren.load.plugins.plugin_utils.simulator_archive import (
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.simulator_archive import (
     API,
     BESIDE,
     COLLECTION,

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.warren.load.plugins.plugin_utils import tested_hosts as joining
+from ansible_collections.warren.load.plugins.plugin_utils.results import tested_hosts as joining
 
 PROGRAM = {"path": "/usr/local/bin/warren", "sha256": "9f86d081", "version": "v1.6.0"}
 

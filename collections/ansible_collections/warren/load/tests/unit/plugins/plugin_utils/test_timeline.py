@@ -11,10 +11,10 @@ from pathlib import Path
 import jsonschema
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.objectives.shape import MEASUREMENTS
-from ansible_collections.warren.load.plugins.plugin_utils import timeline as timelines
+from ansible_collections.warren.load.plugins.module_utils.objectives.measurement_schema import MEASUREMENTS
+from ansible_collections.warren.load.plugins.plugin_utils.results import timeline as timelines
 
-SCHEMA = json.loads((Path(timelines.__file__).parents[2] / "docs/results.schema.json").read_text(encoding="utf-8"))
+SCHEMA = json.loads((Path(timelines.__file__).parents[3] / "docs/results.schema.json").read_text(encoding="utf-8"))
 FAULT = {"kind": "pause", "target": "manager-1", "host": "manager-1", "undone_by": "deadline", "outcome": "goes on"}
 HOSTS: list[dict[str, t.Any]] = [
     {"name": "gen", "clock_offset": {"value": 1.0, "low": 0.9, "high": 1.1}},

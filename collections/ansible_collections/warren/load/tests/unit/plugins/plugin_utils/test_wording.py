@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.wording import value_text
+from ansible_collections.warren.load.plugins.plugin_utils.report.wording import value_text
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,7 @@ from pathlib import Path
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.warren.load.plugins.module_utils.node.lock import SILENCE
+from ansible_collections.warren.load.plugins.module_utils.ownership.lock import SILENCE
 
 ROLE = Path(__file__).parents[4] / "roles/load"
 

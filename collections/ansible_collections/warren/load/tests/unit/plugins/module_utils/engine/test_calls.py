@@ -13,7 +13,7 @@ import grpc.aio
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.engine import calls, loop
-from ansible_collections.warren.load.plugins.module_utils.engine.audit import Stalls
+from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Stalls
 from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import quantile
 
 FREEZE = 0.5  # seconds

@@ -13,7 +13,7 @@ import time
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.engine import audit as audits
+from ansible_collections.warren.load.plugins.module_utils.engine import generator_audit as audits
 from ansible_collections.warren.load.plugins.module_utils.engine import loop
 
 

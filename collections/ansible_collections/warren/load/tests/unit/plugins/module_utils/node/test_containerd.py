@@ -16,7 +16,8 @@ import threading
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import containerd, process_table, sampler, sampling
+from ansible_collections.warren.load.plugins.module_utils.node import containerd, process_table
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampler, sampling
 from ansible_collections.warren.load.plugins.modules.containers import clean
 
 # As ctr 1.6.20 printed them.

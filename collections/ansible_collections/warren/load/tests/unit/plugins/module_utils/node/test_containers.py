@@ -13,7 +13,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import containers, process_table, sampler, sampling
+from ansible_collections.warren.load.plugins.module_utils.node import containers, process_table
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampler, sampling
 
 pytestmark = pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
 

@@ -16,14 +16,9 @@ import time
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import (
-    commands,
-    fault_kinds,
-    faults,
-    process_table,
-    supervision,
-)
-from ansible_collections.warren.load.plugins.module_utils.node.fault_kinds import Ask, FaultError
+from ansible_collections.warren.load.plugins.module_utils.faults import fault_kinds, watchdog
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import Ask, FaultError
+from ansible_collections.warren.load.plugins.module_utils.node import commands, process_table, supervision
 
 PYTHON = sys.executable
 SERVER = """
@@ -437,4 +432,4 @@ def test_what_another_user_runs_is_a_sentence(tmp_path, monkeypatch):
 
 def test_a_kind_that_does_not_exist_is_a_sentence():
     with pytest.raises(FaultError, match=r"^warren_load_fault is 'flood': say one of kill, pause, cut"):
-        faults.kind_of("flood")
+        watchdog.kind_of("flood")

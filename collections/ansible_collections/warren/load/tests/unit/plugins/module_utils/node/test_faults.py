@@ -21,14 +21,10 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import (
-    fault_kinds,
-    faults,
-    process_table,
-    standalone,
-    supervision,
-)
-from ansible_collections.warren.load.plugins.module_utils.node.fault_kinds import Ask, FaultError
+from ansible_collections.warren.load.plugins.module_utils.faults import fault_kinds
+from ansible_collections.warren.load.plugins.module_utils.faults import watchdog as faults
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import Ask, FaultError
+from ansible_collections.warren.load.plugins.module_utils.node import process_table, standalone, supervision
 
 pytestmark = pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
 

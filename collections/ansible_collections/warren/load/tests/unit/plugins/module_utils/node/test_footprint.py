@@ -10,8 +10,9 @@ import sys
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import containers, footprint, metrics_page, sampling
-from ansible_collections.warren.load.plugins.module_utils.node.sampling import Target
+from ansible_collections.warren.load.plugins.module_utils.node import containers, footprint
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import metrics_page, sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Target
 
 PAGE = 4096
 

@@ -14,8 +14,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import lock as locks
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
+from ansible_collections.warren.load.plugins.module_utils.ownership import lock as locks
 from ansible_collections.warren.load.tests.support.plays import eventually
 
 NOW = 1_795_430_000.0

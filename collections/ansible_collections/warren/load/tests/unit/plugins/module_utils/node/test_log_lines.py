@@ -14,7 +14,7 @@ import hypothesis
 import hypothesis.strategies as st
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import log_lines
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import log_lines
 
 TOKEN = "ba3cc149e9d64937c269aa09c59caea26da5f41ef4f588e5b36d4f2aec23c346"
 

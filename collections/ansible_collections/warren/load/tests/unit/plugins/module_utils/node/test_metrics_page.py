@@ -10,7 +10,7 @@ import threading
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import metrics_page
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import metrics_page
 
 PAGE = b"""# TYPE go_goroutines gauge
 go_goroutines 57

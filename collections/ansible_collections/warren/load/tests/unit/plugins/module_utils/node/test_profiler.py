@@ -19,7 +19,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import process_table, profiler, profiling, sampling
+from ansible_collections.warren.load.plugins.module_utils.node import process_table
+from ansible_collections.warren.load.plugins.module_utils.node.profiler import profiler, profiling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
 from ansible_collections.warren.load.plugins.module_utils.pprof import reading
 from ansible_collections.warren.load.tests.support.recorded_profiles import RECORDED, RecordedProfiles
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.record import HERE

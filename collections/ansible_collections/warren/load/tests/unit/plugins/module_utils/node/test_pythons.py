@@ -14,7 +14,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import programs, pythons
 from ansible_collections.warren.load.plugins.module_utils.node.pythons import Python, PythonError
-from ansible_collections.warren.load.plugins.plugin_utils.wheels import pack
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.wheels import pack
 
 OWN = Python(sys.executable, sys.version_info[:2])
 

@@ -26,16 +26,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import (
-    containers,
-    metrics_page,
-    process_table,
-    sampler,
-    sampling,
-    standalone,
-    supervision,
-)
-from ansible_collections.warren.load.plugins.module_utils.node.sampling import Sampler, Target
+from ansible_collections.warren.load.plugins.module_utils.node import containers, process_table, standalone, supervision
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import metrics_page, sampler, sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Sampler, Target
 
 pytestmark = pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
 NONE = (None, None)

@@ -19,24 +19,24 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.faults import watchdog
 from ansible_collections.warren.load.plugins.module_utils.node import (
-    faults,
     host,
     identity,
-    lock,
     namespaces,
     ports,
     process_table,
-    profiler,
     pythons,
-    sampler,
     state_folder,
     supervision,
 )
+from ansible_collections.warren.load.plugins.module_utils.node.profiler import profiler
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampler
 from ansible_collections.warren.load.plugins.module_utils.node.state_folder import StateFolderError
+from ansible_collections.warren.load.plugins.module_utils.ownership import lock
 from ansible_collections.warren.load.plugins.modules import program as program_module
 from ansible_collections.warren.load.plugins.modules import python_libraries, simulator_archive
-from ansible_collections.warren.load.plugins.plugin_utils import program_sources
+from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
 
 NOBODY = pwd.getpwnam("nobody")
 stranger_needed = pytest.mark.skipif(os.geteuid() != 0, reason="another user's files need root to make them")
@@ -170,7 +170,7 @@ def test_a_planted_pid_file_has_nothing_killed(open_place: Path, as_nobody: AsNo
         lambda path: profiler.collect(path, "r"),
         lambda path: lock.acquire(f"{path}/x.json", lock.new_lock("c", "r", 60, 0, None), 0),
         lambda path: lock.end_runs(path, 0),
-        faults.undo,
+        watchdog.undo,
         lambda path: supervision.start(supervision.Program("p", ["true"], f"{path}/pid.json", f"{path}/log")),
     ],
 )

@@ -10,9 +10,13 @@ from pathlib import Path
 import pytest
 import yaml
 
+from ansible_collections.warren.load.plugins.module_utils.objectives.measurement_schema import (
+    MEASUREMENTS,
+    Fields,
+    Leaf,
+)
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError, load_rows
-from ansible_collections.warren.load.plugins.module_utils.objectives.shape import MEASUREMENTS, Fields, Leaf
-from ansible_collections.warren.load.plugins.module_utils.objectives.units import UNITS
+from ansible_collections.warren.load.plugins.module_utils.units import UNITS
 
 SHIPPED = Path(__file__).parents[5] / "roles/load/files/objectives.yml"
 

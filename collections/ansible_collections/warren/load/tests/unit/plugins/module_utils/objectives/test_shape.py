@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.warren.load.plugins.module_utils.objectives.shape import (
+from ansible_collections.warren.load.plugins.module_utils.objectives.measurement_schema import (
     MEASUREMENTS,
     Each,
     Fields,

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.warren.load.plugins.module_utils.objectives.units import UNITS, convert, number, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import UNITS, convert, number, quantity
 
 
 @pytest.mark.parametrize(

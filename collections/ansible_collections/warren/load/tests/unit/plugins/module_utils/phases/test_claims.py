@@ -13,7 +13,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.phases import claim, claims, cleanup
+from ansible_collections.warren.load.plugins.module_utils.ownership import claim, claims
+from ansible_collections.warren.load.plugins.module_utils.phases import cleanup
 from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer
 from ansible_collections.warren.load.plugins.module_utils.phases.retries import Query, Retries
 

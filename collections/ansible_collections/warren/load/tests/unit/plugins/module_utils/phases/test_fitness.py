@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.phases.fitness import (
+from ansible_collections.warren.load.plugins.module_utils.phases.preflight_checks import (
     Wanted,
     findings,
     leaderless,

@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     Unreachable,
     WarrenError,
 )
-from ansible_collections.warren.load.plugins.module_utils.phases import cluster_info, preflight, retries, wiring
+from ansible_collections.warren.load.plugins.module_utils.phases import cluster_info, preflight, retries, runner
 from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer
 
 from .conftest import RUN_ID, DoubleClient
@@ -169,7 +169,7 @@ def test_a_cluster_that_does_not_answer_yet_is_waited_for(cluster):
     ],
 )
 def test_failures_are_sentences(error, text):
-    sentence = wiring.sentence(error)
+    sentence = runner.sentence(error)
     assert sentence.startswith(text)
     assert sentence.endswith(".")
     assert "\n" not in sentence

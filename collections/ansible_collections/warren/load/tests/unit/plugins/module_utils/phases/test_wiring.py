@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.phases.wiring import sentence
+from ansible_collections.warren.load.plugins.module_utils.phases.runner import sentence
 
 
 @pytest.mark.parametrize(

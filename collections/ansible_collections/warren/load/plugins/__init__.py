@@ -1,0 +1,35 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lets a plain Python import files under their former names, as Ansible's own loader does by meta/runtime.yml."""
+
+from __future__ import annotations
+
+import importlib
+import importlib.machinery
+import sys
+import types
+from pathlib import Path
+
+
+class _Redirects:
+    """The last finder that Python asks, so it sees only imports that would fail."""
+
+    def find_spec(self, name: str, *_context: object) -> importlib.machinery.ModuleSpec | None:
+        if not name.startswith(f"{__name__}."):
+            return None
+        import yaml
+
+        runtime = yaml.safe_load((Path(__file__).parents[1] / "meta/runtime.yml").read_text(encoding="utf-8"))
+        target = runtime["import_redirection"].get(name)
+        return importlib.machinery.ModuleSpec(name, self, loader_state=target["redirect"]) if target else None  # type: ignore[arg-type]
+
+    def create_module(self, _spec: importlib.machinery.ModuleSpec) -> None:
+        """Python makes a placeholder."""
+
+    def exec_module(self, placeholder: types.ModuleType) -> None:
+        sys.modules[placeholder.__name__] = importlib.import_module(placeholder.__spec__.loader_state)  # type: ignore[union-attr]
+
+
+if isinstance(__loader__, importlib.machinery.SourceFileLoader):  # type: ignore[name-defined]
+    sys.meta_path.append(_Redirects())

@@ -1,0 +1,35 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Bring a file of the controller to a host whose module says that it is missing there."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
+
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction
+
+
+class DeliveringAction(ReachingAction):
+    """Base of action plugins whose module takes a file, by the option ``arrived``, only where it lacks it."""
+
+    def deliver(
+        self, source: str, what: str, arguments: dict[str, t.Any], task_vars: dict[str, t.Any]
+    ) -> dict[str, t.Any]:
+        """Copy ``source`` to the host and run the module again; ``what`` begins the sentence if that fails."""
+        folder = self._make_tmp_path()
+        try:
+            arrived = self._connection._shell.join_path(folder, "arrived")
+            self._transfer_file(source, arrived)
+            self._fixup_perms2((folder, arrived))
+            return dict(self._execute_module(module_args={**arguments, "arrived": arrived}, task_vars=task_vars))
+        except AnsibleConnectionFailure:
+            raise
+        except (AnsibleError, OSError) as error:
+            reason = " ".join(str(error).split())
+            return {"failed": True, "msg": f"{what} could not be copied to this host: {reason}"}
+        finally:
+            self._remove_tmp_path(folder)

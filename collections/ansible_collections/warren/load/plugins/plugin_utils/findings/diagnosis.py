@@ -1,0 +1,516 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What is wrong with a cluster: the guide's Troubleshooting, and Warren's own traps that can be seen from outside.
+
+Pure: module `diagnose` hands everything in. PRIVATE to the collection.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.node import journald
+
+BUSY = 90.0  # percent of a core from which on a manager may be the bottleneck
+DISK_LEFT = 1 << 30  # bytes below which a disk counts as full
+MEMORY = {"manager": 512 << 20, "worker": 256 << 20}  # the guide's critical limits
+HEARTBEAT = 30.0  # s after which Warren takes a node for down (facts/warren.md 4.3)
+SKEW = 5.0  # s
+LOOP = 60.0  # seconds: of containers so young, MANY_ENDS that have ended are a crash loop
+MANY_ENDS = 3
+PILE = 10  # stopped containers of a host from which on they are worth a word
+FEW = 5  # names that are listed
+
+
+@dataclasses.dataclass(frozen=True)
+class Finding:
+    """One thing that is wrong: what, how it is known, what to do; ``check`` names the check that found it."""
+
+    check: str
+    what: str
+    how: str
+    remedy: str
+
+
+@dataclasses.dataclass(frozen=True)
+class Picture:
+    """What is known. ``hosts``: what module `evidence` saw by host, with ``error`` for one that did not answer;
+    ``cluster``: what module `cluster_info` returned, or only ``msg``."""
+
+    managers: list[str]
+    workers: list[str]
+    hosts: dict[str, dict[str, t.Any]]
+    cluster: dict[str, t.Any]
+    image: str = ""
+    real_workers: bool = True
+    provider: str = ""
+
+    def rows(self, kind: str = "") -> t.Iterator[tuple[str, dict[str, t.Any]]]:
+        """(host, process) of all processes that were looked for, or of those of a kind."""
+        for host, seen in self.hosts.items():
+            for row in seen.get("processes", []):
+                if not kind or row["kind"] == kind:
+                    yield host, row
+
+    def signs(self, name: str, kind: str = "") -> list[tuple[str, dict[str, t.Any]]]:
+        """The logs that show a sign."""
+        return [(row["name"], row["signs"][name]) for _host, row in self.rows(kind) if name in row.get("signs", {})]
+
+
+Check = t.Callable[[Picture], t.Iterator[Finding]]
+
+
+def _names(names: t.Iterable[str]) -> str:
+    found = list(dict.fromkeys(names))
+    return ", ".join(found[:FEW]) + (f" and {len(found) - FEW} more" if len(found) > FEW else "")
+
+
+def _alike(check: str, known: t.Mapping[str, str], one: str, several: str, remedy: str) -> t.Iterator[Finding]:
+    """One finding on all that have the same trouble. ``known``: how it is known, by name.
+
+    ``{who}`` and ``{count}`` in the sentences ``one`` and ``several`` are for the names and for how many there are.
+    """
+    if not known:
+        return
+    (first, how), *_rest = known.items()
+    sentence = one if len(known) == 1 else several
+    yield Finding(
+        check,
+        sentence.format(who=_names(known), count=len(known)),
+        how if len(known) == 1 else f"{first}: {how}",
+        remedy,
+    )
+
+
+def _last_words(row: dict[str, t.Any]) -> str:
+    """What the log of a process that ended shows last, or why nothing runs."""
+    words = " / ".join(row.get("last_words") or [])
+    return f"Its last words: {words}" if words else f"{row.get('why') or 'no such process runs there'}.".capitalize()
+
+
+def _quoted(sign: dict[str, t.Any]) -> str:
+    """The last line that shows a sign, with its age."""
+    age = "age unknown" if sign.get("age") is None else f"at least {sign['age']:.0f} s ago"
+    return f"{sign['last']} ({age})"
+
+
+def _is_are(names: t.Sequence[str]) -> str:
+    return "is" if len(set(names)) == 1 else "are"
+
+
+def hosts_answer(picture: Picture) -> t.Iterator[Finding]:
+    """The guide's "Manager VM not running"."""
+    silent = {host: seen["error"] for host, seen in picture.hosts.items() if seen.get("error")}
+    if silent:
+        first, reason = min(silent.items())
+        make = "playbook hosts-up starts and mends them" if picture.provider else "see that it runs and lets you in"
+        yield Finding(
+            "hosts",
+            f"{_names(silent)} cannot be reached.",
+            f"{first}: {reason}",
+            f"{make[0].upper()}{make[1:]}.",
+        )
+
+
+def managers_run(picture: Picture) -> t.Iterator[Finding]:
+    """The guide's "Warren manager process not running", with the reasons that its log tells."""
+    stopped: dict[str, dict[str, str]] = {}
+    for host, row in picture.rows("manager"):
+        if row["pid"]:
+            continue
+        signs = row.get("signs", {})
+        remedy = "Playbook cluster-up starts it"
+        if "bootstrap" in signs:
+            remedy = "Warren cannot start on a used data directory: cluster-down -e wipe=true, then cluster-up"
+        elif "in_use" in signs:
+            remedy = (
+                "Another program has one of its ports (Warren then ends with exit code 0): stop that, then cluster-up"
+            )
+        elif "disk" in signs:
+            remedy = "Make room on its disk, then cluster-down -e wipe=true and cluster-up"
+        elif "panic" in signs:
+            remedy = "Its log has the stack trace; cluster-down -e wipe=true and cluster-up create a new cluster"
+        stopped.setdefault(remedy, {})[host] = _last_words(row)
+    for remedy, known in stopped.items():
+        several = "{count} managers do not run: {who}."
+        yield from _alike("managers", known, "The manager of {who} does not run.", several, f"{remedy}.")
+
+
+def workers_run(picture: Picture) -> t.Iterator[Finding]:
+    """The guide's "No workers registered": processes, and what the cluster knows of them."""
+    dead = [host for host in picture.workers for _h, row in picture.rows() if _h == host and not row["pid"]]
+    stopped: dict[str, dict[str, str]] = {}
+    for name, row in ((host, row) for host, row in picture.rows() if host in dead and row["name"] in dead):
+        remedy = "Playbook cluster-up starts it"
+        signs = row.get("signs", {})
+        if "containerd" in signs:
+            remedy = "It needs containerd and runc on its host: install them, then cluster-up"
+        elif "certificate" in signs:
+            remedy = "It has certificates of another cluster: cluster-down -e wipe=true, then cluster-up"
+        elif "not_leader" in signs:
+            remedy = "It knew a manager that does not lead: cluster-up starts it at the leader"
+        stopped.setdefault(remedy, {})[name] = _last_words(row)
+    for remedy, known in stopped.items():
+        several = "{count} workers do not run: {who}."
+        yield from _alike("workers", known, "The worker of {who} does not run.", several, f"{remedy}.")
+    if "node_list" not in picture.cluster:
+        return
+    nodes = {node["name"]: node["status"] for node in picture.cluster["node_list"]}
+    missing = [host for host in picture.workers if host not in nodes and host not in dead]
+    # Where others started Warren, its nodes can have other names than their hosts.
+    renamed = [name for name, status in nodes.items() if status == "ready" and name not in picture.workers]
+    if len(missing) > len(renamed):
+        yield Finding(
+            "workers",
+            f"{_names(missing)} {_is_are(missing)} not registered.",
+            f"The cluster knows {len(nodes)} nodes.",
+            "See the worker's log in the archive; cluster-down and cluster-up register all workers again.",
+        )
+    if not nodes:
+        yield Finding(
+            "workers",
+            "No worker is registered.",
+            "The cluster lists no node.",
+            "Start workers with cluster-up, real ones on the hosts of the group workers, or hollow ones with "
+            "-e warren_load_workers=5.",
+        )
+
+
+def leader_there(picture: Picture) -> t.Iterator[Finding]:
+    """The guide's "hangs during service creation": nobody commits."""
+    if picture.cluster.get("msg"):
+        yield Finding(
+            "leader", "The cluster does not answer.", str(picture.cluster["msg"]), "See which managers run, above."
+        )
+        return
+    managers = picture.cluster.get("managers", [])
+    voters = picture.cluster.get("voters", [])
+    answering = [row["name"] for row in managers if row["reachable"]]
+    if picture.cluster.get("leader") is None:
+        yield Finding(
+            "leader",
+            "The cluster has no leader, so nothing is created or deleted.",
+            f"{len(answering)} of {len(voters)} voters answer, and none leads.",
+            "A majority of the voters must run and reach each other on port 7946; if it is lost, only "
+            "cluster-down -e wipe=true and cluster-up help.",
+        )
+    down = [row["name"] for row in managers if not row["reachable"]]
+    if down and picture.cluster.get("leader"):
+        yield Finding(
+            "leader",
+            f"{_names(down)} {_is_are(down)} not reached at the API port.",
+            f"{len(answering)} of {len(managers)} managers answer; Warren keeps counting dead ones as voters.",
+            "Playbook cluster-up has them join again.",
+        )
+    yield from _alike(
+        "leader",
+        {
+            name: f"{sign['count']} times, its log says: {_quoted(sign)}"
+            for name, sign in picture.signs("leader_changes", "manager")
+            if sign["count"] > FEW
+        },
+        "{who} lost and regained the leadership repeatedly.",
+        "{count} managers lost and regained the leadership repeatedly: {who}.",
+        "A stall of 250 ms of CPU, disk or network is enough: give managers idle CPUs and a quick disk. Workers do "
+        "not follow a leader; cluster-up takes hollow ones there.",
+    )
+
+
+def managers_keep_up(picture: Picture) -> t.Iterator[Finding]:
+    """The guide's "hangs during service creation": CPU, memory and disk."""
+    busy = {row["name"]: row["cpu_share"] for _host, row in picture.rows("manager") if row.get("cpu_share")}
+    yield from _alike(
+        "load",
+        {name: f"It uses {share:.0f} % of a core now." for name, share in busy.items() if share >= BUSY},
+        "{who} is short of CPU.",
+        "{count} managers are short of CPU: {who}.",
+        "Heartbeats and the scheduler's scans grow with services times containers: fewer of them, or a faster CPU.",
+    )
+    yield from _alike(
+        "disk",
+        {
+            host: f"{seen['disk_free'] / (1 << 20):.0f} MB are left, and {seen.get('disk_used', 0):g} % are used."
+            for host, seen in picture.hosts.items()
+            if seen.get("disk_free") is not None and seen["disk_free"] < DISK_LEFT
+        },
+        "The disk of {who} is nearly full.",
+        "The disks of {count} hosts are nearly full: {who}.",
+        "Raft stops without room: remove what is not needed; cluster-down -e wipe=true frees Warren's own.",
+    )
+    yield from _alike(
+        "disk",
+        {name: f"Its log: {_quoted(sign)}" for name, sign in picture.signs("disk")},
+        "The disk of {who} was full.",
+        "The disks of {count} processes were full: {who}.",
+        "Make room there.",
+    )
+
+
+def memory_in_limits(picture: Picture) -> t.Iterator[Finding]:
+    """The guide's "High memory usage during test"."""
+    for kind, limit in MEMORY.items():
+        yield from _alike(
+            "memory",
+            {
+                row["name"]: f"It has {row['rss'] / (1 << 20):.0f} MB."
+                for _host, row in picture.rows(kind)
+                if (row.get("rss") or 0) > limit
+            },
+            f"{{who}} has more memory than the guide's {limit >> 20} MB for a {kind}.",
+            f"{{count}} {kind}s have more memory than the guide's {limit >> 20} MB: {{who}}.",
+            "Leaked container records are the usual reason: playbook cleanup removes them.",
+        )
+
+
+def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
+    """The guide's "Services created but tasks not scheduled", and what keeps containers from running."""
+    cluster = picture.cluster
+    if "node_list" not in cluster:
+        return
+    ready = cluster.get("workers_ready", [])
+    late = [
+        each for each in cluster["node_list"] if (each["heartbeat_age"] or 0) > HEARTBEAT or each["status"] == "down"
+    ]
+    if late:
+        ages = [each["heartbeat_age"] for each in late if each["heartbeat_age"] is not None]
+        yield Finding(
+            "nodes",
+            f"{_names(each['name'] for each in late)} sent no heartbeat for too long.",
+            f"The oldest is {max(ages, default=0):.0f} s old; Warren marks a node as down after {HEARTBEAT:.0f} s.",
+            "Workers know one manager and must reach the leader; a heartbeat of too many containers passes its "
+            "deadline of 5 s. Restart them (cluster-down, cluster-up), or run fewer containers.",
+        )
+    ahead = [each["name"] for each in cluster["node_list"] if (each["heartbeat_age"] or 0) < -SKEW]
+    if ahead:
+        yield Finding(
+            "clock",
+            f"Heartbeats of {_names(ahead)} come from the future.",
+            "The managers' clocks are ahead of this machine's.",
+            "Set the clocks by NTP: the rule of 30 s goes by the leader's.",
+        )
+    if cluster.get("services") and not ready:
+        yield Finding(
+            "scheduler",
+            f"There are {cluster['services']} services and no ready worker, so no container is placed.",
+            "The scheduler makes no records without a ready node.",
+            "See the workers above.",
+        )
+    counts = [sum(each["containers"].values()) for each in cluster["node_list"]]
+    if sum(counts) > 2 * len(counts) > 2 and max(counts) == sum(counts):
+        yield Finding(
+            "placement",
+            f"All {sum(counts)} containers are on one node.",
+            "Warren places all replicas of a tick on the smallest node id.",
+            "This is how Warren schedules: create services slowly, or expect one node to carry everything.",
+        )
+    if cluster.get("orphans"):
+        yield Finding(
+            "orphans",
+            f"{cluster['orphans']} container records belong to services that are deleted.",
+            "DeleteService leaves them.",
+            "Playbook cleanup removes them.",
+        )
+    ended = cluster.get("ended", {})
+    explained = False
+    for sign, what, remedy in (
+        (
+            "pull",
+            "cannot pull its image",
+            "Name it in full (docker.io/library/nginx:alpine), and see that the host gets there",
+        ),
+        ("start", "cannot start containers", "See that containerd and runc work there: ctr run"),
+    ):
+        # A line that names no container of a present service is an old one.
+        lines = [(name, told["last"], _age(told["last"], ended)) for name, told in picture.signs(sign)]
+        seen = [each for each in lines if each[2] is not None]
+        if seen:
+            explained = True
+            name, line, age = seen[0]
+            yield Finding(
+                "containers",
+                f"{_names(each[0] for each in seen)} {what}; {_many(ended)} ended or never began.",
+                f"{name}, of a container that is {age:.0f} s old: {line}",
+                f"{remedy}; Warren replaces each failed container within 10 s, again and again.",
+            )
+    young = [age for age in ended.values() if age < LOOP]
+    if len(young) >= MANY_ENDS and not explained:
+        yield Finding(
+            "containers",
+            f"Containers keep ending: {len(young)} that are less than {LOOP:.0f} s old have ended.",
+            f"The latest was made {min(young):.0f} s ago.",
+            "The program of the image must go on running, as Warren ignores a service's command: try it with ctr run.",
+        )
+    fine = {each["name"] for each in cluster["node_list"] if each not in late}
+    beats = [(name, told) for name, told in picture.signs("heartbeat") if name not in fine]
+    if beats:
+        yield Finding(
+            "workers",
+            f"Heartbeats of {_names(name for name, _sign in beats)} failed.",
+            f"{beats[0][0]}, {beats[0][1]['count']} times: {_quoted(beats[0][1])}",
+            "If the leader has changed, restart the workers (cluster-down, cluster-up); otherwise the leader is slow.",
+        )
+
+
+def _age(line: str, ended: dict[str, float]) -> float | None:
+    """How old the container is that a line of a log names, in s; None for one that Warren has no record of."""
+    return next((age for container, age in ended.items() if container in line), None)
+
+
+def _many(ended: dict[str, float]) -> str:
+    return f"{len(ended)} container{'' if len(ended) == 1 else 's'} of present services"
+
+
+def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
+    """What containerd runs on the workers' hosts, and what Warren says of it."""
+    nodes = {node["name"]: node for node in picture.cluster.get("node_list", [])}
+    seen = {host: one["containers"] for host, one in picture.hosts.items() if one.get("containers")}
+    yield from _alike(
+        "containerd",
+        {host: f"{one['silent']}." for host, one in seen.items() if one.get("silent")},
+        "containerd on {who} does not answer.",
+        "containerd does not answer on {count} hosts: {who}.",
+        "Start it there; Warren's worker goes on without it, and reports what it ran before.",
+    )
+    yield from _alike(
+        "containerd",
+        {host: f"It printed: {one['unreadable']}" for host, one in seen.items() if one.get("unreadable")},
+        "The output of ctr on {who} cannot be parsed.",
+        "The output of ctr cannot be parsed on {count} hosts: {who}.",
+        "Report this as a bug, with the output of ctr version.",
+    )
+    told = {host: one for host, one in seen.items() if "running" in one}
+    yield from _alike(
+        "containers",
+        {host: f"containerd has {one['stopped']}." for host, one in told.items() if one["stopped"] >= PILE},
+        "Stopped containers pile up on {who}.",
+        "Stopped containers pile up on {count} hosts: {who}.",
+        "Warren never deletes a container that ended by itself, and many of them mean that an image does not go on "
+        "running. Playbook cleanup removes those of load tests.",
+    )
+    unknown, missing = {}, {}
+    groups = [([host], [nodes[host]]) for host in sorted(told.keys() & nodes.keys())]
+    # Nodes can have other names than their hosts. Then only the sums can be compared.
+    if "node_list" in picture.cluster and (others := sorted(told.keys() - nodes.keys())):
+        groups.append((others, [node for name, node in nodes.items() if name not in seen]))
+    for hosts, theirs in groups:
+        runs = sum(told[host]["running"] for host in hosts)
+        reported, pending = (
+            sum(node["containers"].get(state, 0) for node in theirs) for state in ("running", "pending")
+        )
+        who = hosts[0] if len(hosts) == 1 else f"The group of {_names(hosts)}"
+        how = f"containerd runs {runs} containers, and Warren reports {reported}."
+        if runs > reported + pending:
+            unknown[who] = how
+        elif len(theirs) <= len(hosts) and any(node["held"] for node in theirs) and runs < reported:
+            missing[who] = how
+    yield from _alike(
+        "orphans",
+        unknown,
+        "{who} runs containers that Warren does not know.",
+        "{count} hosts run containers that Warren does not know: {who}.",
+        "A worker forgets its containers when it is started again. Playbook cleanup removes those of load tests, and "
+        "with -e orphans=remove all that nobody knows.",
+    )
+    yield from _alike(
+        "containers",
+        missing,
+        "{who} runs fewer containers than Warren reports.",
+        "{count} hosts run fewer containers than Warren reports: {who}.",
+        "Warren takes up to 10 s to notice a death, so run this playbook again; if it stays so, see the worker's log, "
+        "and start the worker again.",
+    )
+
+
+def pages_there(picture: Picture) -> t.Iterator[Finding]:
+    """The guide's "Failed to capture profiles", and Warren's fixed ports."""
+    for kind, port in (("manager", 9090), ("worker", 6060)):
+        yield from _alike(
+            "profiles",
+            {
+                row["name"]: f"Asked on its host: {row['page']}"
+                for _h, row in picture.rows(kind)
+                if row["pid"] and row["page"]
+            },
+            f"{{who}} gives no profiles and no metrics on port {port}.",
+            f"{{count}} {kind}s give no profiles and no metrics on port {port}: {{who}}.",
+            "Another program may have the port, which Warren does not tell; workers need --enable-pprof, with which "
+            "cluster-up starts them.",
+        )
+    managing = {host for host, _row in picture.rows("manager")}
+    yield from _alike(
+        "ports",
+        {
+            host: "It listens on 127.0.0.1, and is not the manager."
+            for host, seen in picture.hosts.items()
+            if host in managing and seen.get("ports", {}).get("9090") == "other"
+        },
+        "Port 9090 of {who} belongs to another program.",
+        "Port 9090 of {count} hosts belongs to another program: {who}.",
+        "Stop it (Prometheus has that port, too), then cluster-down and cluster-up.",
+    )
+    if picture.real_workers:
+        bare = [host for host in picture.workers if picture.hosts.get(host, {}).get("containerd") is False]
+        if bare:
+            yield Finding(
+                "containerd",
+                f"{_names(bare)} {_is_are(bare)} without containerd.",
+                "There is no containerd.sock in /run/containerd or /run/warren-containerd.",
+                "Install and start containerd and runc, or take hollow workers (warren_load_worker_kind=hollow).",
+            )
+
+
+# What each must see, of what unseen() tells.
+CHECKS: dict[str, tuple[Check, tuple[str, ...]]] = {
+    "Hosts can be reached": (hosts_answer, ()),
+    "Managers run": (managers_run, ("hosts",)),
+    "Workers run and are registered": (workers_run, ("hosts", "cluster")),
+    "There is a leader": (leader_there, ()),
+    "Managers keep up, and disks have room": (managers_keep_up, ("hosts", "processes")),
+    "Memory is within the guide's limits": (memory_in_limits, ("hosts", "processes")),
+    "Containers are placed and run": (tasks_scheduled, ("cluster",)),
+    "Hosts run what Warren reports": (hosts_agree, ("hosts", "cluster")),
+    "Metrics and profiles are available": (pages_there, ("hosts", "processes")),
+}
+
+
+def diagnose(picture: Picture) -> dict[str, list[Finding]]:
+    """The findings of each check, by its name."""
+    return {name: list(check(picture)) for name, (check, _needs) in CHECKS.items()}
+
+
+def unseen(picture: Picture) -> dict[str, str]:
+    """Why ``hosts``, ``processes`` or the ``cluster`` could not be looked at, for those that could not."""
+    silent = [host for host, seen in picture.hosts.items() if seen.get("error")]
+    ended = [row["name"] for _host, row in picture.rows() if not row["pid"]]
+    found = {
+        "hosts": f"{_names(silent)} cannot be reached" if silent else "",
+        "processes": f"{_names(ended)} {'does' if len(ended) == 1 else 'do'} not run" if ended else "",
+        "cluster": "the cluster does not answer" if picture.cluster.get("msg") else "",
+    }
+    return {what: why for what, why in found.items() if why}
+
+
+def text(found: dict[str, list[Finding]], hidden: dict[str, str]) -> str:
+    """What a person reads of what diagnose() found, and of what was hidden from it, as unseen() tells."""
+    lines = []
+    for name, findings in found.items():
+        why = [hidden[need] for need in CHECKS[name][1] if need in hidden]
+        if why and not findings:
+            lines.append(f"? {name}: unknown, because {' and '.join(why)}")
+            continue
+        lines.append(f"{'✗' if findings else '✓'} {name}")
+        for one in findings:
+            lines += [f"    {one.what}", f"      Evidence: {one.how}", f"      What to do: {one.remedy}"]
+    return "\n".join(lines)
+
+
+def journals(picture: Picture) -> list[str]:
+    """A line for each service whose log was read in systemd's journal."""
+    readers: dict[str, list[str]] = {}
+    for _host, row in picture.rows():
+        if (row.get("log_file") or "").startswith(journald.PREFIX):
+            readers.setdefault(journald.shown(row["log_file"]), []).append(row["name"])
+    return [f"- The log of {_names(names)} came from the journal: {command}" for command, names in readers.items()]

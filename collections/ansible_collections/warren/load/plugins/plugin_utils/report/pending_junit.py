@@ -1,0 +1,59 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""results/junit.xml of a run that has no results yet, for when the junit callback is not enabled.
+
+PRIVATE to the collection.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import datetime
+import platform
+import typing as t
+from pathlib import Path
+
+from ansible import context
+
+from ansible_collections.warren.load.plugins.module_utils.files import write_whole
+
+from .junit import MISSING, PLAYBOOK, Case, build, callback_writes
+
+PENDING = "interrupted"
+REGISTERED = "load_junit"
+"""The variable in which playbooks register the result of ``_begin_junit``."""
+
+
+def begin(path: Path) -> None:
+    """Write a report that is red until the run replaces it."""
+    _write(path, PENDING, "The run ended without a verdict, or is still going on.")
+
+
+def refuse(path: Path, reason: str) -> None:
+    """Put the reason into a pending report. A report with results stays."""
+    with contextlib.suppress(OSError):
+        if f'<error type="{PENDING}"'.encode() in path.read_bytes():
+            _write(path, "refused", reason)
+
+
+def path_of(task_vars: t.Mapping[str, t.Any]) -> Path | None:
+    """The report that this playbook began, if any. Hosts added since then do not have the variable themselves."""
+    begun = task_vars.get(REGISTERED)
+    if begun is None and "hostvars" in task_vars:
+        begun = task_vars["hostvars"]["localhost"].get(REGISTERED)
+    return Path(begun["path"]) if begun and begun.get("path") else None
+
+
+def _write(path: Path, kind: str, text: str) -> None:
+    if MISSING or callback_writes():
+        return
+    playbook = Path(next(iter(context.CLIARGS.get("args") or ()), "playbook")).name
+    name = playbook.removesuffix(".yml").removesuffix(".yaml").removeprefix("warren.load.").replace("_", "-")
+    case = Case(PLAYBOOK, f"{name} runs to its end", "error", kind=kind, message=" ".join(text.split()), text=text)
+    now = datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%S")
+    # An unwritable results folder is refused by `beforehand`, with the remedy.
+    with contextlib.suppress(OSError):
+        path.parent.mkdir(parents=True, exist_ok=True)
+        write_whole(path, build([case], name="warren.load", timestamp=now, hostname=platform.node()))

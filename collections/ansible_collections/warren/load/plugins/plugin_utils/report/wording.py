@@ -1,0 +1,212 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The words and numbers that banner, Markdown report and comparison share."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import STEPS
+from ansible_collections.warren.load.plugins.module_utils.units import dimension, number, quantity
+
+MARK_SENTENCES = {
+    "simulator": "The managers are simulated: latency and memory are not those of Warren.",
+    "hollow": "The workers are hollow: they report containers but run none.",
+    "shared-host": "The generator shares the CPU of its host with what it measures.",
+}
+SIGNS = {"pass": "✓", "fail": "✗", "inconclusive": "?", "invalid": "!", "not judged": "–", "error": "✗"}
+CLOSE = 0.02  # part of a value within which two are one
+_HASH_SHOWN = 12  # hexadecimal digits of a program's hash that a person compares
+
+
+def value_text(entry: t.Mapping[str, t.Any]) -> str:
+    """The value of a judgement with its unit, but for counts, whose label says what was counted."""
+    value, unit = entry.get("value"), str(entry.get("unit", ""))
+    if not isinstance(value, (int, float)):
+        return "–"
+    text = number(value) if _dimension(unit) == "count" else quantity(value, unit)
+    for limit in (entry.get("limits") or {}).values():
+        if value != limit and number(value) == number(limit):  # "5 s" could not pass "< 5"
+            digits = next((digits for digits in range(1, 9) if round(value, digits) != round(limit, digits)), 9)
+            text = text.replace(number(value), f"{value:.{digits}f}", 1)
+            break
+    return f"≥ {text}" if entry.get("at_least") else text
+
+
+def worth_text(entry: t.Mapping[str, t.Any]) -> str:
+    """A value with what it is worth: ``164 ms (96 to –, worth 102 calls)``. Empty for one that says all by itself."""
+    shown = str(entry.get("shown") or "")
+    return shown if "(" in shown else ""
+
+
+def decided_text(entry: t.Mapping[str, t.Any]) -> str:
+    """The verdict, and of a value that has an interval what decided: ``pass, judged by the whole interval``."""
+    verdict = str(entry["verdict"])
+    by = {"point": "the value alone", "interval": "the whole interval"}.get(str(entry.get("by")))
+    sampled = entry.get("low") is not None or entry.get("high") is not None
+    return f"{verdict}, judged by {by}" if by and sampled and verdict in ("pass", "fail") else verdict
+
+
+def audit_text(document: t.Mapping[str, t.Any]) -> str:
+    """Whether the generator was fit to measure, in one line that every report has."""
+    found = (document.get("audit") or {}).get("generator")
+    if not isinstance(found, dict):
+        killed = (document.get("run") or {}).get("incomplete")
+        return f"not audited, as {'the run was killed' if killed else 'no call was measured'}"
+    figures = [
+        ("send lag p99 {} ms", "send_lag_p99_ms"),
+        ("waited {} ms/s for a CPU", "run_delay_ms_per_s"),
+        ("pressure {} %", "cpu_pressure_percent"),
+        ("longest stall {} ms", "loop_stall_max_ms"),
+    ]
+    told = [text.format(number(found[key])) for text, key in figures if isinstance(found.get(key), (int, float))]
+    less = ["sent less than planned"] if found.get("offered") is False else []
+    fit = "fit to measure" if found.get("valid", True) else "not fit to measure"
+    return "; ".join([", ".join([fit, *less]), *([", ".join(told)] if told else [])])
+
+
+def rate_text(arrivals: t.Any, rate: float) -> str:
+    """When planned calls come: ``at 16.7/s (Poisson)``, ``at 0 to 33.3/s (ramp)``; ``rate`` is the highest."""
+    shown = number(rate)
+    return {
+        "constant": f"at {shown}/s (constant)",
+        "ramp": f"at 0 to {shown}/s (ramp)",
+        "steps": f"at {number(rate / STEPS)} to {shown}/s ({STEPS} steps)",
+    }.get(str(arrivals), f"at {shown}/s (Poisson)")
+
+
+_LIMITS = {
+    "generator": "perhaps the limit of the generator, not of the server",
+    "server": "the limit of the server",
+    "streams": "the limit of one connection",
+    "callers": "perhaps not the limit",
+}
+
+
+def highest_rate_text(throughput: t.Mapping[str, t.Any]) -> str:
+    """``4312 calls/s (4100 to 4500), the limit of the server: 40 outstanding calls gave no more``."""
+    rate, limit = throughput["highest_rate"], throughput["limit"]
+    ends = "" if rate["low"] is None else f" ({rate['low']:.0f} to {rate['high']:.0f})"
+    return f"{rate['value']:.0f} calls/s{ends}, {_LIMITS[limit['of']]}: {limit['because']}"
+
+
+def calibration_text(document: t.Mapping[str, t.Any]) -> str:
+    """What the generator's host takes by itself, in one line; empty where that was not measured."""
+    found = ((document.get("measurements") or {}).get("latency") or {}).get("calibration")
+    if not isinstance(found, dict):
+        return ""
+    times = [(name, found["response_time"][name]["value"]) for name in ("p50", "p99")]
+    told = [f"{name} {number(value)} ms" for name, value in times if value is not None]
+    share, longest = (number(found[name]["value"]) for name in ("stalled", "stall_max"))
+    stalls = f"it stood still for {share} % of the time, {longest} ms at most"
+    return "; ".join([", ".join(told), stalls]) if told else ""
+
+
+def seconds_text(low: float | None, high: float | None) -> str:
+    """A time in s that lies between two: ``3.1 ms``, ``2.4 s``, ``0 to 3 s``; a dash where nobody knows."""
+    if low is None or high is None:
+        return "–"
+    factor, unit = (1e3, "ms") if high < 1 else (1.0, "s")
+    least, most = number(low * factor), number(high * factor)
+    return f"{most} {unit}" if high - low <= CLOSE * high else f"{least} to {most} {unit}"
+
+
+def limit_text(entry: t.Mapping[str, t.Any], level: str) -> str:
+    """The limit of a level, in the unit of the value beside it; empty where the level has none."""
+    limit = entry["limits"].get(level)
+    if limit is None:
+        return ""
+    sign = {"below": "<", "above": ">", "equal": "="}[entry["direction"]]
+    if entry["inclusive"] and entry["direction"] != "equal":
+        sign += "="
+    return f"{sign} {number(limit)}"
+
+
+def touching(entry: t.Mapping[str, t.Any]) -> list[str]:
+    """The marks to show beside a judgement; that the host is shared is said once, at the top."""
+    return [mark for mark in entry["marks"] if mark != "shared-host"]
+
+
+def verdict_parts(document: t.Mapping[str, t.Any]) -> tuple[str, str]:
+    """The verdict in capitals with its sign, and why."""
+    judgement = document["judgement"]
+    verdict, (head, _colon, rest) = judgement["verdict"], str(judgement["summary"]).partition(": ")
+    more = head.removeprefix(verdict) if head.startswith(f"{verdict},") else ""
+    return f"{SIGNS.get(verdict, '–')} {verdict.upper()}{more}", rest or head
+
+
+def program_text(environment: t.Mapping[str, t.Any]) -> str:
+    """Which program was tested: ``warren v1.6.0, sha256 9f86d081884c``."""
+    program = environment.get("program")
+    if not isinstance(program, dict):
+        return str(program or "unknown")
+    name = str(program.get("name") or "unknown")
+    parts = ["the simulator of warren.load" if program.get("simulator") else name]
+    if program.get("version"):
+        parts[0] += f" {program['version']}"
+    elif not program.get("simulator"):
+        parts.append("which says no version")
+    if program.get("sha256"):
+        parts.append(f"sha256 {str(program['sha256'])[:_HASH_SHOWN]}")
+    return ", ".join(parts)
+
+
+def environment_facts(document: t.Mapping[str, t.Any]) -> list[tuple[str, str]]:
+    """What was tested on what, as names and texts."""
+    environment = document["environment"]
+    facts = [("Program", program_text(environment))]
+    managers = environment.get("managers")
+    if isinstance(managers, list) and managers:
+        names = [str(row.get("name")) if isinstance(row, dict) else str(row) for row in managers]
+        facts.append(("Managers", f"{len(names)} ({_some(names)})"))
+    if isinstance(environment.get("workers_ready"), int):
+        hollow = environment.get("hollow_workers") or 0
+        facts.append(("Workers", f"{environment['workers_ready']} ready" + (f", {hollow} hollow" if hollow else "")))
+    facts += [
+        ("Host" if len(names) == 1 else "Hosts", f"{_some(names)}: {kind}") for kind, names in _kinds(environment)
+    ]
+    if environment.get("generator"):
+        facts.append(("Load sent from", str(environment["generator"])))
+    controller = environment.get("controller") or {}
+    versions = [("warren.load", "collection"), ("ansible-core", "ansible_core"), ("Python", "python")]
+    told = [f"{name} {controller[key]}" for name, key in versions if controller.get(key)]
+    if told:
+        facts.append(("Controller", ", ".join(told)))
+    return facts
+
+
+def host_text(host: t.Mapping[str, t.Any]) -> str:
+    """What a host is: ``Debian GNU/Linux 12, kernel 6.1.0, 2 cores of AMD EPYC, 3915 MB``."""
+    parts = []
+    if host.get("os"):
+        parts.append(str(host["os"]))
+    if host.get("kernel"):
+        parts.append(f"kernel {host['kernel']}")
+    if host.get("cores") or host.get("cpu_model"):
+        cores = f"{host['cores']} core{'' if host['cores'] == 1 else 's'}" if host.get("cores") else "cores"
+        parts.append(cores + (f" of {host['cpu_model']}" if host.get("cpu_model") else ""))
+    if isinstance(host.get("memory"), (int, float)):
+        parts.append(quantity(host["memory"], "MB"))
+    return ", ".join(parts) or "not known"
+
+
+def _kinds(environment: t.Mapping[str, t.Any]) -> list[tuple[str, list[str]]]:
+    """Hosts that are alike, together."""
+    found: dict[str, list[str]] = {}
+    for host in environment.get("hosts") or []:
+        found.setdefault(host_text(host), []).append(str(host.get("name")))
+    return list(found.items())
+
+
+def _some(names: list[str], most: int = 4) -> str:
+    more = f" and {len(names) - most} more" if len(names) > most else ""
+    return ", ".join(names[:most]) + more
+
+
+def _dimension(unit: str) -> str:
+    try:
+        return dimension(unit)
+    except KeyError:
+        return ""

@@ -1,0 +1,103 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Where the time goes between a create and its containers running, step by step, beside Warren's timers. Pure.
+
+Each step is a mean over all containers, since means add up. A step whose begin and end were not both seen has bounds
+instead: what it has in common with its neighbours was measured, and of that a timer takes no more than its period.
+"""
+
+from __future__ import annotations
+
+import math
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, SCHEDULER_TICK, WORKER_POLL
+
+from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import lookup, value_of
+from .timeline import offsets
+
+Row = dict[str, t.Any]
+Span = tuple[float, float]
+
+STEPS = ("commit", "scheduler tick", "assignment", "worker poll", "start", "heartbeat", "look")
+MEANING = {
+    "commit": "the create is sent, committed and acknowledged",
+    "scheduler tick": "it waits for the scheduler",
+    "assignment": "the scheduler places the containers before it",
+    "worker poll": "the worker asks for its containers",
+    "start": "the image is pulled and the process begins",
+    "heartbeat": "the worker reports it",
+    "look": "this run looks again",
+}
+
+
+def anatomy(measurements: t.Mapping[str, t.Any], run: t.Mapping[str, t.Any], environment: Row) -> list[Row]:
+    """Rows ``{step, low, high, timer}`` in s, in the order of STEPS; nothing where no run waited for its containers.
+
+    ``low`` and ``high`` bound the mean; both are None where nothing tells. ``timer``: the most that the timer behind
+    a step can take, or None.
+    """
+
+    def mean(path: str) -> float | None:
+        return value_of(lookup(measurements, f"{path}.mean"))
+
+    waited = measurements.get("await") or {}
+    commit, scheduling = mean("create.service_time"), mean("await.scheduling_latency")
+    if commit is None or scheduling is None or run.get("scenario") == "leak-detection":  # whose rounds are one number
+        return []
+    commit /= 1e3
+    factor = value_of(environment.get("clock_factor")) or 1.0
+    timers = {
+        "scheduler tick": SCHEDULER_TICK / factor,
+        "worker poll": WORKER_POLL / factor,
+        "heartbeat": HEARTBEAT / factor,
+        "look": value_of(waited.get("create_to_running_resolution")) or 0.0,
+    }
+    found: dict[str, Span] = {"commit": (commit, commit)}
+    placed = not (waited.get("unscheduled") or waited.get("impossible"))
+    if placed:
+        # The leader takes its stamp of a service somewhere within the create.
+        between = (scheduling - commit, scheduling)
+        placing = value_of(lookup(waited, "scheduler.placing"))
+        if placing is None:
+            found |= _shared(between, {"scheduler tick": timers["scheduler tick"], "assignment": math.inf})
+        else:
+            found |= _shared((between[0] - placing, between[1] - placing), {"scheduler tick": math.inf})
+            found["assignment"] = (placing, placing)
+    total = mean("await.create_to_running")
+    if placed and waited.get("settled") and total is not None:
+        left = (total - scheduling - commit, total - scheduling)
+        process = mean("containers.create_to_process")
+        if process is not None:
+            apart = _apart(environment)
+            begun = (process - scheduling - commit - apart, process - scheduling + apart)
+            reported = (total - process - apart, total - process + apart)
+            found |= _shared(begun, {"worker poll": timers["worker poll"], "start": math.inf})
+            found |= _shared(reported, {name: timers[name] for name in ("heartbeat", "look")})
+        else:
+            hollow = "hollow" in (run.get("marks") or [])  # whose containers have no process to start
+            others = [name for name in STEPS[3:] if not (hollow and name == "start")]
+            found |= _shared(left, {name: timers.get(name, math.inf) for name in others})
+    rows = []
+    for step in STEPS:
+        low, high = (round(end, 6) for end in found[step]) if step in found else (None, None)
+        rows.append({"step": step, "low": low, "high": high, "timer": timers.get(step) or None})
+    return rows
+
+
+def _apart(environment: Row) -> float:
+    """By how many s the clocks of hosts and generator may still differ: their offset is already taken out."""
+    known = offsets(environment.get("hosts") or [], str(environment.get("generator")))
+    return max((within for _ahead, within in known.values()), default=0.0)
+
+
+def _shared(total: Span, most: t.Mapping[str, float]) -> dict[str, Span]:
+    """Bounds of steps that take so long together, and each no more than so much."""
+    low, high = (max(0.0, end) for end in total)
+    found = {}
+    for name, limit in most.items():
+        others = sum(other for each, other in most.items() if each != name)
+        found[name] = (min(max(0.0, low - others), limit), min(high, limit))
+    return found

@@ -1,0 +1,380 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What became of a run's containers on the hosts, beside what Warren says of them: ``measurements.containers``. Pure.
+
+For what no host saw, Warren's records are all there is, and the numbers say so.
+
+A container that ends before its service is deleted has died. What a fault of the run ends is not counted.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import math
+import typing as t
+from collections import defaultdict
+from itertools import accumulate, pairwise
+from statistics import median
+
+from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
+from ansible_collections.warren.load.plugins.module_utils.units import number
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, summary
+
+from .timeline import offsets
+
+Told = t.Mapping[str, t.Any]
+Step = tuple[float, int]  # Unix s, and a count or its change
+
+REPORTED = "as Warren reports"
+STATUS_CHECK = 5.0  # seconds between two looks of a worker at its containers (facts/warren.md 4.4)
+NOTICED = STATUS_CHECK + HEARTBEAT  # seconds after which a death is in Warren's records, at the latest
+
+
+@dataclasses.dataclass(frozen=True)
+class Life:
+    """A container of the run on its host; Unix times in s, ``end`` None while it runs."""
+
+    id: str
+    host: str
+    service: int
+    start: float | None
+    end: float | None
+    code: int | None
+    out_of_memory: bool
+
+
+@dataclasses.dataclass(frozen=True)
+class Duty:
+    """``wanted`` containers of a service are to run from ``since`` until ``until``, in Unix s."""
+
+    wanted: int
+    since: float
+    until: float
+
+
+def measured(
+    seen: t.Iterable[Told],
+    run: Told,
+    measurements: Told,
+    removed: t.Iterable[Told] = (),
+    hollow: bool = False,
+    clocks: t.Iterable[Told] = (),
+    generator: str = "",
+    workers: t.Iterable[str] = (),
+) -> dict[str, t.Any]:
+    """``measurements.containers``; nothing of hollow workers alone.
+
+    ``seen``: what module ``sampler`` returned, host by host. ``run``: ``containers`` of module ``cleanup``.
+    ``removed``: what module ``containers`` returned after the cleanup. ``hollow``: some workers run no containers.
+    ``clocks``: ``environment.hosts``, by which the times of hosts are put on the clock of the ``generator``.
+    ``workers``: the hosts that were to be watched.
+    """
+    hosts = {_host(result): result["containerd"] for result in seen if result.get("containerd")}
+    if not run or (hollow and not hosts):
+        return {}
+    services = run["services"]
+    service_of = {container: index for index, row in enumerate(services) for container in row["ids"]}
+    duties = _duties(run, measurements)
+    recorded = _recorded("ended", service_of, duties, run, measurements)
+    journal = [{**row, "host": generator} for row in run.get("unreadable") or []]
+    damaged = ["unreadable records in the run's journal"] if journal else []
+    if not hosts:
+        found = {
+            "running": _least_running(None, duties, run, measurements),
+            "died": len(recorded) if duties else None,
+            "came": len(_recorded("came", service_of, duties, run, measurements)) if duties else None,
+        }
+        gaps = {"running": _unrecovered(measurements)}
+        return {
+            name: _count(value, gaps.get(name, []) + damaged, source=REPORTED)
+            for name, value in found.items()
+            if value is not None
+        } | ({"unreadable": journal} if journal else {})
+    ahead = offsets(clocks, generator)
+    # What may be no difference is none: a host may be a part of the generator's own machine.
+    shift = dict.fromkeys(hosts, 0.0) | {host: by for host, (by, within) in ahead.items() if abs(by) > within}
+    lives = [
+        Life(one, host, service_of[one], _earlier(start, shift[host]), _earlier(end, shift[host]), code, out_of_memory)
+        for host, told in hosts.items()
+        for one, start, end, code, out_of_memory in told["lives"]
+        if one in service_of
+    ]
+    ended = run["records"]["ended"]
+    deaths = [
+        life
+        for life in lives
+        if _counts(life.end, services[life.service]["deleted"], measurements)
+        and not _given_up(life, ended, measurements)
+    ]
+    workers = {*workers, *hosts}
+    first = min((duty.since for duty in duties.values()), default=math.inf)
+    partial = {host for host in workers if host not in hosts or not _saw_all(hosts[host], first + shift[host])}
+    unwatched = [f"{_names(partial)} not watched throughout"] if partial else []
+    unreadable = [{**row, "host": host} for host, watch in hosts.items() for row in watch.get("unreadable") or []]
+    garbled = {row["host"] for row in unreadable}
+    gone = {host for host, watch in hosts.items() if any(end is None for _start, end, _why in watch["silent"])}
+    missed = [*unwatched, *_unreadable_on(garbled), *([f"no events from {_names(gone)} at the end"] if gone else [])]
+    missed += damaged
+    partial |= garbled | gone
+    # Warren's records stand in for the containers whose end no host can have seen.
+    certain = {life.id for life in lives if life.end is not None or life.host not in partial}
+    unseen = service_of.keys() - certain if partial else set()
+    filled = [life for life in lives if life.id in certain]
+    filled += [Life(one, "", service_of[one], None, ended.get(one), None, False) for one in unseen]
+    slack = 2 * max((within for _by, within in ahead.values()), default=0.0)
+    running = None if hollow else _least_running(filled, duties, run, measurements, slack)
+    removed = list(removed)
+    cleaned = [result for result in removed if not result.get("skipped")]
+    silent = _silent(hosts, cleaned)
+    used = {life.host: hosts[life.host]["image_at_hand"] for life in lives}
+    told = {
+        "hosts": sorted(hosts),
+        "running": _count(running, missed + _unrecovered(measurements)),
+        "died": _count(len(deaths) + len(recorded & unseen), missed),
+        "deaths": _deaths(deaths, _replacements(lives, services), ended),
+        "unnoticed": _unnoticed(lives, deaths, run),
+        "silent": silent,
+        "silent_hosts": _count(len({row["host"] for row in silent}), unwatched, "nodes"),
+        "cold": sorted(host for host, at_hand in used.items() if at_hand is False),
+        "warm": sorted(host for host, at_hand in used.items() if at_hand),
+        "create_to_process": _by_clocks(
+            summary(_start_times(lives, services, measurements), "s"),
+            max((ahead[host][1] for host in used if host in ahead), default=None),
+        ),
+    }
+    complete = all("left" in result for result in cleaned)
+    for name in ("running", "stopped", "left"):
+        key = "left" if name == "left" else f"left_{name}"
+        # What one host does not tell may be left there.
+        told[key] = sum(result[name] for result in cleaned) if cleaned and complete else None
+    skipped = workers - {_host(result) for result in removed}
+    lists = [{**row, "host": _host(result)} for result in cleaned for row in result.get("unreadable") or []]
+    unchecked = [f"{_names(skipped)} not checked"] if skipped else []
+    told["left"] = _count(told["left"], unchecked + _unreadable_on({row["host"] for row in lists}) + damaged)
+    told["unreadable"] = unreadable + lists + journal
+    return told
+
+
+def _unreadable_on(hosts: set[str]) -> list[str]:
+    return [f"unreadable records on {_names(hosts)}"] if hosts else []
+
+
+def _saw_all(watch: Told, first: float) -> bool:
+    """Whether a host's watch had begun at the time ``first`` of its clock, and lasted to the end."""
+    return watch["since"] is not None and watch["since"] <= first and watch["until"] is None
+
+
+def _names(hosts: set[str]) -> str:
+    return min(hosts) + (f" and {len(hosts) - 1} more" if len(hosts) > 1 else "")
+
+
+def _count(value: int | None, gaps: list[str], unit: str = "containers", source: str = "") -> t.Any:
+    """A count, with what it covers if that needs saying. With ``gaps`` it can fail, but not pass."""
+    coverage = ", ".join(filter(None, [source, *gaps]))
+    if value is None or not coverage:
+        return value
+    return {"value": value, "unit": unit, "low": None, "high": None, "n": 1, "coverage": coverage, "complete": not gaps}
+
+
+def _earlier(when: float | None, by: float) -> float | None:
+    return None if when is None else when - by
+
+
+def _by_clocks(spread: dict[str, Number], within: float | None) -> dict[str, Number]:
+    """Times between two clocks whose difference is known ``within`` s; None: it is not known."""
+    for one in spread.values():
+        if one["value"] is not None:
+            one["coverage"] = "clocks not compared" if within is None else f"clocks known within {number(within)} s"
+            one["low"] = None if one["low"] is None else max(0.0, one["low"] - (within or 0.0))
+            one["high"] = None if one["high"] is None else one["high"] + (within or 0.0)
+    return spread
+
+
+def _host(result: Told) -> str:
+    """The inventory's name of the host, which the loop was over."""
+    return str(result["item"]["host"])
+
+
+def _fault(measurements: Told) -> tuple[float, float]:
+    """When the first fault began, and when the cluster had recovered; infinite for what did not happen."""
+    faults = (measurements.get("faults") or {}).get("faults") or []
+    recovery = measurements.get("recovery") or {}
+    began = min((fault["start"] for fault in faults), default=math.inf)
+    return began, recovery["ended"] if faults and recovery.get("settled") else math.inf
+
+
+def _unrecovered(measurements: Told) -> list[str]:
+    """The gap in a run whose cluster never recovered. That is for objective replicas-missing to judge."""
+    recovery = measurements.get("recovery")
+    return ["only before the fault"] if recovery and not recovery.get("settled") else []
+
+
+def _counts(when: float | None, deleted: float | None, measurements: Told) -> bool:
+    """Whether neither a delete nor a fault of the run explains what happened to a container at that time."""
+    began, over = _fault(measurements)
+    return when is not None and (deleted is None or when < deleted) and not began <= when <= over
+
+
+def _given_up(life: Life, ended: Told, measurements: Told) -> bool:
+    """Whether Warren wrote it off during a fault while it still ran: its worker stops it when it comes back."""
+    began, over = _fault(measurements)
+    return life.id in ended and began <= ended[life.id] <= min(over, life.end or math.inf)
+
+
+def _duties(run: Told, measurements: Told) -> dict[int, Duty]:
+    """By service: what Warren once reported as running is to run from then on, after await, until it is deleted."""
+    awaited = (measurements.get("await") or {}).get("last_running") or 0.0
+    found = {}
+    for index, row in enumerate(run["services"]):
+        until = min(math.nextafter(run["time"], math.inf), row["deleted"] or math.inf)  # the last look counts
+        most = max((count for at, count in row["running"] if at <= until), default=0)
+        if wanted := min(most, row["replicas"] or most):
+            since = next(at for at, count in row["running"] if count >= wanted)
+            found[index] = Duty(wanted, max(since, awaited), until)
+    return found
+
+
+def _recorded(
+    what: str, service_of: dict[str, int], duties: dict[int, Duty], run: Told, measurements: Told
+) -> set[str]:
+    """The containers whose records ``came`` or ``ended`` after their service was up, and not because of the run."""
+    return {
+        one
+        for one, at in run["records"][what].items()
+        if (index := service_of[one]) in duties
+        and at > duties[index].since
+        and _counts(at, run["services"][index]["deleted"], measurements)
+    }
+
+
+def _least_running(
+    lives: list[Life] | None, duties: dict[int, Duty], run: Told, measurements: Told, slack: float = 0.0
+) -> int | None:
+    """All containers of the run, less those that were missing at the worst moment, by Warren or by the hosts.
+
+    ``slack``: by how many s the times of ``lives`` may be wrong.
+    """
+    waited = measurements.get("await") or {}
+    expected = waited.get("expected", (measurements.get("recovery") or {}).get("expected"))
+    if expected is None:
+        return None
+    fault = _fault(measurements)
+    missing = _most_missing({index: run["services"][index]["running"] for index in duties}, duties, fault)
+    if lives is not None:
+        steps: dict[int, list[Step]] = defaultdict(list)
+        for life in lives:
+            start = -math.inf if life.start is None else life.start
+            # Only what Warren knew when judging began gets the benefit of the doubt; a later replacement does not.
+            for begin in (duties[life.service].since, fault[1]) if life.service in duties else ():
+                if run["records"]["came"].get(life.id, math.inf) <= begin < start <= begin + slack:
+                    start = begin
+            steps[life.service].append((start, 1))
+            steps[life.service].append((math.inf if life.end is None else life.end, -1))
+        missing = max(missing, _most_missing({index: _summed(steps[index]) for index in duties}, duties, fault))
+    if not waited:
+        return int(expected - missing)
+    came_up = min(expected, sum(duty.wanted for duty in duties.values()))
+    return int(max(0, min(waited["running"], came_up - missing)) if missing else waited["running"])
+
+
+def _most_missing(counts: dict[int, list[Step]], duties: dict[int, Duty], fault: tuple[float, float]) -> int:
+    """The most containers that were missing at once outside of the fault. ``counts``: how many ran from when on."""
+    steps: list[Step] = []
+    for index, duty in duties.items():
+        for (start, count), (end, _next_count) in pairwise([(-math.inf, 0), *counts[index], (math.inf, 0)]):
+            for low, high in ((-math.inf, fault[0]), (fault[1], math.inf)):
+                since, until = max(start, duty.since, low), min(end, duty.until, high)
+                if since < until and count < duty.wanted:
+                    steps += [(since, duty.wanted - count), (until, count - duty.wanted)]
+    return max((count for _at, count in _summed(steps)), default=0)
+
+
+def _summed(steps: list[Step]) -> list[Step]:
+    """The count from each time on, given its changes."""
+    return list(accumulate(sorted(steps), lambda before, step: (step[0], before[1] + step[1])))
+
+
+def _deaths(
+    deaths: list[Life], replaced: t.Mapping[str, float], noticed: t.Mapping[str, float]
+) -> list[dict[str, t.Any]]:
+    """A row a host and exit code, the most frequent first; ``age`` at death and times ``after`` it are medians in s.
+
+    ``replaced``: see _replacements(). ``noticed``: when Warren's record said that a container had ended, in Unix s.
+    """
+    groups: dict[tuple[str, int | None, bool], list[Life]] = defaultdict(list)
+    for life in deaths:
+        groups[life.host, life.code, life.out_of_memory].append(life)
+    rows = []
+    for (host, code, out_of_memory), group in groups.items():
+        ages = [life.end - life.start for life in group if life.start is not None and life.end is not None]
+        waits = [replaced[life.id] for life in group if life.id in replaced]
+        told = [max(0.0, noticed[life.id] - (life.end or 0.0)) for life in group if life.id in noticed]
+        rows.append(
+            {
+                "host": host,
+                "exit_code": code,
+                "out_of_memory": out_of_memory,
+                "count": len(group),
+                "age": round(median(ages), 3) if ages else None,
+                "noticed": len(told),
+                "noticed_after": round(median(told), 3) if told else None,
+                "replaced": len(waits),
+                "replaced_after": round(median(waits), 3) if waits else None,
+            }
+        )
+    return sorted(rows, key=lambda row: (-int(str(row["count"])), str(row["host"])))
+
+
+def _replacements(lives: list[Life], services: list[Told]) -> dict[str, float]:
+    """Seconds from the end of a container until another took its place, by id; the first to end is replaced first."""
+    starts: dict[int, list[float]] = defaultdict(list)
+    for life in lives:
+        starts[life.service].append(life.start or 0.0)
+    extra = {index: sorted(each)[services[index]["replicas"] or 0 :] for index, each in starts.items()}
+    ended = sorted((life.end, life.id, life.service) for life in lives if life.end is not None)
+    return {one: start - end for end, one, index in ended if (start := _next(extra[index], end)) is not None}
+
+
+def _next(starts: list[float], end: float) -> float | None:
+    """When the next container of the service began; it is taken, so that it replaces no other one."""
+    later = min((start for start in starts if start > end), default=None)
+    if later is not None:
+        starts.remove(later)
+    return later
+
+
+def _unnoticed(lives: list[Life], deaths: list[Life], run: Told) -> int:
+    """How many containers Warren reported as running, at any look, long after they had ended."""
+    reported = {life.id: run["records"]["ran"].get(life.id, 0.0) for life in deaths}
+    reported |= dict.fromkeys(run["running"], run["time"])
+    return sum(life.end is not None and life.end < reported.get(life.id, 0.0) - NOTICED for life in lives)
+
+
+def _silent(hosts: dict[str, Told], cleaned: list[Told]) -> list[dict[str, t.Any]]:
+    """When containerd did not answer, in s (None: to the end), and why."""
+    rows = [
+        {"host": host, "seconds": None if end is None else round(end - start, 1), "reason": reason}
+        for host, told in hosts.items()
+        for start, end, reason in told["silent"]
+    ]
+    known = {row["host"] for row in rows}
+    return rows + [
+        {"host": _host(result), "seconds": None, "reason": result.get("silent") or result.get("msg") or "unknown"}
+        for result in cleaned
+        if (result.get("silent") or "left" not in result) and _host(result) not in known
+    ]
+
+
+def _start_times(lives: list[Life], services: list[Told], measurements: Told) -> list[float]:
+    """Seconds from the create of each service until the processes of its containers ran, by the hosts' clocks.
+
+    What began after all had been seen running replaced another one. Nothing where nobody waited for that.
+    """
+    since = (measurements.get("await") or {}).get("last_running") or 0.0
+    return [
+        life.start - services[life.service]["sent"]
+        for life in lives
+        if life.start is not None and life.start <= since and services[life.service]["sent"] is not None
+    ]

@@ -1,0 +1,57 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The public variables as a lookup sees them: templated, with what the command line said told apart."""
+
+from __future__ import annotations
+
+import functools
+import os
+import re
+import typing as t
+
+from ansible import constants
+from ansible.utils.vars import load_extra_vars
+
+from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
+
+from .cluster_facts import SHORT_NAMES, Public
+
+PYTHON = "ansible_python_interpreter"
+# Settings of Ansible that no play can set otherwise: its name in constants and in ansible.cfg, and why not.
+UNFIT = (
+    ("DEFAULT_PRIVATE_ROLE_VARS", "private_role_vars", "the roles of a load test share variables"),
+    ("TASK_TIMEOUT", "task_timeout", "a phase takes as long as it takes, the cleanup among them"),
+)
+
+
+@functools.cache
+def known() -> frozenset[str]:
+    """Their names: those that role cluster documents."""
+    with open(os.path.join(COLLECTION, "roles/cluster/meta/argument_specs.yml"), encoding="utf-8") as stream:
+        return frozenset(re.findall(r"^ +(warren_load_\w+):", stream.read(), re.MULTILINE))
+
+
+def public_variables(templar: t.Any, loader: t.Any, variables: t.Mapping[str, t.Any]) -> Public:
+    """Those among a host's variables; ``templar`` and ``loader`` are the lookup's."""
+    given = {
+        name: templar.template(value)
+        for name, value in variables.items()
+        if name.startswith("warren_load_") or name in SHORT_NAMES
+    }
+    said = load_extra_vars(loader)
+    public = Public(given, known(), frozenset(said))
+    python = said.get(PYTHON)
+    if python is not None and templar.template(python) != variables.get("ansible_playbook_python"):
+        public.errors.append(
+            f"{PYTHON} is given on the command line, where it is meant for every task on every host, and what sends "
+            "the load has a Python of its own: leave it out, or set it in the inventory for the hosts that need it."
+        )
+    public.errors.extend(
+        f"Ansible's setting {setting} is {value}, and {why}: leave it out (ANSIBLE_{setting.upper()} in the "
+        "environment)."
+        for option, setting, why in UNFIT
+        if (value := constants.config.get_config_value(option))
+    )
+    return public
