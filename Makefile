@@ -115,7 +115,7 @@ test-second-leg: $(TEST_READY)
 
 .PHONY: format
 format: $(TEST_READY)
-	@$(BIN)/ruff check --fix && $(BIN)/ruff format && $(BIN)/python scripts/doc_tables.py && $(BIN)/python scripts/starter.py
+	@$(BIN)/ruff check --fix && $(BIN)/ruff format && for script in phase_files doc_tables starter; do $(BIN)/python scripts/$$script.py; done
 
 .PHONY: constraints
 constraints: $(TEST_READY)

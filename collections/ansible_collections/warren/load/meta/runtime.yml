@@ -1,24 +1,38 @@
 ---
 requires_ansible: ">=2.19.0"
 action_groups:
-  # One `module_defaults: {group/warren.load.load: {...}}` sets managers, TLS and time-outs for all of them.
+  # One `module_defaults: {group/warren.load.load: {...}}` sets managers, TLS and timeouts for all of them.
   load:
-    - audit_writes
-    - await_containers
     - cleanup
     - cluster_info
-    - create
     - fault_target
+    - preflight
+    # The modules of the phases, by `make format`
+    - audit_writes
+    - await_containers
+    - create
     - hold
     - latency
-    - preflight
     - probe
-    - settle
     - recovery
+    - settle
     - throughput
+    # end
 
 # Files that have moved since a release. Ansible packs modules by plugin_routing, and the controller follows import_redirection.
 plugin_routing:
+  modules:
+    # The action of the phases, by `make format`
+    audit_writes: {action_plugin: warren.load._phase}
+    await_containers: {action_plugin: warren.load._phase}
+    create: {action_plugin: warren.load._phase}
+    hold: {action_plugin: warren.load._phase}
+    latency: {action_plugin: warren.load._phase}
+    probe: {action_plugin: warren.load._phase}
+    recovery: {action_plugin: warren.load._phase}
+    settle: {action_plugin: warren.load._phase}
+    throughput: {action_plugin: warren.load._phase}
+    # end
   module_utils:
     engine.audit: {redirect: warren.load.engine.generator_audit}
     objectives.shape: {redirect: warren.load.objectives.measurement_schema}

@@ -1,4 +1,4 @@
 ---
 - name: Create and delete a load, and measure what remains
   ansible.builtin.import_playbook: load.yml
-  vars: {load_scenario: leak-detection, warren_load_profile: true, warren_load_memory_profile_rate: 4096}
+  vars: {load_scenario: leak-detection}

@@ -1,4 +1,4 @@
 ---
 - name: Hold a load, and check that memory does not grow
   ansible.builtin.import_playbook: load.yml
-  vars: {load_scenario: soak, warren_load_profile: true}
+  vars: {load_scenario: soak}

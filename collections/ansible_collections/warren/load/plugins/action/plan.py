@@ -12,8 +12,12 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import KINDS as ARRIVALS
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
-from ansible_collections.warren.load.plugins.module_utils.objectives.rows import MARKS, SCALES, ObjectiveError
-from ansible_collections.warren.load.plugins.module_utils.scenarios import SCENARIOS
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import (
+    MARKS,
+    SCALES,
+    SCENARIOS,
+    ObjectiveError,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import expiry
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import plan_lines, render
@@ -22,7 +26,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import unfinis
 from ansible_collections.warren.load.plugins.plugin_utils.results.document import plain, run_folder
 from ansible_collections.warren.load.plugins.plugin_utils.results.earlier_runs import with_containers
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import known_to
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.planning import make_plan, plan_facts
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.planning import make_plan, plan_facts, schedule_of
 
 SPEC: dict[str, dict[str, t.Any]] = {
     "run_id": {"type": "str", "required": True},
@@ -41,6 +45,8 @@ SPEC: dict[str, dict[str, t.Any]] = {
     "marks": {"type": "list", "elements": "str", "choices": list(MARKS), "default": []},
     "dialect": {"type": "str", "choices": ["auto", "tasks", "containers"], "default": "auto"},
     "scenario": {"type": "str", "choices": list(SCENARIOS), "default": "load"},
+    "name": {"type": "str"},
+    "steps": {"type": "list", "elements": "dict"},
     "create_concurrency": {"type": "int", "default": 1},
     "create_rate": {"type": "float", "default": 0.0},
     "await_deadline": {"type": "float", "default": 300.0},
@@ -57,7 +63,7 @@ SPEC: dict[str, dict[str, t.Any]] = {
     "churn_interval": {"type": "float", "default": 60.0},
     "churn_purge": {"type": "bool", "default": True},
     "settle": {"type": "float", "default": 1800.0},
-    "rounds": {"type": "int", "default": 3},
+    "rounds": {"type": "int", "default": 6},
     "clock_factor": {"type": "float", "default": 1.0},
     "real_workers": {"type": "bool", "default": False},
     "image_at_hand": {"type": "bool"},
@@ -72,7 +78,7 @@ SPEC: dict[str, dict[str, t.Any]] = {
     "keep": {"type": "bool", "default": False},
 }
 
-_OF_THE_RUN = ("cluster", "scenario", "scale", "services", "replicas", "image", "dialect", "keep")
+_OF_THE_RUN = ("cluster", "scale", "replicas", "image", "dialect", "keep")
 _POSITIVE = (
     "services",
     "replicas",
@@ -90,7 +96,7 @@ class ActionModule(ControllerAction):
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Make the plan, print it, and keep it until there are results."""
-        options = plain(options)
+        options = plain(options) | {"steps": options["steps"]}  # their keys must not be masked
         options["containers"] = options["containers"] or options["services"] * options["replicas"]
         for name in _POSITIVE:
             if options[name] <= 0:
@@ -100,10 +106,11 @@ class ActionModule(ControllerAction):
         except ObjectiveError as error:
             return {"failed": True, "msg": str(error)}
         options["objectives"] = [row for row in rows if not row.get("disabled")]
+        options["steps"] = schedule_of(options).steps
         folder = run_folder(options["results_dir"], options["run_id"])
         options["results_path"] = str(folder)
         options["earlier"] = []
-        if options["real_workers"]:
+        if options["real_workers"] and all(step["rounds"] == 1 for step in options["steps"]):
             options["earlier"] = with_containers(
                 options["results_dir"], options["cluster"], at_hand=options["image_at_hand"]
             )
@@ -113,13 +120,16 @@ class ActionModule(ControllerAction):
             return {"failed": True, "msg": too_long}
         if too_long:
             plan["notes"].append(f"A run would be refused now: {too_long}")
+        name = options["name"] or options["scenario"]
         title = f"Plan of run {options['run_id']}, scale {options['scale']}"
         lines = plan_lines(plan_facts(options, plan), plan["notes"], options["marks"], title)
         show(lines)
         if options["work_dir"] and not self._task.check_mode:
-            run = {"id": options["run_id"], "started": time.time(), **{name: options[name] for name in _OF_THE_RUN}}
+            run = {"id": options["run_id"], "started": time.time(), **{key: options[key] for key in _OF_THE_RUN}}
+            run |= {"scenario": name, "services": plan["services"], "containers": plan["containers"]}
             begun = {"run": run, "marks": options["marks"], "plan": plan, "work_dir": options["work_dir"]}
-            unfinished.begin(folder, plain(begun, secrets=known_to(task_vars, self._templar.template)))
+            begun = plain(begun, secrets=known_to(task_vars, self._templar.template))
+            unfinished.begin(folder, begun | {"steps": unfinished.outline(options["steps"])})
         return {
             "changed": False,
             "plan": plan,
@@ -127,5 +137,5 @@ class ActionModule(ControllerAction):
             "results_path": str(folder),
             "run_id": options["run_id"],
             "scale": options["scale"],
-            "scenario": options["scenario"],
+            "scenario": name,
         }

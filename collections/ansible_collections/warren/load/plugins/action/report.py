@@ -30,6 +30,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.document impor
     assemble,
     cleared,
     encode,
+    plain,
     point_latest,
     prepare,
     run_folder,
@@ -52,6 +53,7 @@ SPEC: dict[str, dict[str, t.Any]] = {
     "plan": {"type": "dict", "default": {}},
     "findings": {"type": "list", "elements": "str", "default": []},
     "work_dir": {"type": "str"},
+    "records": {"type": "dict", "default": {}},
 }
 WANTED = ("journal.jsonl", "-samples.csv", "-samples.csv.gz")  # ends of names of what phases leave
 
@@ -74,6 +76,7 @@ class ActionModule(ControllerAction):
             missing = self._fetch(options["work_dir"], folder / "samples")
             options["files"], damaged = _kept(folder / "samples", secrets)
             options["files"] += [f"profiles/{path.name}" for path in sorted((folder / "profiles").glob("*"))]
+            missing += _write_records(options["records"], folder / "steps", secrets)
             options["findings"] = [*options["findings"], *missing, *damaged]
         document = assemble(options, secrets)
         junit = self.of_killed or not callback_writes()
@@ -155,6 +158,17 @@ def _written(document: dict[str, t.Any], folder: Path, *, junit: bool) -> tuple[
     except ResultsError as error:
         return files, str(error)
     return [*files, *document["files"]], ""
+
+
+def _write_records(records: dict[str, t.Any], folder: Path, secrets: Secrets) -> list[str]:
+    """Write what each step returned. Returns a sentence if that failed."""
+    try:
+        for key in filter(state_folder.NAME.fullmatch, records):
+            prepare(folder)
+            write(folder / f"{key}.json", encode(plain(records[key], secrets=secrets)))
+    except ResultsError as error:
+        return [str(error)]
+    return []
 
 
 def _kept(folder: Path, secrets: Secrets) -> tuple[list[str], list[str]]:

@@ -85,24 +85,17 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.junit import (
 from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError, load
 from ansible_collections.warren.load.plugins.plugin_utils.results.places import results_home
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Gathered
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASE_OF_MODULE
 
 PHASE_OF = {
+    **PHASE_OF_MODULE,
     "beforehand": "preflight",
     "cluster_info": "preflight",
     "preflight": "preflight",
     "resume": "preflight",
     "run_lock": "lock",
     "plan": "plan",
-    "create": "create",
-    "await_containers": "await",
-    "latency": "latency",
-    "throughput": "throughput",
-    "probe": "probe",
     "fault_target": "faults",
-    "recovery": "recovery",
-    "audit_writes": "audit_writes",
-    "hold": "hold",
-    "settle": "settle",
     "sampler": "resources",
     "cleanup": "cleanup",
     "judge": "judge",
@@ -400,7 +393,7 @@ def _action_of(result: t.Any) -> tuple[str, str | None]:
     name = action.removeprefix("warren.load.")
     if name == action:
         return action, None
-    return name, PHASE_OF.get(name)
+    return name, result.result.get("step") if name == "_phase" else PHASE_OF.get(name)
 
 
 def _message(data: t.Mapping[str, t.Any]) -> str:

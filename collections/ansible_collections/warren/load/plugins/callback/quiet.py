@@ -72,26 +72,13 @@ from ansible.plugins.callback.default import CallbackModule as Default
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils.actions.delegation import host_of
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Gathered
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASE_OF_MODULE
 
 SAYING = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 # These have progress lines of their own, or run beside others that have.
 TALKING = tuple(
-    f"warren.load.{phase}"
-    for phase in (
-        "create",
-        "await_containers",
-        "latency",
-        "throughput",
-        "cleanup",
-        "lima_vms",
-        "hold",
-        "settle",
-        "probe",
-        "recovery",
-        "audit_writes",
-        "fault",
-        "fault_target",
-    )
+    f"warren.load.{name}"
+    for name in (*PHASE_OF_MODULE, "_phase", "_step", "cleanup", "lima_vms", "fault", "fault_target")
 )
 COLOURS = re.compile(r"(\x1b\[[\d;]*m)")
 # Without `interpreter_python = auto_silent`, Ansible prints this once for every host.

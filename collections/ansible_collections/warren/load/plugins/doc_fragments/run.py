@@ -27,6 +27,16 @@ options:
     description: After how many seconds the phase ends with what it has.
     type: float
     default: 300.0
+  step:
+    description:
+      - The name of this call in the journal, and of its file of samples. By default the name of the phase.
+      - Give each call of the same module its own name, or its samples replace those of the call before.
+    type: str
+  run_dir:
+    description:
+      - Where the journal and the samples go, if not to O(work_dir).
+      - Phases that run at the same time need a O(work_dir) each, and share this folder.
+    type: path
 attributes:
   check_mode:
     description: Can run in check mode and changes nothing there.

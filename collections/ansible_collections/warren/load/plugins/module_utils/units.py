@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import math
+import re
 
 # unit -> (dimension, factor to the dimension's base). A MB is 1024 KB, as in `ps` and in Warren's own load test.
 _UNITS: dict[str, tuple[str, float]] = {
@@ -104,3 +105,21 @@ def clock(seconds: float) -> str:
     whole = int(seconds)
     hours, minutes = divmod(whole // 60, 60)
     return f"{hours}:{minutes:02d}:{whole % 60:02d}" if hours else f"{minutes}:{whole % 60:02d}"
+
+
+_DURATION = re.compile(r"(?:(\d+)d)?(?:(\d+)h)?(?:(\d+)m(?:in)?)?(?:(\d+)s)?")
+_SECONDS = (86400, 3600, 60, 1)
+_CLOCK = re.compile(r"(?:(\d+):)?(\d+):([0-5]\d)")  # YAML reads 1:30 in a file as 90 as well
+
+
+def duration_seconds(text: str) -> float:
+    """Seconds from text such as 90, 15m, 1h30m or 1:30. NaN if it is not a duration."""
+    text = text.replace(" ", "")
+    clock, units = _CLOCK.fullmatch(text), _DURATION.fullmatch(text)
+    parts = ("0", *clock.groups()) if clock else units.groups() if units and text else ()
+    try:
+        if not parts:
+            return float(text)
+        return math.fsum(float(part or 0) * unit for part, unit in zip(parts, _SECONDS))
+    except (ValueError, OverflowError):
+        return math.nan

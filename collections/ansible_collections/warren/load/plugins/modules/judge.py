@@ -66,6 +66,7 @@ options:
       - Rows to lay over O(objectives), by C(id). A row that is in O(objectives) needs only the keys that change; limits
         are changed one by one, and one that is given without a scale holds at every scale for which none is given.
       - C(disabled=true) switches a row off, which its judgement says. Any other C(id) adds a row.
+        The run is not green if an added row cannot be judged.
     type: raw
   scale:
     description: The scale of the run. Limits can differ by scale.
@@ -73,10 +74,20 @@ options:
     choices: [small, medium, large, massive, custom]
     default: custom
   scenario:
-    description: What kind of run it is. Rows with C(scenarios) are judged in those alone.
+    description: Which set of objectives applies. Rows with C(scenarios) are judged in those alone.
     type: str
     choices: [load, api-throughput, scheduler-burst, leader-loss, worker-loss, soak, leak-detection]
     default: load
+  steps:
+    description: The steps in C(measurements.steps), from role C(load). A row is judged for each that it reads.
+    type: list
+    elements: dict
+    default: []
+  absent:
+    description: Keys of O(measurements) that no step fills. Rows with C(scenarios) that read one are left out.
+    type: list
+    elements: str
+    default: []
   fail_at:
     description:
       - The mildest level at which an objective fails. One without a critical limit fails when it is missed, since
@@ -175,15 +186,16 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils.libraries import lacking
+from ansible_collections.warren.load.plugins.module_utils.objectives import per_step
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import FAIL_AT, judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import (
     MARKS,
     SCALES,
+    SCENARIOS,
     ObjectiveError,
     load_rows,
 )
-from ansible_collections.warren.load.plugins.module_utils.scenarios import SCENARIOS
 
 try:
     import jmespath
@@ -201,6 +213,8 @@ def main() -> None:
             "changes": {"type": "raw"},
             "scale": {"type": "str", "choices": list(SCALES), "default": "custom"},
             "scenario": {"type": "str", "choices": list(SCENARIOS), "default": "load"},
+            "steps": {"type": "list", "elements": "dict", "default": []},
+            "absent": {"type": "list", "elements": "str", "default": []},
             "fail_at": {"type": "str", "choices": list(FAIL_AT), "default": "missed"},
             "marks": {"type": "list", "elements": "str", "choices": list(MARKS), "default": []},
         },
@@ -215,17 +229,20 @@ def main() -> None:
 
 
 def _judged(options: dict[str, t.Any]) -> dict[str, t.Any]:
-    rows = load_rows(merge(options["objectives"], options["changes"]))
+    rows = load_rows(merge(options["objectives"], options["changes"]), options["steps"])
+    added = {row.id for row in rows} - {row.get("id") for row in options["objectives"]}
+    applying = per_step.applying(rows, options["scenario"], options["absent"], added)
     if options["measurements"] is None:
         return {"summary": f"{len(rows)} objectives are well formed"}
     return judge(
         options["measurements"],
         options["audit"],
-        rows,
+        applying,
         scale=options["scale"],
         scenario=options["scenario"],
         fail_at=options["fail_at"],
         marks=options["marks"],
+        steps=options["steps"],
     )
 
 

@@ -97,6 +97,13 @@ options:
     type: str
     choices: [load, api-throughput, scheduler-burst, leader-loss, worker-loss, soak, leak-detection]
     default: load
+  name:
+    description: The name of the scenario, if it is not O(scenario).
+    type: str
+  steps:
+    description: The steps of the run, as role C(load) gives them. By default those of O(scenario).
+    type: list
+    elements: dict
   create_concurrency:
     description: How many creates are outstanding at a time.
     type: int
@@ -166,7 +173,7 @@ options:
   rounds:
     description: How often it creates and deletes its services.
     type: int
-    default: 3
+    default: 6
   clock_factor:
     description: By what the simulator divides Warren's timers.
     type: float
@@ -269,7 +276,7 @@ scale:
   type: str
   sample: small
 scenario:
-  description: As O(scenario).
+  description: O(name), or else O(scenario).
   returned: always
   type: str
   sample: load

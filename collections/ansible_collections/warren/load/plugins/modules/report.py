@@ -82,6 +82,10 @@ options:
     type: list
     elements: str
     default: []
+  records:
+    description: The result of each step by its name. Each is written to C(steps/NAME.json).
+    type: dict
+    default: {}
   work_dir:
     description: The run's folder on the generator. Samples and journal are fetched from there. Without it nothing is.
     type: str

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: resume
-short_description: Let a load test that was killed go on
+short_description: Resume a killed load test
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
@@ -44,6 +44,10 @@ options:
     description: What the run is to be now.
     type: str
     default: load
+  steps:
+    description: The steps of the run, as role C(load) gives them. They replace O(scenario).
+    type: list
+    elements: dict
   services:
     description: How many services it is to have.
     type: int
@@ -74,23 +78,31 @@ EXAMPLES = r"""
 
 RETURN = r"""
 phases:
-  description: What each phase returned that had ended, by its name.
+  description: The result of each step that had finished, by its name.
   returned: success
   type: dict
   sample: {create: {measurements: {services: 50, created: 50}}, await: {measurements: {running: 150}}}
 """
 
 import os
+import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
-from ansible_collections.warren.load.plugins.module_utils.engine.resuming import resumed
+from ansible_collections.warren.load.plugins.module_utils.engine.resuming import finished_steps, resumed
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.module_utils.ownership import lock as locks
 from ansible_collections.warren.load.plugins.module_utils.phases.create import Options
 
 PATIENCE = 15.0  # seconds for an engine to notice that its lease is gone
+
+
+def _asked(params: dict[str, t.Any]) -> dict[str, t.Any]:
+    """The options of a create, as the journal holds them."""
+    return Options(
+        params["run_id"], params["services"], params["replicas"], params["image"], kinds=params["kinds"]
+    ).journaled()
 
 
 def main() -> None:
@@ -100,6 +112,7 @@ def main() -> None:
             "runs_dir": {"type": "path", "required": True},
             "lock_file": {"type": "path", "required": True},
             "scenario": {"type": "str", "default": "load"},
+            "steps": {"type": "list", "elements": "dict"},
             "services": {"type": "int", "required": True},
             "replicas": {"type": "int", "required": True},
             "image": {"type": "str", "default": "registry.k8s.io/pause:3.9"},
@@ -119,8 +132,11 @@ def main() -> None:
                 raise locks.Locked(held)
             module.fail_json(msg=f"Run {run_id} of {held.owner} is still running: wait for it to end.")
         events = journal.read(os.path.join(folder, "journal.jsonl"))
-        asked = Options(run_id, params["services"], params["replicas"], params["image"], kinds=params["kinds"])
-        phases = resumed(run_id, events, params["scenario"], asked.journaled())
+        if params["steps"]:
+            steps = [{**step, "asked": _asked(params | step)} for step in params["steps"]]
+            phases = finished_steps(run_id, events, steps)
+        else:
+            phases = resumed(run_id, events, params["scenario"], _asked(params))
         if not module.check_mode:
             locks.end_runs(runs_dir, PATIENCE)
             lease = os.path.join(folder, "lease")

@@ -28,11 +28,23 @@ class Reporter:
     failed calls that were repeated, by what they said. ``returned`` is what its module returns besides, for other
     tasks.
 
-    ``deadline``: seconds from now after which the phase ends with what it has, None for no deadline.
+    ``deadline``: seconds from now after which the phase ends with what it has, None for no deadline. ``step`` names
+    the samples. They and the journal go to ``run_dir``, which steps that run side by side share.
     """
 
-    def __init__(self, work_dir: str | Path, phase: str, deadline: float | None, stop: Stop | None = None) -> None:
+    def __init__(
+        self,
+        work_dir: str | Path,
+        phase: str,
+        deadline: float | None,
+        stop: Stop | None = None,
+        *,
+        step: str | None = None,
+        run_dir: str | Path | None = None,
+    ) -> None:
         self.work_dir = Path(work_dir)
+        self.run_dir = Path(run_dir or work_dir)
+        self.step = step or phase
         self.phase = phase
         self.problems: list[str] = []
         self.retries: Counter[str] = Counter()
@@ -42,7 +54,7 @@ class Reporter:
         self._stop = stop or Stop()
         self._status = Status(self.work_dir, phase)
         self._lease = Lease(self.work_dir, deadline)
-        self.journal = Journal(self.work_dir / "journal.jsonl")
+        self.journal = Journal(self.run_dir / "journal.jsonl")
 
     def __enter__(self) -> Reporter:
         return self
@@ -82,8 +94,8 @@ class Reporter:
 
     @contextlib.contextmanager
     def table(self, columns: Sequence[str]) -> Iterator[samples.Table]:
-        """``<phase>-samples.csv`` for samples that are kept while they come; a .csv.gz once all are there."""
-        table = samples.Table(self.work_dir / f"{self.phase}-samples.csv", columns)
+        """``<step>-samples.csv`` for samples that are kept while they come; a .csv.gz once all are there."""
+        table = samples.Table(self.run_dir / f"{self.step}-samples.csv", columns)
         try:
             yield table
         finally:

@@ -1,60 +1,98 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-
-"""Whether a killed run can go on, and with what: as far as its journal tells. Pure."""
+"""Whether a killed run can be resumed, and which of its steps have finished, by its journal. Pure."""
 
 from __future__ import annotations
 
+import itertools
 import typing as t
-
-from ansible_collections.warren.load.plugins.module_utils.scenarios import PHASES, RESUMABLE
 
 from .journal import BEGINS, ENDED
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
+    from collections.abc import Iterable, Mapping, Sequence
 
 LOADED = ("create", "await")  # what cannot be measured a second time on the same services
+_LAST_PHASE = {"load": "latency", "api-throughput": "throughput"}  # for callers that give no steps
 
 
 def resumed(
     run_id: str, events: Iterable[Mapping[str, t.Any]], scenario: str, asked: Mapping[str, t.Any]
 ) -> dict[str, t.Any]:
-    """What each phase of the run returned that has ended, by phase. ValueError, a sentence, where it cannot go on.
+    """finished_steps() of a built-in scenario. ``asked``: the options of phase create, as the journal holds them."""
+    if scenario not in _LAST_PHASE:
+        raise ValueError(
+            f"Run {run_id} cannot go on: only runs of {' and '.join(_LAST_PHASE)} can, and this is {scenario}; start a "
+            "new run."
+        )
+    modes = {**dict.fromkeys(LOADED, "if finished"), _LAST_PHASE[scenario]: "again"}
+    steps = [{"key": name, "phase": name, "beside": "", "resume": how, "asked": asked} for name, how in modes.items()]
+    return finished_steps(run_id, events, steps)
 
-    ``asked``: the options of phase create as they are now, as the journal holds them.
+
+def finished_steps(
+    run_id: str, events: Iterable[Mapping[str, t.Any]], steps: Sequence[Mapping[str, t.Any]]
+) -> dict[str, t.Any]:
+    """The result of each finished step, by its key. Raises ValueError with a sentence if the run cannot be resumed.
+
+    ``steps``: ``{key, phase, beside, resume}`` as in plugin_utils/scenario, with ``asked`` for a create.
     """
     results: dict[str, t.Any] = {}
     begun: dict[str, Mapping[str, t.Any]] = {}
     for event in events:
-        phase = str(event.get("phase"))
+        key = str(event.get("step") or event.get("phase"))
         if event.get("event") == BEGINS:
-            begun[phase] = event.get("options") or {}
+            begun[key] = event
         elif event.get("event") == ENDED and not event["result"].get("stopped"):
-            results[phase] = event["result"]
+            results[key] = event["result"]
     if not begun:
         raise ValueError(f"Run {run_id} left no journal on the generator, so it cannot go on: start a new run.")
-    if scenario not in RESUMABLE:
+    if never := next((step["phase"] for step in steps if step["resume"] == "never"), None):
         raise ValueError(
-            f"Run {run_id} cannot go on: only runs of {' and '.join(RESUMABLE)} can, and this is {scenario}; start a "
-            "new run."
+            f"Run {run_id} cannot go on: a scenario with a {never} step must run in one piece; start a new run."
         )
     if "cleanup" in begun:
         raise ValueError(
             f"Run {run_id} was killed when it had begun to remove its services, so it cannot go on: start a new run. "
             f"Playbook report shows what it measured (-e run={run_id})."
         )
-    if any(phase not in results for phase in LOADED):
+    phases = {step["key"]: step["phase"] for step in steps}
+    if other := next((key for key, event in begun.items() if phases.get(key) != event.get("phase")), None):
         raise ValueError(
-            f"Run {run_id} was killed before all its containers ran, which can be measured only once: start a new run."
+            f"Run {run_id} had a step {other}, which this scenario lacks: use the one it was started with."
         )
-    if differ := _differences(begun["create"], asked):
-        raise ValueError(
-            f"Run {run_id} has other services than the ones you asked for; these differ: {', '.join(differ)}. Use the "
-            "settings that it was started with."
-        )
-    return {phase: results[phase] for phase in PHASES[scenario] if phase in results}
+    for step in (one for one in steps if one["phase"] == "create" and one["key"] in results):
+        if differ := _differences(begun[step["key"]].get("options") or {}, step["asked"]):
+            raise ValueError(
+                f"Run {run_id} has other services than the ones you asked for; these differ: {', '.join(differ)}. Use "
+                "the settings that it was started with."
+            )
+    if reason := _obstacle(steps, begun, results):
+        raise ValueError(f"Run {run_id} was killed {reason}: start a new run.")
+    return {step["key"]: results[step["key"]] for step in steps if step["key"] in results}
+
+
+def _obstacle(steps: Sequence[Mapping[str, t.Any]], begun: t.Container[str], ended: t.Container[str]) -> str:
+    """Why the steps cannot continue with the first one that has not finished."""
+    groups = [list(group) for _key, group in itertools.groupby(steps, lambda step: step["beside"] or step["key"])]
+    waiting = False  # services were created, and their containers not yet awaited
+    for place, group in enumerate(groups):
+        if all(step["key"] in ended for step in group):
+            for phase in (step["phase"] for step in group):
+                waiting = phase == "create" or (waiting and phase != "await")
+            continue
+        cut = [step for step in group if step["key"] in begun]
+        rest = [step for later in groups[place:] for step in later]
+        if any(step["phase"] == "create" for step in cut) or (
+            waiting and any(step["phase"] == "await" for step in rest)
+        ):
+            return "before all its containers ran, which can be measured only once"
+        once = any(step["resume"] != "again" or step["key"] in ended for step in cut)
+        if once or any(step["key"] in begun for step in rest[len(group) :]):
+            return f"and step {group[0]['key']} had not finished, which cannot be repeated"
+        break
+    return ""
 
 
 def _differences(before: Mapping[str, t.Any], now: Mapping[str, t.Any]) -> list[str]:

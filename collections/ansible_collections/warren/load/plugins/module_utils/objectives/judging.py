@@ -59,6 +59,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import (
     singular,
 )
 
+from . import per_step
 from .rows import Row, search
 
 LEVELS = ("target", "acceptable", "missed", "critical")
@@ -102,15 +103,22 @@ def judge(
     scenario: str = "load",
     fail_at: str = "missed",
     marks: t.Sequence[str] = (),
+    steps: t.Sequence[t.Mapping[str, t.Any]] = (),
 ) -> dict[str, t.Any]:
-    """Judge every row that is of the scenario.
+    """Judge every row that is of the scenario. ``steps``: see per_step.views().
 
     Returns ``{judgements, verdict, green, counts, summary}`` as the module ``judge`` documents them.
     """
-    apart = [one for row in rows if not row.scenarios or scenario in row.scenarios for one in _apart(row, measurements)]
-    rows = [row for row, _measured in apart]
+    apart = [
+        (*one, own_audit)
+        for row in per_step.applying(rows, scenario, ())
+        for own_row, own, own_audit in per_step.views(row, measurements, audit, steps)
+        for one in _apart(own_row, own)
+    ]
+    rows = [row for row, _measured, _audit in apart]
     judged = {
-        row.id: _judge_row(row, measured, audit, scale=scale, fail_at=fail_at, marks=marks) for row, measured in apart
+        row.id: _judge_row(row, measured, own_audit, scale=scale, fail_at=fail_at, marks=marks)
+        for row, measured, own_audit in apart
     }
     others = [judged[row.id] for row in rows if not row.size]
     for row in rows:
@@ -138,6 +146,11 @@ def conclude(
     counts = {verdict: sum(entry["verdict"] == verdict for entry in judgements) for verdict in VERDICTS}
     verdict = next((entry for entry in ("fail", "invalid", "inconclusive", "pass") if counts[entry]), "not judged")
     summary = _summary(verdict, judgements, counts) if judgements else f"not judged: {unjudged or 'no objectives'}"
+    open_rows = [entry for entry in judgements if entry.get("required") and entry["verdict"] == "not judged"]
+    if open_rows and verdict in ("pass", "inconclusive"):
+        verdict = "not judged"
+        reasons = "; ".join(f"{entry['label']} ({entry['note']})" for entry in open_rows[:3])
+        summary = f"not judged: no evidence for {reasons}"
     green = (
         not broken
         and verdict in ("pass", "inconclusive")
@@ -286,6 +299,8 @@ def _judge_row(
         if mark in row.not_judged_with:
             judgement["note"] = row.not_judged_with[mark]
             return judgement
+    if row.required:
+        judgement["required"] = True
     measured = _measured(search(row.path, measurements), row)
     if isinstance(measured, str):
         judgement["note"] = measured if measured != "was not measured" else row.if_missing or f"{row.path} {measured}"

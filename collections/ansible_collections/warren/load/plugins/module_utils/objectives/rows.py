@@ -33,6 +33,8 @@ A row (keys with a * are required)::
     not_judged_with   {mark: reason}: with that mark the value would say nothing
     if_missing  reason to give where the path yields nothing
     scenarios   the runs that the row is judged in (default: all)
+    required    the run is not green if the row cannot be judged (default no; yes for a row that the user adds)
+    origin      the file and line of the row, for error messages
     disabled    the row is named and not judged (default no)
 """
 
@@ -45,10 +47,9 @@ import reprlib
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.module_utils.scenarios import SCENARIOS
 from ansible_collections.warren.load.plugins.module_utils.units import UNITS, dimension
 
-from .measurement_schema import Each, Fields, Items, Leaf, UnknownPath, shape_of
+from .measurement_schema import MEASUREMENTS, Each, Fields, Items, Leaf, UnknownPath, shape_of
 
 try:
     import jmespath
@@ -56,6 +57,8 @@ except ImportError:  # judge.py says so in a sentence
     jmespath = None
 
 SCALES = ("small", "medium", "large", "massive", "custom")
+# The sets of built-in objectives. A scenario chooses one with `judge_as`.
+SCENARIOS = ("load", "api-throughput", "scheduler-burst", "leader-loss", "worker-loss", "soak", "leak-detection")
 MARKS = ("simulator", "hollow", "shared-host")
 DIRECTIONS = ("below", "above", "equal")
 KINDS = ("read", "write")
@@ -76,8 +79,9 @@ _TEXTS = (
     "best",
     "each",
     "if_missing",
+    "origin",
 )
-_FLAGS = ("inclusive", "timed", "exact", "size", "disabled")
+_FLAGS = ("inclusive", "timed", "exact", "size", "disabled", "required")
 _OTHERS = ("scales", "advice", "marks", "not_judged_with", "scenarios", "timers")
 _KEYS = (*REQUIRED, *(key for key in (*_TEXTS, *_FLAGS, *_OTHERS) if key not in REQUIRED))
 _LIMITS = ("target", "acceptable", "critical")
@@ -122,31 +126,51 @@ class Row:
     if_missing: str = ""
     scenarios: tuple[str, ...] = ()
     junit_name: str = ""
+    required: bool = False
 
     def limits_at(self, scale: str) -> dict[str, Limit]:
         """The limits that hold at a scale."""
         return _complete({**self.limits, **self.scales.get(scale, {})})
+
+    def reads(self, key: str) -> bool:
+        """Whether the value comes from that key of the measurements, such as ``latency`` or ``steps.before``."""
+        return bool(re.search(rf"(?<!\w\.)(?<!\w){re.escape(key)}\.", self.path))
+
+    def of_step(self, key: str) -> Row:
+        """The same row for one step of several."""
+        return dataclasses.replace(
+            self,
+            id=f"{self.id}-{key.replace('_', '-')}",
+            label=f"{self.label} ({key})",
+            sentence=f"Step {key}: {self.sentence}",
+            junit_name=self.junit_name and f"Step {key}: {self.junit_name}",
+        )
 
     def of_method(self, method: str) -> Row:
         """The same row for one RPC of several."""
         return dataclasses.replace(
             self,
             id=f"{self.id}-{method.lower()}",
-            label=f"{method} {self.statistic}",
+            label=f"{method} {self.statistic}" + "".join(re.findall(r" \([\w-]+\)$", self.label)),
             sentence=f"{method}: {self.sentence}",
             junit_name=self.junit_name and f"{method}: {self.junit_name}",
         )
 
 
-def load_rows(raw: t.Any) -> list[Row]:
-    """Rows from plain data (a list of dicts). Raises ObjectiveError for the first thing that is wrong."""
+def load_rows(raw: t.Any, steps: t.Iterable[t.Mapping[str, t.Any]] = ()) -> list[Row]:
+    """Rows from plain data (a list of dicts). Raises ObjectiveError for the first thing that is wrong.
+
+    ``steps``: ``{id, phase}`` of the steps in ``measurements.steps``.
+    """
+    of_steps = {step["id"]: MEASUREMENTS.of.get(step["phase"]) for step in steps}
+    shape = Fields({**MEASUREMENTS.of, "steps": Fields(of_steps)}) if of_steps else MEASUREMENTS
     if not isinstance(raw, list):
         raise ObjectiveError("The objectives are not a list: write one '- id: ...' entry for each.")
     if not raw:
         raise ObjectiveError("The list of objectives is empty: a run that judges nothing cannot pass.")
     rows: list[Row] = []
     for position, entry in enumerate(raw, 1):
-        row = _row(entry, position)
+        row = _row(entry, position, shape)
         if any(row.id == other.id for other in rows):
             raise ObjectiveError(f"Objective '{row.id}' is there twice: give each an id of its own.")
         rows.append(row)
@@ -176,10 +200,11 @@ def search(path: str, measurements: t.Any) -> t.Any:
         return None
 
 
-def _row(entry: t.Any, position: int) -> Row:
+def _row(entry: t.Any, position: int, shape: Fields) -> Row:
     if not isinstance(entry, dict):
         raise ObjectiveError(f"Objective number {position} is not a mapping: write 'id: ...', 'path: ...' and so on.")
     name = f"Objective '{entry['id']}'" if isinstance(entry.get("id"), str) else f"Objective number {position}"
+    name = f"{entry['origin']}: {name}" if "origin" in entry else name
     for key in entry:
         if key not in _KEYS:
             raise ObjectiveError(f"{name} has the unknown key '{key}': known are {', '.join(_KEYS)}.")
@@ -205,13 +230,13 @@ def _row(entry: t.Any, position: int) -> Row:
     label = entry.get("label", entry["id"].replace("-", " ").capitalize())
     if len(label) > 22:
         raise ObjectiveError(f"{name}: the label '{label}' is longer than 22 characters: shorten it.")
-    _check_path(name, "path", entry["path"], entry["unit"])
+    _check_path(name, "path", entry["path"], entry["unit"], shape)
     if "best" in entry:
-        _check_path(name, "best", entry["best"], entry["unit"])
-    limits = _limits(name, entry, "limits", entry["limits"])
+        _check_path(name, "best", entry["best"], entry["unit"], shape)
+    limits = _limits(name, entry, "limits", entry["limits"], shape)
     scales = _mapping(name, "scales", entry.get("scales"), SCALES)
     for scale, changed in scales.items():
-        scales[scale] = _limits(name, entry, f"scales.{scale}", changed, limits)
+        scales[scale] = _limits(name, entry, f"scales.{scale}", changed, shape, limits)
     not_judged_with = _mapping(name, "not_judged_with", entry.get("not_judged_with"), MARKS)
     advice = entry.get("advice") or []
     if not isinstance(advice, (str, list)):
@@ -233,6 +258,7 @@ def _row(entry: t.Any, position: int) -> Row:
         exact=entry.get("exact", False),
         size=entry.get("size", False),
         disabled=entry.get("disabled", False),
+        required=entry.get("required", False),
         samples=entry.get("samples", "calls"),
         best=entry.get("best", ""),
         each=entry.get("each", ""),
@@ -243,9 +269,9 @@ def _row(entry: t.Any, position: int) -> Row:
     )
 
 
-def _check_path(name: str, key: str, path: str, unit: str) -> None:
+def _check_path(name: str, key: str, path: str, unit: str, within: Fields) -> None:
     try:
-        shape = shape_of(compile_path(path).parsed)
+        shape = shape_of(compile_path(path).parsed, within)
     except ValueError as error:
         raise ObjectiveError(f"{name}: '{key}' is not a JMESPath expression: {error}.") from error
     except UnknownPath as error:
@@ -275,7 +301,7 @@ def _mapping(name: str, key: str, value: t.Any, allowed: tuple[str, ...]) -> dic
 
 
 def _limits(
-    name: str, entry: dict[str, t.Any], key: str, value: t.Any, base: dict[str, Limit] | None = None
+    name: str, entry: dict[str, t.Any], key: str, value: t.Any, shape: Fields, base: dict[str, Limit] | None = None
 ) -> dict[str, Limit]:
     """Checked limits as given (a scale gives only what it changes)."""
     limits: dict[str, Limit] = _mapping(name, key, value, _LIMITS)
@@ -284,7 +310,7 @@ def _limits(
         if math.isfinite(number):
             limits[level] = number
         elif isinstance(limit, str) and not limit.strip()[:1].isdigit():
-            _check_path(name, f"{key}.{level}", limit, entry["unit"])
+            _check_path(name, f"{key}.{level}", limit, entry["unit"], shape)
         else:
             told = f"must be a number or a JMESPath expression, not {reprlib.repr(limit)}"
             raise ObjectiveError(f"{name}: {key}.{level} {told}.")

@@ -47,10 +47,10 @@ class Options:
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
     """Compare the journal with what the leader lists; measurements as M(audit_writes) documents them."""
     damaged = Tally()
-    events = journal.read(reporter.work_dir / "journal.jsonl", damaged.of("journal.jsonl"))
+    events = journal.read(reporter.run_dir / "journal.jsonl", damaged.of("journal.jsonl"))
     said = {name: write for name, write in writes(events).items() if run_id_of(name) == options.run_id}
     if not said:
-        raise ValueError(f"the journal in {reporter.work_dir} knows no create of run {options.run_id}: create first")
+        raise ValueError(f"the journal in {reporter.run_dir} knows no create of run {options.run_id}: create first")
     reporter.progress(0, len(said), "writes", f"{len(said)} creates to look for", now=True)
     # What was sent last and never answered may be proposed until then.
     unsettled = max((write.time for write in said.values() if write.said == AMBIGUOUS), default=0.0)

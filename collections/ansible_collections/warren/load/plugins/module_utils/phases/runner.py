@@ -75,6 +75,8 @@ RUN: Arguments = {
     "run_id": {"type": "str", "required": True},
     "work_dir": {"type": "path", "required": True},
     "deadline": {"type": "float", "default": 300.0},
+    "step": {"type": "str"},
+    "run_dir": {"type": "path"},
 }
 CALLS: Arguments = {
     "methods": {"type": "list", "elements": "str", "default": [DEFAULT]},
@@ -206,13 +208,16 @@ def run_phase(
     """
     module = _module({**CONNECTION, **RUN, **arguments})
     params = {**module.params, "check_mode": module.check_mode}
-    work_dir = Path(params["work_dir"])
+    work_dir, run_dir = Path(params["work_dir"]), Path(params["run_dir"] or params["work_dir"])
+    step = params["step"] or name
+    if wrong := state_folder.name_error("step", step):
+        module.fail_json(msg=wrong)
 
     async def body(stop: Stop) -> dict[str, t.Any]:
         options = options_of(kind, params)
-        with Reporter(work_dir, name, params["deadline"], stop) as reporter:
+        with Reporter(work_dir, name, params["deadline"], stop, step=step, run_dir=run_dir) as reporter:
             told = options.journaled() if hasattr(options, "journaled") else dataclasses.asdict(options)
-            reporter.event(journal.BEGINS, options=told)
+            reporter.event(journal.BEGINS, step=step, options=told)
             async with await Retries(reporter)(lambda: connect(params)) as cluster:
                 watching = params.get("watch_containers")
                 async with (
@@ -233,15 +238,16 @@ def run_phase(
     if module.check_mode and changing and not knows_check_mode:
         module.exit_json(changed=True, measurements={}, audit={}, stopped=None, problems=[], retries={})
     try:
-        state_folder.make(str(work_dir.absolute()))
+        for folder in (run_dir, work_dir):
+            state_folder.make(str(folder.absolute()))
     except state_folder.StateFolderError as error:
         module.fail_json(msg=f"work_dir: {error}")
     except OSError as error:
         module.fail_json(msg=f"work_dir: {work_dir} cannot be made ({error.strerror}).")
-    result = _guarded(module, body, work_dir / f"{name}-error.txt")
+    result = _guarded(module, body, work_dir / f"{step}-error.txt")
     # Whoever waits for this may be killed first.
-    kept = journal.Journal(work_dir / "journal.jsonl")
-    kept.write(name, {"event": journal.ENDED, "result": result})
+    kept = journal.Journal(run_dir / "journal.jsonl")
+    kept.write(name, {"event": journal.ENDED, "step": step, "result": result})
     kept.close()
     counts = [*changing, *(would_change if module.check_mode else ())]
     module.exit_json(changed=any(result["measurements"].get(count) for count in counts), **result)

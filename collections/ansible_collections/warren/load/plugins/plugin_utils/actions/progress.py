@@ -207,11 +207,16 @@ class ProgressAction(ReachingAction):
 
     def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Start the module, follow it, return its result; what goes wrong on the way is one sentence in ``msg``."""
+        return self.follow(self._task.action, self._task.args, task_vars)
+
+    def follow(self, module: str, arguments: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+        """The same for another module than the task's."""
+        self._module, self._arguments = module, arguments
         if self._task.check_mode:
             if self.runs_in_check_mode:
                 return super().act(task_vars)
             return {"changed": False, "skipped": True, "msg": f"Check mode: {self.phase} is not run."}
-        work_dir = str(self._task.args.get("work_dir") or "")
+        work_dir = str(self._arguments.get("work_dir") or "")
         if not work_dir:
             # Nowhere to look at: the module says what it thinks of that.
             return super().act(task_vars)
@@ -237,8 +242,8 @@ class ProgressAction(ReachingAction):
         return built, path
 
     def _follow(self, work_dir: str, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
-        limit = _seconds(self._task.args.get("deadline")) + GRACE
-        if job := self._task.args.get("job"):
+        limit = _seconds(self._arguments.get("deadline")) + GRACE
+        if job := self._arguments.get("job"):
             return self._end(work_dir, str(job), limit, playbook_pid())
         quote = self._connection._shell.quote
         # The phase before left its status, and the engine wants to find a lease.
@@ -264,7 +269,7 @@ class ProgressAction(ReachingAction):
             self._connection._shell.set_option("async_dir", work_dir)
         self._task.async_val = int(LONGEST if self.deadline_moves else limit)
         try:
-            started = self._execute_module(task_vars=task_vars, wrap_async=True)
+            started = self._execute_module(self._module, dict(self._arguments), task_vars=task_vars, wrap_async=True)
         finally:
             self._task.async_val = 0
         results_file = started.get("results_file")
@@ -316,7 +321,7 @@ class ProgressAction(ReachingAction):
                 lines.update(text, last=True)
                 return self._result(poll)
             lines.update(text)
-            ask_after = self._task.args.get("ask_after")
+            ask_after = self._arguments.get("ask_after")
             if ask_after and poll.status.get("done") == 0 and now - begun >= float(ask_after):
                 return {"changed": False, "job": results_file}
             gone_since = (gone_since or now) if poll.alive is False else None
@@ -372,7 +377,7 @@ class ProgressAction(ReachingAction):
 
     def _failure(self, reason: str) -> dict[str, t.Any]:
         """A failed result: one sentence with what is left of the phase, and the remedy."""
-        journal = f"{self._task.args['work_dir']}/journal.jsonl"
+        journal = f"{self._arguments.get('run_dir') or self._arguments['work_dir']}/journal.jsonl"
         return {
             "failed": True,
             "changed": True,

@@ -54,6 +54,12 @@ class Finding:
     because: str = ""
 
 
+def only_scheduler(phases: t.Iterable[t.Mapping[str, t.Any]]) -> bool:
+    """Whether the steps of a run are a create and an await, so that it is about the scheduler."""
+    names = [str(phase.get("name")) for phase in phases]
+    return names[names.index("create") :][:3] == ["create", "await", "cleanup"] if "create" in names else False
+
+
 class Evidence:
     """The measurements and what belongs to them, with look-ups that survive what was not measured."""
 
@@ -319,7 +325,7 @@ def scheduling(evidence: Evidence) -> Iterator[Finding]:
 def burst(evidence: Evidence) -> Iterator[Finding]:
     """How the scheduler took a burst of creates."""
     rows = evidence.get("await.scheduler.rows")
-    if evidence.scenario != "scheduler-burst" or not isinstance(rows, list) or not rows:
+    if not only_scheduler(evidence.phases) or not isinstance(rows, list) or not rows:
         return
     ticks, largest = evidence.count("await.scheduler.ticks"), evidence.count("await.scheduler.largest")
     placed = evidence.count("await.expected") - evidence.count("await.unscheduled")
@@ -744,13 +750,13 @@ def memory(evidence: Evidence) -> Iterator[Finding]:
         elif low is not None and high is not None and low > 0.1:
             yield Finding(
                 "memory-grows",
-                "warning" if low >= (PLATEAU if evidence.scenario == "soak" else BOUNDED) else "note",
+                "warning" if low >= (PLATEAU if "hold" in evidence.measurements else BOUNDED) else "note",
                 f"The memory of {row.get('name')} grew by {number(rate)} MB a minute ({number(low)} to {number(high)}) "
                 "while the load was steady",
                 "Memory that a file backs is not counted.",
             )
     # Where the load is not held, no objective asks for it.
-    asked = evidence.scenario in ("load", "api-throughput", "soak")
+    asked = bool({"latency", "hold"} & evidence.measurements.keys())
     if asked and evidence.get("resources.memory_growth") is None:
         for reason, name in list(reasons.items())[:1]:
             sentence = f"Whether the memory of {name} keeps growing is not known: {reason}"

@@ -12,8 +12,8 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
-from ansible_collections.warren.load.plugins.module_utils.units import many, number
-from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import lookup, value_of
+from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import lookup, only_scheduler, value_of
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.profile_lines import cost, pages_text, summary
 
 from .columns import clean, pad, width, wrap
@@ -65,6 +65,7 @@ STYLES = {
 
 # How severe a finding is, also where there are no colours.
 _FINDING_SIGNS = {"problem": "✗", "warning": "!", "note": "-"}
+STEP_FIGURES = ("created", "running", "deleted", "duration")  # of a phase; the user's tasks show all of theirs
 _SHORT_MARKS = {"simulator": "sim"}
 
 
@@ -88,7 +89,7 @@ def banner(document: dict[str, t.Any], folder: str = "") -> list[Line]:
 
 def figure_lines(document: dict[str, t.Any]) -> list[Line]:
     """What was measured, without what it is worth."""
-    shown = (_results, _rates, _scheduler, _throughput, _faults, _hold, _leaks, _memory, _profiles)
+    shown = (_results, _steps, _rates, _scheduler, _throughput, _faults, _hold, _leaks, _memory, _profiles)
     return [line for section in shown for line in section(document)]
 
 
@@ -232,11 +233,33 @@ def _rates(document: dict[str, t.Any]) -> Iterator[Line]:
         yield [(f"  {rate:>13} {row['calls']:>7} {row['error_count']:>7} {told[0]:>9} {told[1]:>9}", "")]
 
 
+def _steps(document: dict[str, t.Any]) -> Iterator[Line]:
+    """The main figures of each step that has its own. Above, creates are added up and latency is the last step's."""
+    steps = document["measurements"].get("steps") or {}
+    if steps:
+        yield [("Steps:", "")]
+    for key, found in steps.items():
+        calls = found.get("planned") or found
+        if "response_time" in calls and "method" in calls:
+            yield from _percentiles(key, calls["response_time"], "p50 p95 p99 max")
+            continue
+        figures = (
+            STEP_FIGURES if any(isinstance(one, list) or name == "causes" for name, one in found.items()) else found
+        )
+        values = ((name, value_of(found.get(name)), lookup(found, f"{name}.unit")) for name in figures)
+        texts = (
+            f"{name} {quantity(value, 's' if name == 'duration' else unit or '1')}"
+            for name, value, unit in values
+            if value is not None
+        )
+        yield from _fact(key, ", ".join(texts))
+
+
 def _scheduler(document: dict[str, t.Any]) -> Iterator[Line]:
     """The guide's Test Scheduler Performance: what the scheduler made of the burst, tick by tick."""
     measured = document["measurements"]
     found = lookup(measured, "await.scheduler")
-    if document["run"].get("scenario") != "scheduler-burst" or not found:
+    if not only_scheduler(document["run"].get("phases") or []) or not found:
         return
     yield [("Scheduler Burst:", "")]
     services, concurrency = _count(measured, "create.services"), _count(measured, "create.concurrency")
@@ -641,6 +664,7 @@ def _count(tree: t.Any, *paths: str) -> int | None:
 SECTIONS = (
     _configuration,
     _results,
+    _steps,
     _rates,
     _scheduler,
     _throughput,

@@ -223,7 +223,7 @@ def _program(base: dict[str, t.Any], new: dict[str, t.Any]) -> str:
 
 def _settings(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[str]:
     # What api-throughput plans comes from what it found, so another rate is a result and no setting.
-    found = base["run"].get("scenario") == "api-throughput"
+    found = "throughput" in base["measurements"]
     for name, path in _SETTINGS:
         if found and path in _FOUND:
             continue

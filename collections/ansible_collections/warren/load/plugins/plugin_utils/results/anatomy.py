@@ -9,6 +9,7 @@ instead: what it has in common with its neighbours was measured, and of that a t
 """
 
 from __future__ import annotations
+from .rounds import in_rounds
 
 import math
 import typing as t
@@ -45,7 +46,7 @@ def anatomy(measurements: t.Mapping[str, t.Any], run: t.Mapping[str, t.Any], env
 
     waited = measurements.get("await") or {}
     commit, scheduling = mean("create.service_time"), mean("await.scheduling_latency")
-    if commit is None or scheduling is None or run.get("scenario") == "leak-detection":  # whose rounds are one number
+    if commit is None or scheduling is None or in_rounds(measurements):
         return []
     commit /= 1e3
     factor = value_of(environment.get("clock_factor")) or 1.0

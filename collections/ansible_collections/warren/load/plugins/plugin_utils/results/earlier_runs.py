@@ -5,6 +5,7 @@
 """What the last runs on the same cluster took, for the plan of the next one."""
 
 from __future__ import annotations
+from .rounds import in_rounds
 
 import typing as t
 
@@ -41,7 +42,7 @@ def _row(document: t.Any, cluster: str, at_hand: bool | None) -> dict[str, float
     """What a run tells; nothing if it was another cluster's, or not all of its containers ran."""
     measured = lookup(document, "measurements")
     hosts, cold = lookup(measured, "containers.hosts"), bool(lookup(measured, "containers.cold"))
-    settled = lookup(measured, "await.settled") is True and lookup(document, "run.scenario") != "leak-detection"
+    settled = lookup(measured, "await.settled") is True and not in_rounds(measured)
     if lookup(document, "run.cluster") != cluster or not hosts or not settled or at_hand is cold:
         return {}
     row = {

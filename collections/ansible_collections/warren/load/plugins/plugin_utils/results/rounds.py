@@ -45,6 +45,12 @@ def over_rounds(results: t.Sequence[t.Mapping[str, t.Any]]) -> Row:
     }
 
 
+def in_rounds(measurements: t.Any) -> bool:
+    """Whether the creates and containers of these measurements are those of several rounds."""
+    found = measurements if isinstance(measurements, dict) else {}
+    return "settle" in found or (isinstance(found.get("create"), dict) and "round_times" in found["create"])
+
+
 def _told(sentences: list[list[str]]) -> list[str]:
     """The sentences of all rounds, each with its round."""
     told = [f"Round {place}: {text}" for place, texts in enumerate(sentences, 1) for text in texts]

@@ -21,13 +21,13 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, ENDED, FAULT_OVER, read
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
-from ansible_collections.warren.load.plugins.module_utils.scenarios import PHASES
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import phase_of
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import summary
 
-from .outcome import outcome
+from .fold import fold
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import playbook_pid
 from .document import SAMPLES, ResultsError, encode, prepare, write
-from .rounds import over_rounds
 
 BEGUN = "begun.json"
 STATUS = "status.json"  # of the engine that was killed
@@ -37,11 +37,16 @@ Document = dict[str, t.Any]
 
 
 def begin(folder: Path, told: Document) -> None:
-    """Keep what a report needs to know: ``run``, ``marks``, ``plan`` and ``work_dir``. Raises ResultsError."""
+    """Keep what a report needs to know: ``run``, ``marks``, ``plan``, ``steps``, ``work_dir``. Raises ResultsError."""
     pid = playbook_pid()
     owner = {"machine": process_table.machine(), "pid": pid, "start": process_table.start_time(pid)}
     prepare(folder)
     write(folder / BEGUN, encode({**told, "owner": owner}))
+
+
+def outline(steps: t.Iterable[t.Mapping[str, t.Any]]) -> list[Document]:
+    """What ``steps`` of begin() has to hold of each step."""
+    return [{name: step[name] for name in ("key", "id", "phase", "beside", "merged", "separate")} for step in steps]
 
 
 def end(folder: Path) -> None:
@@ -89,32 +94,24 @@ def options(folder: Path) -> Document:
     known = told(folder)
     run = known["run"]
     events = list(read(folder / "samples/journal.jsonl"))
-    ended: dict[str, list[Document]] = collections.defaultdict(list)
-    under_way: Document = {}
-    for event in events:
-        if event.get("event") == BEGINS:
-            under_way = event
-        elif event.get("event") == ENDED and isinstance(event.get("result"), dict):
-            ended[str(event.get("phase"))].append(event["result"])
-            # An engine ends early, with what it has, when it sees that nobody waits for it any more.
-            under_way = event if event["result"].get("stopped") else {}
-    scenario = str(run.get("scenario") or "load")
-    # Elsewhere a phase comes twice only where its run was killed in it, and went on.
-    rounds = scenario == "leak-detection"
-    results = {phase: (over_rounds(found) if rounds else None) or found[-1] for phase, found in ended.items()}
+    steps, records, began = _replay(known, events)
     fault_over = _taken(folder / "samples" / FAULT_OVER)
-    phase = str(under_way.get("phase") or _next(scenario, ended, fault_over=bool(fault_over)))
-    if under_way.get("event") == BEGINS:
-        part = _created(events, under_way) if phase == "create" else _called(folder / "samples", phase, under_way)
-        if part:
-            # What is judged of a throughput test are its planned calls.
-            results["latency" if phase == "throughput" else phase] = {"measurements": part}
+    ended = {key for key, result in records.items() if not result.get("stopped")} | ({"faults"} if fault_over else set())
+    step = _interrupted(steps, began, ended)
+    for one in (one for one in steps if one["key"] in began and one["key"] not in records):
+        start = events[began[one["key"]]]
+        if one["phase"] == "create":
+            part = _created(events[began[one["key"]] :], start)
+        else:
+            part = _called(folder / "samples", one["phase"], one["key"], start)
+        if part:  # of a throughput test, these are its planned calls
+            records[one["key"]] = {"measurements": {"planned": part} if one["phase"] == "throughput" else part}
     status = _taken(folder / "samples" / STATUS)
     last = max([status.get("updated") or 0.0, *(float(event.get("t") or 0.0) for event in events)])
-    killed = f"the run was killed in phase {phase}"
-    if status.get("phase") == phase and under_way:
+    killed = f"the run was killed in phase {step['id']}"
+    if status.get("phase") == step["phase"] and step["key"] in began:
         killed += f", when it was at: {status.get('text')}"
-    found = outcome(results, scenario, {phase: killed})
+    found = fold(steps, records, {step["id"]: killed})
     return {
         "run": {**run, "finished": last or None, "incomplete": killed},
         "measurements": found["measurements"],
@@ -125,7 +122,38 @@ def options(folder: Path) -> Document:
         "marks": known.get("marks") or [],
         "plan": known.get("plan") or {},
         "findings": found["problems"],
+        "records": records,
     }
+
+
+def _replay(known: Document, events: t.Sequence[Document]) -> tuple[list[Document], Document, dict[str, int]]:
+    """The run's steps, the last result of each, and the position of the event with which each last began."""
+    marks = [(place, event) for place, event in enumerate(events) if event.get("event") in (BEGINS, ENDED)]
+    # Older releases kept no steps, and named only the phase in the journal. Then each create starts a round.
+    creates = sum(event["phase"] == "create" and event["event"] == BEGINS for _place, event in marks)
+    steps = known.get("steps") or built_in_steps(known["run"].get("scenario") or "load", {"rounds": creates})
+    records: Document = {}
+    began: dict[str, int] = {}
+    rounds = 0
+    for place, event in marks:
+        rounds += event["phase"] == "create" and event["event"] == BEGINS
+        repeated = rounds > 1 and event["phase"] != "cleanup"
+        key = str(event.get("step") or (f"{event['phase']}-{rounds}" if repeated else event["phase"]))
+        if event["event"] == BEGINS:
+            began[key] = place
+            records.pop(key, None)  # the run was killed in it before, and resumed
+        elif isinstance(event.get("result"), dict):
+            records[key] = event["result"]
+    return [dict(step) for step in steps], records, began
+
+
+def _interrupted(steps: t.Sequence[Document], began: t.Container[str], ended: t.Container[str]) -> Document:
+    """The step that was running. An engine that loses its playbook ends early, so its step has not ``ended``."""
+    if "cleanup" in began:
+        return dict.fromkeys(("key", "id", "phase"), "judge" if "cleanup" in ended else "cleanup")
+    last = max((place for place, step in enumerate(steps) if step["key"] in began and not step["beside"]), default=0)
+    left = (step for step in steps[last:] if step["key"] not in ended and not phase_of(step).until)
+    return next(left, dict.fromkeys(("key", "id", "phase"), "judge"))
 
 
 def _created(events: t.Sequence[Document], began: Document) -> Document:
@@ -146,9 +174,9 @@ def _created(events: t.Sequence[Document], began: Document) -> Document:
     }
 
 
-def _called(folder: Path, phase: str, began: Document) -> Document:
+def _called(folder: Path, phase: str, key: str, began: Document) -> Document:
     """What became of the calls of a phase until it was killed, as far as phase latency tells the same."""
-    path = folder / f"{phase}-samples.csv"
+    path = folder / f"{key}-samples.csv"
     if phase not in ("latency", "throughput") or not path.is_file():
         return {}
     text = untrusted.read_file(path, SAMPLES).decode("ascii", "replace")
@@ -183,17 +211,6 @@ def _called(folder: Path, phase: str, began: Document) -> Document:
             for (origin, intended, _sent, done), row in slowest
         ],
     }
-
-
-def _next(scenario: str, ended: t.Container[str], *, fault_over: bool) -> str:
-    """The phase that came after those that had ended."""
-    phases = PHASES[scenario]
-    after = max((place for place, phase in enumerate(phases, 1) if phase in ended), default=0)
-    if "cleanup" in ended or after == len(phases):
-        return "judge"
-    if phases[after] == "probe":  # which goes on beside the fault and the recovery
-        return "recovery" if fault_over else "faults"
-    return phases[after]
 
 
 def _taken(path: Path) -> Document:

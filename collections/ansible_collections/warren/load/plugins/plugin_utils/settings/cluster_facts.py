@@ -29,10 +29,11 @@ from ansible_collections.warren.load.plugins.module_utils.masking import is_secr
 from ansible_collections.warren.load.plugins.module_utils.node import ports, state_folder
 from ansible_collections.warren.load.plugins.module_utils.phases.methods import DEFAULT, parse_mix
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload
+from ansible_collections.warren.load.plugins.module_utils.units import duration_seconds
 from ansible_collections.warren.load.plugins.module_utils.untrusted import address
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import PLACE, is_url
 from ansible_collections.warren.load.plugins.plugin_utils.results.places import caller_folder
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.planning import replaced
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.estimates import replaced
 
 from . import former_state, services_file
 from .fault_plans import candidates, fault_plan, unfair
@@ -84,6 +85,7 @@ SHORT_NAMES = {
     "services": "warren_load_services",
     "replicas": "warren_load_replicas",
     "services_file": "warren_load_services_file",
+    "scenario_file": "warren_load_scenario_file",
     "keep": "warren_load_keep",
     "resume": "warren_load_resume",
     "confirm": "warren_load_confirm",
@@ -107,9 +109,6 @@ SIMULATED = (
 SIMULATOR = "simulator"  # in place of a program's path
 PORT_BASE = 17000
 PORTS = 10  # of each node of the sandbox
-DURATION = re.compile(r"(?:(\d+)d)?(?:(\d+)h)?(?:(\d+)m(?:in)?)?(?:(\d+)s)?")
-UNITS = (86400, 3600, 60, 1)
-CLOCK = re.compile(r"(?:(\d+):)?(\d+):([0-5]\d)")  # YAML reads 1:30 in a file as 90 as well
 MOST = 1e9  # no number reaches it
 DEFAULT_API = "127.0.0.1:8080"  # where Warren's API listens, and a worker looks for it, unless told
 ADDRESS = re.compile(r"(\[[^\s/\[\]]+\]|[^\s:/\[\]]+):[0-9]+")
@@ -184,7 +183,7 @@ class Public:
     def duration(self, name: str, default: float, smallest: float = 1) -> float:
         """Seconds, from a number of them or from such as 90s, 15m, 1h30m, 2d and 1:30."""
         value = self.given(name)
-        seconds = default if value is None else _seconds(_text(value))
+        seconds = default if value is None else duration_seconds(_text(value))
         if value is None or smallest <= seconds < MOST:
             return seconds
         least = "0" if smallest == 0 else "1 second"
@@ -223,19 +222,6 @@ def _text(value: t.Any) -> str:
 def _shown(value: t.Any) -> str:
     text = _text(value)
     return text if len(text) <= SHOWN else f"{text[:SHOWN]}…"
-
-
-def _seconds(text: str) -> float:
-    """Not a number for what is no time."""
-    text = text.replace(" ", "")
-    clock, units = CLOCK.fullmatch(text), DURATION.fullmatch(text)
-    parts = ("0", *clock.groups()) if clock else units.groups() if units and text else ()
-    try:
-        if not parts:
-            return float(text)
-        return math.fsum(float(part or 0) * unit for part, unit in zip(parts, UNITS, strict=True))
-    except (ValueError, OverflowError):
-        return math.nan
 
 
 def _misspelt(values: t.Iterable[str], known: t.Collection[str], said: t.Iterable[str]) -> t.Iterator[str]:

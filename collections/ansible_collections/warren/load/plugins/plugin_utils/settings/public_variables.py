@@ -18,6 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.places import 
 
 from .cluster_facts import SHORT_NAMES, Public
 
+LATENCY_PLAN = {f"warren_load_latency_{name}" for name in ("calls", "rate", "seconds")}  # two give the third
 PYTHON = "ansible_python_interpreter"
 # Settings of Ansible that no play can set otherwise: its name in constants and in ansible.cfg, and why not.
 UNFIT = (
@@ -33,15 +34,33 @@ def known() -> frozenset[str]:
         return frozenset(re.findall(r"^ +(warren_load_\w+):", stream.read(), re.MULTILINE))
 
 
-def public_variables(templar: t.Any, loader: t.Any, variables: t.Mapping[str, t.Any]) -> Public:
-    """Those among a host's variables; ``templar`` and ``loader`` are the lookup's."""
+def public_variables(
+    templar: t.Any,
+    loader: t.Any,
+    variables: t.Mapping[str, t.Any],
+    defaults: t.Mapping[str, t.Any] | None = None,
+    changes: t.Mapping[str, t.Any] | None = None,
+) -> Public:
+    """Those among a host's variables; ``templar`` and ``loader`` are the lookup's.
+
+    A scenario's ``defaults`` yield to all variables, and a step's ``changes`` win over them. Neither has the prefix.
+    """
     given = {
         name: templar.template(value)
         for name, value in variables.items()
         if name.startswith("warren_load_") or name in SHORT_NAMES
     }
     said = load_extra_vars(loader)
-    public = Public(given, known(), frozenset(said))
+    layers = [
+        {f"warren_load_{name}": value for name, value in (defaults or {}).items()},
+        given,
+        {f"warren_load_{name}": value for name, value in (changes or {}).items()},
+    ]
+    values: dict[str, t.Any] = {}
+    for layer in layers:
+        replaced = LATENCY_PLAN if LATENCY_PLAN & layer.keys() else ()
+        values = {name: value for name, value in values.items() if name not in replaced} | layer
+    public = Public(values, known(), frozenset(name for name in said if SHORT_NAMES.get(name) not in layers[-1]))
     python = said.get(PYTHON)
     if python is not None and templar.template(python) != variables.get("ansible_playbook_python"):
         public.errors.append(

@@ -152,6 +152,9 @@ argument_specs:
       warren_load_replicas:
         description: Number of containers for each service. By default that of the scale.
         type: raw
+      warren_load_scenario_file:
+        description: The scenario that playbook C(scenario) runs, as the path of a YAML file or the name of a built-in one. Short name C(scenario_file).
+        type: str
       warren_load_services_file:
         description:
           - A YAML file on the controller that describes your own services, as a list of kinds that take turns.

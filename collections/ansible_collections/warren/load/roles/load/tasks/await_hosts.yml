@@ -25,6 +25,6 @@
         msg: await      the workers' hosts cannot be asked what they do
 
 - name: Continue to wait for the containers
-  ansible.builtin.include_tasks: await.yml
+  ansible.builtin.include_tasks: step_module.yml
   vars:
-    load_job: "{{ load_await.job }}"
+    load_job: "{{ load_step_result.job }}"

@@ -1,14 +1,17 @@
 ---
 # What the controller alone can refuse, before anything is touched.
+- name: Check the scenario
+  warren.load._scenario:
+  register: load_checked
+
 - name: Check the results folder and the objectives
   warren.load.beforehand:
     results_dir: "{{ load_cluster.results_dir }}"
     state_dir: "{{ load_cluster.state_dir if load_cluster.local else omit }}"
     objectives_file: "{{ load_objectives_file }}"
-    services: "{{ load_cluster.services }}"
+    services: "{{ load_sizes.services }}"
     replicas: "{{ load_cluster.replicas }}"
-    # Of api-throughput there may be as many as the module keeps.
-    calls: "{{ 300000 if load_scenario == 'api-throughput' else load_cluster.latency_calls }}"
+    calls: "{{ load_sizes.calls }}"
     hold: "{{ load_hold_seconds }}"
     churn: "{{ load_cluster.churn }}"
     churn_interval: "{{ load_cluster.churn_interval }}"
@@ -16,10 +19,3 @@
     profiled: "{{ load_cluster.profilers | map(attribute='processes') | flatten(levels=1) | length if load_cluster.profile else 0 }}"
     managers_here: "{{ load_cluster.managers | length if load_cluster.sandbox and not load_cluster.simulated else 0 }}"
     containers: "{{ load_most_containers }}"
-
-- name: Check that Ansible has enough forks
-  ansible.builtin.fail:
-    msg: "Load, probes, fault and recovery go on at the same time, and Ansible is to do {{ ansible_forks }} things at most: run it with --forks 5 or more."
-  when:
-    - load_cluster.fault != {}
-    - ansible_forks | int < 4

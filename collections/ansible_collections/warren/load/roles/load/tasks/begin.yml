@@ -13,10 +13,13 @@
   warren.load.judge:
     objectives: "{{ load_objectives }}"
     changes: "{{ load_objective_changes }}"
+    scenario: "{{ load_scenario_read.judge_as }}"
+    steps: "{{ lookup('warren.load._run', 'schedule.judged_apart') }}"
+    absent: "{{ lookup('warren.load._run', 'schedule.absent') }}"
   vars:
     ansible_python_interpreter: "{{ load_cluster.python }}"
   when:
-    - load_cluster.objectives_file != ''
+    - load_cluster.objectives_file != '' or load_scenario_read.objectives | length > 0
     # Where a first run would have to install its libraries, --check does not.
     - not ansible_check_mode or generator_python is defined
 
@@ -25,7 +28,7 @@
     run_id: "{{ load_run_id }}"
     runs_dir: "{{ load_cluster.dir }}/runs"
     lock_file: "{{ load_cluster.lock_file }}"
-    scenario: "{{ load_scenario }}"
+    steps: "{{ lookup('warren.load._run', 'schedule.resumable') }}"
     services: "{{ load_cluster.services }}"
     replicas: "{{ load_cluster.replicas }}"
     image: "{{ load_cluster.images | first }}"

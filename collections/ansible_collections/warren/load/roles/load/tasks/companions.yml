@@ -1,18 +1,31 @@
 ---
-- name: Add hosts for probes, recovery and faults
-  warren.load.companion:
-    name: "{{ item.name }}"
-    groups: [generators, warren_load_companions]
-    variables:
-      load_part: "{{ item.part }}"
-      load_run_id: "{{ load_run_id }}"
-      load_trouble: ""
-      load_broken: {}
+- name: Prepare the hosts that work beside the generator
+  when:
+    - load_trouble == '' and not ansible_check_mode
+    - lookup('warren.load._run', 'schedule.companions') | length > 0
+  block:
+    - name: Add a host for each step beside another
+      warren.load.companion:
+        name: "{{ item.key }}"
+        groups: [generators, warren_load_companions]
+        variables:
+          load_part: "{{ {'probe': 'probing', 'recovery': 'recovering', 'faults': 'faulting'}.get(item.value, 'loading') }}"
+          load_run_id: "{{ load_run_id }}"
+      changed_when: false
+      no_log: true
+      loop: "{{ lookup('warren.load._run', 'schedule.companions') | dict2items }}"
+
+    - name: Remember that there are companions
+      ansible.builtin.set_fact:
+        load_companions: true
+
+# Ansible drops a host whose task could not reach another one, and ends the playbook once a play has no host left.
+- name: Add a host that outlives the user's tasks
+  ansible.builtin.add_host:
+    name: step-bystander
+    groups: [warren_load_bystanders]
+    ansible_connection: local
   changed_when: false
-  no_log: true
-  loop:
-    - {name: probes, part: probing}
-    - {name: recovery, part: recovering}
-    - {name: faults, part: faulting}
-  loop_control: {label: "{{ item.name }}"}
-  when: load_trouble == '' and not ansible_check_mode
+  when:
+    - load_trouble == '' and not ansible_check_mode
+    - "'tasks' in lookup('warren.load._run', 'schedule.phases')"

@@ -7,7 +7,7 @@
   module_defaults:
     warren.load.fault: "{{ item.ask }}"
   register: load_fault_asked
-  loop: "{{ load_cluster.fault.candidates | selectattr('host', 'equalto', inventory_hostname) | list }}"
+  loop: "{{ load_fault.candidates | default([]) | selectattr('host', 'equalto', inventory_hostname) | list }}"
   loop_control: {label: "{{ item.name }}"}
   # A host that cannot be reached is for preflight to judge.
   ignore_unreachable: true

@@ -6,7 +6,9 @@
     objectives: "{{ load_objectives }}"
     changes: "{{ load_objective_changes }}"
     scale: "{{ load_cluster.scale }}"
-    scenario: "{{ load_scenario }}"
+    scenario: "{{ load_scenario_read.judge_as }}"
+    steps: "{{ lookup('warren.load._run', 'schedule.judged_apart') }}"
+    absent: "{{ lookup('warren.load._run', 'schedule.absent') }}"
     fail_at: "{{ load_cluster.fail_at }}"
     marks: "{{ load_marks }}"
   register: load_judged

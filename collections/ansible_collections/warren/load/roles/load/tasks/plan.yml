@@ -16,7 +16,9 @@
     generator: "{{ inventory_hostname }}"
     marks: "{{ load_marks }}"
     dialect: "{{ load_preflight.dialect | default(load_cluster.dialect) }}"
-    scenario: "{{ load_scenario }}"
+    scenario: "{{ load_scenario_read.judge_as }}"
+    name: "{{ load_scenario_read.name }}"
+    steps: "{{ load_scenario_read.steps }}"
     create_rate: "{{ load_cluster.create_rate }}"
     create_concurrency: "{{ load_cluster.create_concurrency }}"
     await_deadline: "{{ load_cluster.await_deadline }}"
@@ -42,7 +44,7 @@
     objectives: "{{ load_objectives }}"
     objective_changes: "{{ load_objective_changes }}"
     memory: "{{ load_preflight.memory | default({}) }}"
-    fault: "{{ load_cluster.fault }}"
+    fault: "{{ load_fault }}"
     keep: "{{ load_cluster.keep }}"
     profiles: >-
       {{ {} if not load_cluster.profile or load_profiled_kinds | length == 0 else

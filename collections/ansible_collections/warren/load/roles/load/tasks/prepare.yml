@@ -8,14 +8,13 @@
       {{ {'bring-up': load_bring_up_trouble} if load_bring_up_trouble | default('') else {'faults': load_fault_refused} if load_fault_refused else {} }}
     load_preflight: {}
     load_planned: {}
+    load_companions: false
+    load_records: "{{ load_before }}"
+    # The last result of each phase, for the user's own tasks.
     load_create: "{{ load_before.create | default({}) }}"
     load_await: "{{ load_before.await | default({}) }}"
     load_hold: {}
     load_settle: {}
-    load_creates: []
-    load_awaits: []
-    load_settles: []
-    load_footprints: []
     load_latency: "{{ load_before.latency | default({}) }}"
     load_throughput: "{{ load_before.throughput | default({}) }}"
     load_audit_writes: {}
@@ -43,7 +42,7 @@
       vars:
         load_phase: preflight
         load_there: "{{ (load_preflight.leftovers[load_run_id] | default({})).services | default(0) }}"
-        load_created_before: "{{ load_create.measurements.created + load_create.measurements.found }}"
+        load_created_before: "{{ load_results.create.measurements.created | default(0) + load_results.create.measurements.found | default(0) }}"
     - name: Plan the run
       ansible.builtin.import_tasks: plan.yml
     - name: Watch the processes

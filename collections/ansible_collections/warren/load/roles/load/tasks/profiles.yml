@@ -19,7 +19,7 @@
   changed_when: false
   vars:
     load_phase: profiles
-    load_held: "{{ load_hold.measurements | default({}) }}"
+    load_held: "{{ load_results.hold.measurements | default({}) }}"
     load_replaced: "{{ (load_held.churn | default({}, true)).created | default(0) }}"
     load_created: "{{ load_results.create.measurements | default({}) }}"
     # Only where all was removed again is the cluster as it was.

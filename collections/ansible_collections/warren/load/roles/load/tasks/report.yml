@@ -6,11 +6,11 @@
     run:
       id: "{{ load_run_id }}"
       cluster: "{{ load_cluster.name }}"
-      scenario: "{{ load_scenario }}"
+      scenario: "{{ load_scenario_read.name }}"
       scale: "{{ load_cluster.scale }}"
-      services: "{{ load_cluster.services }}"
+      services: "{{ load_sizes.services }}"
       replicas: "{{ load_cluster.replicas }}"
-      containers: "{{ load_cluster.containers }}"
+      containers: "{{ load_sizes.containers }}"
       image: "{{ load_cluster.image }}"
       dialect: "{{ load_preflight.dialect | default(load_cluster.dialect) }}"
       started: "{{ load_begun }}"
@@ -35,6 +35,7 @@
     marks: "{{ load_marks }}"
     phases: "{{ load_outcome.phases }}"
     plan: "{{ load_planned.plan | default({}) }}"
+    records: "{{ lookup('warren.load._run', 'lanes').records }}"
     findings: "{{ load_findings }}"
   register: load_report
   # Reports are made of what it returns, also where ANSIBLE_NO_LOG hides the rest: it holds no secrets.

@@ -26,7 +26,7 @@
     dir: "{{ item.dir }}"
     # Of a run that was refused nothing is kept.
     run_id: "{{ load_run.load_run_id if load_measured else omit }}"
-    steady_from: "{{ load_steady_from | default(omit, true) }}"
+    steady_from: "{{ lookup('warren.load._run', 'steady_from') | default(omit, true) }}"
     steady_to: "{{ (load_run.load_cleanup | default({})).measurements.first_delete | default(omit, true) }}"
     shortest: "{{ load_shortest_trend }}"
     fetch_to: "{{ load_samples_dir if load_measured else omit }}"
@@ -41,10 +41,6 @@
   vars:
     load_phase: resources
     load_measured: "{{ (load_run.load_planned | default({})).plan is defined }}"
-    # Since then nothing was created any more.
-    load_waited: "{{ (load_run.load_await | default({})).measurements | default({}) }}"
-    # Leak detection takes its load away again before that, and compares what is left.
-    load_steady_from: "{{ load_waited.last_running if load_waited.settled | default(false) and load_scenario != 'leak-detection' else '' }}"
     load_samples_dir: "{{ load_cluster.results_dir }}/{{ load_run.load_run_id }}/samples"
 
 - name: Collect the profiles

@@ -13,7 +13,6 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.warren.load.plugins.lookup.cluster import FOUND_ONCE, SETTLED
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import (
     SCALES,
     SHORT_NAMES,
@@ -21,6 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts
     Surroundings,
     derive,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_lookup import FOUND_ONCE, SETTLED
 
 MANAGERS = [f"manager-{number}" for number in range(1, 6)]
 

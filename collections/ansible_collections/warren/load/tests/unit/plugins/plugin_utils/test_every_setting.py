@@ -34,7 +34,7 @@ OTHERS = names("""cluster endpoint binary binary_sha256 worker_kind provider whe
 netns_directory machine_types machine_image machine_prices owner zone ssh_from ssh_public_key scale image
 image_archive dialect tls ca_file tls_name client_cert_file client_key_file state_dir results_dir fail_at
 objectives_file latency_methods latency_arrivals
-services_file resume left_containers fault fault_target fault_interface image_pull orphans costs repairs
+services_file scenario_file resume left_containers fault fault_target fault_interface image_pull orphans costs repairs
 defects heartbeats api_address raft_address http_address log_file node_address host_id""")
 
 FITTING = {

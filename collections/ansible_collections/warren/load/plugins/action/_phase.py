@@ -1,0 +1,35 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run the module of a phase with live progress. Documented in plugins/modules/_phase.py.
+
+meta/runtime.yml also makes this the action of those modules.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ProgressAction
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASE_OF_MODULE, phase_of
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.run_state import RunState
+
+SPEC: dict[str, dict[str, t.Any]] = {"step": {"type": "dict", "required": True}, "job": {"type": "str"}}
+
+
+class ActionModule(ProgressAction):
+    def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+        module = str(self._task.resolved_action or self._task.action).rpartition(".")[2]
+        if module in PHASE_OF_MODULE:
+            self.phase = PHASE_OF_MODULE[module]
+            return super().act(task_vars)
+        options = self.validate_argument_spec(SPEC)[1]
+        step = options["step"]
+        arguments = RunState(task_vars, self._templar, self._loader).arguments(step)
+        self.phase = step["id"]
+        result = self.follow(
+            f"warren.load.{phase_of(step).module}",
+            arguments | {"job": options["job"]} if options["job"] else arguments,
+            task_vars,
+        )
+        return {**result, "step": step["id"]}

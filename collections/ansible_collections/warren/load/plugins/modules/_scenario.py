@@ -1,0 +1,37 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Documentation of the action plugin of the same name."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _scenario
+short_description: Read and check the scenario of a run
+version_added: 0.1.0
+author: warren.load contributors (@warren-load)
+description:
+  - Private to role C(load). It can change in any release.
+extends_documentation_fragment:
+  - warren.load.attributes
+  - warren.load.attributes.controller
+attributes:
+  check_mode:
+    description: Changes nothing.
+    support: full
+"""
+
+EXAMPLES = r"""
+- name: Check the scenario
+  warren.load._scenario:
+  register: load_checked
+"""
+
+RETURN = r"""
+scenario:
+  description: Its name, its objectives, and its steps with every round written out.
+  returned: success
+  type: dict
+  sample: {name: load, judge_as: load, steps: [{key: create, id: create, phase: create}], objectives: []}
+"""

@@ -1,0 +1,35 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Findings about what happened to the run itself. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+
+def resumed(finished: list[str], when: str) -> list[str]:
+    """``finished``: the steps that had ended before the run was killed."""
+    if not finished:
+        return []
+    return [
+        f"The run was killed after {finished[-1]}, and went on at {when[:19]} UTC: what hosts and processes used was "
+        "seen only from then on."
+    ]
+
+
+def after_fault(killed: list[str], role: str, restored: bool, error: str, ours: bool) -> list[str]:
+    """What became of the processes that a fault killed. ``error``: why restoring them failed."""
+    names, one = " and ".join(killed), len(killed) == 1
+    if not killed:
+        restarted = restored and role != "worker" and not error
+        return ["The workers were restarted to connect them to the current leader."] if restarted else []
+    if restored and error:
+        return [f"{names} could not be brought back: {error} Run playbook cluster-up with -e wipe=true."]
+    if restored:
+        joined = "" if role == "worker" else ", joined again with a clean directory under the old name"
+        return [
+            f"{names} {'runs' if one else 'run'} again{joined}, and all workers are connected to the current leader."
+        ]
+    why = "was made for this run and ends with it"
+    if not ours:
+        why = "is not ours: start it again as you did, a manager with a clean directory"
+    return [f"{names} {'was' if one else 'were'} not brought back, as the cluster {why}."]

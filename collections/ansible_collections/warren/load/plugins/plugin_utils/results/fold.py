@@ -1,0 +1,154 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Fold the records of a run's steps into its results, whether it finished, was killed or was resumed. Pure.
+
+PRIVATE to the collection.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import itertools
+import typing as t
+from collections.abc import Mapping, Sequence
+
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASES, phase_of
+
+from . import container_lives, sampled, timeline
+from .leaks import leaks
+from .rounds import over_rounds
+
+Data = Mapping[str, t.Any]
+BEFORE = ("lock", "bring-up", "preflight", "plan")  # what a run passes before its steps, in this order
+
+
+@dataclasses.dataclass(frozen=True)
+class Observations:
+    """What was collected beside the steps. A killed run has none of it."""
+
+    resources: Data = dataclasses.field(default_factory=dict)  # see sampled.merged
+    hollow: Data = dataclasses.field(default_factory=dict)  # the statistics of the hollow workers
+    profiles: Data = dataclasses.field(default_factory=dict)  # the result of module profile_report
+    samplers: Sequence[Data] = ()  # the results of module sampler
+    removed: Sequence[Data] = ()  # the results of module containers
+    containers: Data = dataclasses.field(default_factory=dict)  # which containers the run had
+    hosts: Sequence[Data] = ()
+    generator: str = ""
+    workers: Sequence[str] = ()  # the hosts with containers
+    has_hollow_workers: bool = False
+    fault_target: str = ""
+
+
+def fold(
+    steps: Sequence[Data], records: Mapping[str, Data], broken: Mapping[str, str], seen: Observations | None = None
+) -> dict[str, t.Any]:
+    """``{measurements, audit, phases, problems}`` for the judge and the report.
+
+    ``records``: the result of each step by its key, and those of preflight and cleanup. A step that was not reached
+    has none. ``broken``: error messages by the id of a step, or by whatever else failed, such as bring-up.
+    """
+    seen = seen or Observations()
+    results = by_phase(steps, records)
+    measurements = {name: result["measurements"] for name, result in results.items() if "measurements" in result}
+    separate = {step["key"]: records.get(step["key"], {}) for step in steps if step["separate"]}
+    if planned := measurements.get("throughput", {}).get("planned"):
+        measurements.setdefault("latency", planned)  # what is judged of a throughput test
+    if seen.fault_target:
+        measurements |= _faults(steps, records, measurements, seen)
+    if seen.resources:
+        measurements["resources"] = sampled.located(seen.resources, measurements)
+    found = {
+        "hollow": seen.hollow,
+        "profiles": seen.profiles.get("profiles"),
+        "leaks": _leaks(steps, records, seen),
+        "containers": container_lives.measured(
+            seen.samplers,
+            seen.containers,
+            measurements,
+            seen.removed,
+            seen.has_hollow_workers,
+            seen.hosts,
+            seen.generator,
+            seen.workers,
+        ),
+        "steps": {key: result["measurements"] for key, result in separate.items() if "measurements" in result},
+    }
+    measurements |= {name: value for name, value in found.items() if value}
+    audit = {name: part for result in results.values() for name, part in (result.get("audit") or {}).items()}
+    audits = {
+        "managers": sampled.disturbance(seen.resources),
+        "steps": {key: result["audit"] for key, result in separate.items() if result.get("audit")},
+    }
+    problems = [text for result in results.values() for text in result.get("problems") or []]
+    return {
+        "measurements": measurements,
+        "audit": audit | {name: part for name, part in audits.items() if part},
+        "phases": _rows(steps, records, broken, measurements),
+        "problems": problems
+        + [
+            f"Step {key}: {text}"
+            for key, result in separate.items()
+            for text in result.get("problems") or []
+            if not any(known.endswith(text) for known in problems)
+        ],
+    }
+
+
+def by_phase(steps: Sequence[Data], records: Mapping[str, Data]) -> dict[str, Data]:
+    """One result for each phase with a module: its steps merged if the phase says how, or else the last one."""
+    results = {"preflight": records.get("preflight", {})}
+    for name in dict.fromkeys(step["phase"] for step in steps if phase_of(step).module):
+        merge = PHASES[name].merge
+        own = _records(steps, records, lambda step, name=name, merge=merge: step["phase"] == name and (step["merged"] or not merge))
+        measured = [result for result in own if "measurements" in result]
+        results[name] = merge(measured) if merge and measured else (measured or own or [{}])[-1]
+    return results | {"cleanup": records.get("cleanup", {})}
+
+
+def _records(steps: Sequence[Data], records: Mapping[str, Data], wanted: t.Callable[..., bool]) -> list[Data]:
+    return [records[step["key"]] for step in steps if step["key"] in records and wanted(step)]
+
+
+def _measured(steps: Sequence[Data], records: Mapping[str, Data], phase: str) -> list[Data]:
+    own = _records(steps, records, lambda step: step["phase"] == phase)
+    return [result["measurements"] for result in own if "measurements" in result]
+
+
+def fault_rows(steps: Sequence[Data], records: Mapping[str, Data]) -> list[Data]:
+    """The faults that were injected."""
+    return [row for one in _measured(steps, records, "faults") for row in one.get("rows") or []]
+
+
+def _faults(steps: Sequence[Data], records: Mapping[str, Data], measurements: Data, seen: Observations) -> Data:
+    probe, recovery = measurements.get("probe"), measurements.get("recovery")
+    return timeline.measured(fault_rows(steps, records), probe, seen.hosts, seen.generator, recovery, seen.fault_target)
+
+
+def _leaks(steps: Sequence[Data], records: Mapping[str, Data], seen: Observations) -> Data:
+    footprints = [one["hosts"] for one in _measured(steps, records, "footprint") if "hosts" in one]
+    return leaks(_measured(steps, records, "settle"), footprints, seen.profiles.get("goroutine_stacks") or [])
+
+
+def _rows(
+    steps: Sequence[Data], records: Mapping[str, Data], broken: Mapping[str, str], measurements: Data
+) -> list[dict[str, t.Any]]:
+    """How each step ended, with its rounds in one row. It failed if it broke, or if it stopped before it was done."""
+    results: dict[str, list[Data]] = {"preflight": [records.get("preflight", {})], "lock": [], "plan": []}
+    for step in (one for one in steps if phase_of(one).reported):
+        results.setdefault(step["id"], []).append(records.get(step["key"], {}))
+    results |= {"cleanup": [records.get("cleanup", {})], "resources": [{"measurements": {}} if "resources" in measurements else {}]}
+    passed = set(itertools.takewhile(lambda name: name not in broken, BEFORE))
+    rows = []
+    for name in [*(name for name in broken if name not in results), *results]:
+        rounds = [one for one in results.get(name, []) if "measurements" in one]
+        result = over_rounds([{**one, "measurements": {"duration": one["measurements"].get("duration")}} for one in rounds])
+        error = broken.get(name, result.get("stopped") or "")
+        row = {
+            "name": name,
+            "status": "failed" if error else "ok" if rounds or name in passed else "skipped",
+            "duration": result.get("measurements", {}).get("duration"),
+            "error": error,
+        }
+        rows.append(row | ({"retries": result["retries"]} if result.get("retries") else {}))
+    return rows

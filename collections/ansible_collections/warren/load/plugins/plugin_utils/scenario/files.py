@@ -1,0 +1,259 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read a scenario file and check its form. docs/scenarios.md describes the format. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import difflib
+import os
+import re
+import typing as t
+from collections.abc import Callable, Collection, Iterator
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCENARIOS
+from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils.settings import user_yaml
+
+from .phases import PHASES, TASKS
+
+BUILT_IN = Path(COLLECTION, "roles/load/files/scenarios")
+DEFAULT = "load"
+ROUNDS = "rounds"  # in `repeat`, stands for the setting warren_load_rounds
+KEYS = ("name", "description", "judge_as", "settings", "steps", "objectives")
+STEP_KEYS = ("id", "phase", "tasks", "with", "timeout", "repeat", "beside")
+NAME = re.compile(r"[a-z0-9][a-z0-9_-]{0,39}")
+STEP_ID = re.compile(r"[a-z][a-z0-9_]{0,23}")  # a JMESPath identifier; later rounds get -2, -3, ...
+# Every run has these besides its steps.
+RESERVED = ("preflight", "lock", "plan", "resources", "cleanup", "judge", "report", "profiles")
+# What `settings` may hold: the load and how it is measured, but not the cluster or this machine.
+SETTINGS = sorted(
+    {name for phase in PHASES.values() for name in (*phase.settings, *phase.run_settings)}
+    | {"scale", ROUNDS, "image", "services_file", "objectives_file", "fail_at", "fault_target", "cleanup_deadline"}
+    | {"profile", "profile_seconds", "profile_interval", "memory_profile_rate"}
+)
+DEEPEST = 3  # groups within groups
+
+
+class ScenarioError(Exception):
+    """A scenario that cannot run. str() names the file, the line and the remedy."""
+
+
+@dataclasses.dataclass
+class Entry:
+    """An item of `steps`: one step, or a group if it has ``steps``. ``source`` is its mapping in the file."""
+
+    source: dict[str, t.Any]
+    id: str = ""
+    phase: str = ""
+    tasks: str = ""
+    steps: list[Entry] = dataclasses.field(default_factory=list)
+
+    @property
+    def given(self) -> dict[str, t.Any]:
+        """Its `with`."""
+        return self.source.get("with") or {}
+
+    @property
+    def beside(self) -> str:
+        return str(self.source.get("beside") or "")
+
+
+@dataclasses.dataclass
+class Scenario:
+    """A scenario file whose form is right. `expansion.expand` checks what depends on settings."""
+
+    path: str
+    name: str = ""
+    judge_as: str = ""
+    settings: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    steps: list[Entry] = dataclasses.field(default_factory=list)
+    objectives: list[dict[str, t.Any]] = dataclasses.field(default_factory=list)
+
+    def place(self, container: t.Any, key: t.Any = None) -> str:
+        """File and line of a mapping or list, or of one of its items."""
+        return f"{self.path}, line {user_yaml.line_of(container, key)}"
+
+    def error(self, container: t.Any, key: t.Any, problem: str) -> ScenarioError:
+        return ScenarioError(untrusted.line(f"{self.place(container, key)}: {problem}"))
+
+    def beside_file(self, path: str) -> str:
+        """A path as the file means it."""
+        return os.path.normpath(os.path.join(os.path.dirname(self.path), os.path.expanduser(path)))
+
+    def each_step(self, entries: list[Entry] | None = None) -> Iterator[Entry]:
+        """The steps in the order of the file, without their groups."""
+        for entry in self.steps if entries is None else entries:
+            yield from self.each_step(entry.steps) if entry.steps else [entry]
+
+
+def built_in_names() -> list[str]:
+    return sorted(path.stem for path in BUILT_IN.glob("*.yml"))
+
+
+def built_in(name: str) -> Scenario:
+    """A scenario of the collection. Raises ScenarioError."""
+    if name not in built_in_names():
+        raise ScenarioError(f"There is no built-in scenario {name!r}: {suggest(name, built_in_names())}")
+    path = BUILT_IN / f"{name}.yml"
+    return parse(path.read_text(encoding="utf-8"), str(path))
+
+
+def load(path: str, read_text: Callable[[str], str]) -> Scenario:
+    """A user's scenario. ``read_text`` reads a file, also from a vault. Raises ScenarioError."""
+    if not os.path.isfile(path):
+        raise ScenarioError(
+            f"warren_load_scenario_file is {path}, which is not a file: correct the path, or name a built-in scenario "
+            f"({', '.join(built_in_names())})."
+        )
+    try:
+        return parse(user_yaml.read(path, read_text), path)
+    except user_yaml.YamlError as error:
+        raise ScenarioError(str(error)) from error
+
+
+def parse(text: str, path: str) -> Scenario:
+    """Raises ScenarioError for the first thing that is wrong, or user_yaml.YamlError."""
+    scenario, documents = Scenario(path), user_yaml.parse(text, path)
+    if len(documents) > 1:
+        raise scenario.error(
+            documents[1], None, "a second YAML document starts here: put each scenario into its own file."
+        )
+    top = documents[0] if documents else None
+    if not isinstance(top, dict):
+        raise scenario.error(
+            top, None, "a scenario is a mapping: start the file with `steps:` and list the steps below."
+        )
+    _check_keys(scenario, top, KEYS, "a scenario")
+    stem = re.sub(r"[^a-z0-9_-]+", "-", Path(path).stem.lower()).strip("-_")[:40]
+    scenario.name = _text(scenario, top, "name") or stem or "scenario"
+    if not NAME.fullmatch(scenario.name):
+        raise scenario.error(top, "name", "write the name with at most 40 lower-case letters, digits and hyphens.")
+    if scenario.name in built_in_names() and Path(path).parent != BUILT_IN:
+        scenario.name = f"my-{scenario.name}"  # results of a changed copy must not pass for the built-in scenario's
+    scenario.settings = _mapping(scenario, top, "settings")
+    for name, value in scenario.settings.items():
+        if name not in SETTINGS:
+            remedy = suggest(name, SETTINGS)
+            raise scenario.error(scenario.settings, name, f"a scenario cannot set {name!r}: {remedy}")
+        if name.endswith("_file"):
+            scenario.settings[name] = scenario.beside_file(str(value))
+    scenario.steps = _entries(scenario, top, 1)
+    _assign_ids(scenario)
+    scenario.objectives = _list(scenario, top, "objectives", "- {id: ..., path: ..., unit: ..., limits: {target: ...}}")
+    implied = next(filter(None, (PHASES[one.phase].judge_as for one in scenario.each_step() if not one.tasks)), DEFAULT)
+    scenario.judge_as = _text(scenario, top, "judge_as") or implied
+    if scenario.judge_as not in SCENARIOS:
+        raise scenario.error(
+            top, "judge_as", f"judge_as is {scenario.judge_as!r}: {suggest(scenario.judge_as, SCENARIOS)}"
+        )
+    return scenario
+
+
+def suggest(word: object, known: Collection[str]) -> str:
+    """The remedy for a word that is not known."""
+    text = str(word).lower().removeprefix("warren_load_")
+    near = [one for one in known if one.endswith(f"_{text}")] or difflib.get_close_matches(text, known, 1)
+    return f"did you mean {near[0]}?" if near else f"use one of {', '.join(known)}."
+
+
+def _entries(scenario: Scenario, parent: dict[str, t.Any], depth: int) -> list[Entry]:
+    items = _list(scenario, parent, "steps", "- phase: create")
+    if not items:
+        raise scenario.error(parent, "steps", "there are no steps: list at least one, such as `- phase: create`.")
+    return [_group(scenario, item, depth) if "steps" in item else _step(scenario, item) for item in items]
+
+
+def _group(scenario: Scenario, item: dict[str, t.Any], depth: int) -> Entry:
+    _check_keys(scenario, item, ("repeat", "steps"), "a group of steps")
+    _check_repeat(scenario, item)
+    if depth == DEEPEST:
+        raise scenario.error(item, None, f"groups are nested more than {DEEPEST - 1} deep: write the steps out.")
+    return Entry(item, steps=_entries(scenario, item, depth + 1))
+
+
+def _step(scenario: Scenario, item: dict[str, t.Any]) -> Entry:
+    _check_keys(scenario, item, STEP_KEYS, "a step")
+    _check_repeat(scenario, item)
+    phase, tasks, _beside = (_text(scenario, item, key) for key in ("phase", "tasks", "beside"))
+    given = _mapping(scenario, item, "with")
+    if bool(phase) == bool(tasks):
+        raise scenario.error(item, None, f"a step needs either `phase` ({', '.join(PHASES)}) or `tasks` (a task file).")
+    if tasks:
+        path = scenario.beside_file(tasks)
+        if not os.path.isfile(path):
+            raise scenario.error(item, "tasks", f"{path} is not a file: give a path relative to the scenario file.")
+        return Entry(item, _text(scenario, item, "id"), TASKS, path)
+    if phase not in PHASES:
+        raise scenario.error(item, "phase", f"there is no phase {phase!r}: {suggest(phase, PHASES)}")
+    if "timeout" in item:
+        raise scenario.error(item, "timeout", "only a step with `tasks` has a timeout: remove it.")
+    allowed = PHASES[phase].settings
+    for name in given:
+        if name not in allowed:
+            remedy = suggest(name, allowed) if allowed else "remove `with`."
+            raise scenario.error(given, name, f"phase {phase} takes no setting {name!r} in `with`: {remedy}")
+    return Entry(item, _text(scenario, item, "id"), phase)
+
+
+def _assign_ids(scenario: Scenario) -> None:
+    """Check the ids that are given, and name the other steps after their phase or file: await, await_2, ..."""
+    steps, taken = list(scenario.each_step()), set[str]()
+    for step in (one for one in steps if one.id):
+        if not STEP_ID.fullmatch(step.id):
+            problem = "write it with at most 24 lower-case letters, digits and underscores, starting with a letter."
+        elif step.id in taken or step.id in RESERVED or (step.id in PHASES and step.id != step.phase):
+            problem = "another step or phase has that name, so choose another one."
+        else:
+            taken.add(step.id)
+            continue
+        raise scenario.error(step.source, "id", f"the id is {step.id!r}: {problem}")
+    for step in (one for one in steps if not one.id):
+        stem = re.sub(r"[^a-z0-9]+", "_", Path(step.tasks).stem.lower())[:20]
+        base = stem if STEP_ID.fullmatch(stem) and stem not in (*RESERVED, *PHASES) else step.phase
+        step.id = next(name for name in (base, *(f"{base}_{n}" for n in range(2, len(steps) + 2))) if name not in taken)
+        taken.add(step.id)
+
+
+def _check_repeat(scenario: Scenario, item: dict[str, t.Any]) -> None:
+    repeat = item.get("repeat", 1)
+    if repeat != ROUNDS and (isinstance(repeat, bool) or not isinstance(repeat, int) or repeat < 1):
+        remedy = f"give a whole number of 1 or more, or `{ROUNDS}` for the setting warren_load_rounds."
+        raise scenario.error(item, "repeat", f"repeat is {repeat!r}: {remedy}")
+
+
+def _check_keys(scenario: Scenario, mapping: dict[str, t.Any], known: tuple[str, ...], what: str) -> None:
+    for key in mapping:
+        if key not in known:
+            in_with = key in PHASES.get(str(mapping.get("phase")), PHASES["footprint"]).settings
+            remedy = f"write `with: {{{key}: ...}}`." if in_with else suggest(key, known)
+            raise scenario.error(mapping, key, f"{what} has no key {key!r}: {remedy}")
+
+
+def _text(scenario: Scenario, mapping: dict[str, t.Any], key: str) -> str:
+    if key in mapping and not (isinstance(mapping[key], str) and mapping[key]):
+        raise scenario.error(mapping, key, f"{key} is {mapping[key]!r}: give one word or path.")
+    return str(mapping.get(key, ""))
+
+
+def _mapping(scenario: Scenario, parent: dict[str, t.Any], key: str) -> dict[str, t.Any]:
+    found = {} if parent.get(key) is None else parent[key]
+    if not isinstance(found, dict):
+        raise scenario.error(parent, key, f"{key} is not a mapping: write `{key}: {{name: value}}`.")
+    for name, value in found.items():
+        if value is None or "{{" in str(value):
+            raise scenario.error(found, name, f"{name} needs a plain value: scenario files are not templated.")
+    return found
+
+
+def _list(scenario: Scenario, parent: dict[str, t.Any], key: str, example: str) -> list[dict[str, t.Any]]:
+    found = [] if parent.get(key) is None else parent[key]
+    if not isinstance(found, list):
+        raise scenario.error(parent, key, f"{key} is not a list: write each item as `{example}`.")
+    for position, item in enumerate(found):
+        if not isinstance(item, dict):
+            raise scenario.error(found, position, f"{item!r} is not a mapping: write it as `{example}`.")
+    return found

@@ -1,0 +1,54 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How the hosts that run steps side by side wait for each other. PRIVATE to the collection.
+
+They share nothing but the controller, so they use empty files in a folder there.
+"""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Callable
+from pathlib import Path
+
+MAIN = "main"  # the generator's lane; companions use their host names
+GRACE = 180.0  # seconds beyond a step's deadline after which its lane counts as gone
+POLL = 0.1
+
+
+class Lanes:
+    """A lane's file has as its time the moment until which others wait for that lane."""
+
+    def __init__(self, folder: Path, own: str, pause: Callable[[float], None] = time.sleep) -> None:
+        folder.mkdir(exist_ok=True)
+        self._folder, self._own, self._pause = folder, own, pause
+
+    def busy_for(self, seconds: float) -> None:
+        self._set_limit(time.monotonic() + seconds + GRACE)
+
+    def close(self) -> None:
+        """This lane runs no more steps."""
+        self._set_limit(0.0)
+
+    def signal(self, event: str) -> None:
+        (self._folder / event).touch()
+
+    def wait(self, event: str, lane: str) -> bool:
+        """Wait for an event of another lane. False if that lane has closed or is gone."""
+        unstarted = time.monotonic() + GRACE
+        while True:
+            file = self._folder / f"{lane}.lane"
+            limit = file.stat().st_mtime if file.exists() else unstarted
+            if (self._folder / event).exists():
+                return True
+            if time.monotonic() > limit:
+                return False
+            self.busy_for(0.0)
+            self._pause(POLL)
+
+    def _set_limit(self, moment: float) -> None:
+        file = self._folder / f"{self._own}.lane"
+        file.touch()
+        os.utime(file, (moment, moment))

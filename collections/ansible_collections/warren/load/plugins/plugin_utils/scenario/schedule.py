@@ -1,0 +1,113 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the steps of a run add up to: sizes, deadlines and lanes. Pure. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+from collections.abc import Mapping, Sequence
+
+from .estimates import Options, replaced
+from .phases import PHASES, phase_of
+
+Step = Mapping[str, t.Any]
+THROUGHPUT_CALLS = 300_000  # module throughput keeps no more samples
+
+
+@dataclasses.dataclass(frozen=True)
+class Schedule:
+    """The steps of a run. ``settings``: the keys of lookup `cluster`, or the options of module `plan`."""
+
+    steps: Sequence[Step]
+    settings: Mapping[str, t.Any]
+
+    def options(self, step: Step) -> Options:
+        """What the functions of the step's phase take."""
+        own = {**self.settings, **step["settings"], "step": step, "phases": self.phases}
+        return own | {"containers": own.get("containers") or own["services"] * own["replicas"]}
+
+    def of_phase(self, phase: str) -> list[Options]:
+        return [self.options(step) for step in self.steps if step["phase"] == phase]
+
+    @property
+    def phases(self) -> list[str]:
+        """The phases that occur, in order."""
+        return list(dict.fromkeys(step["phase"] for step in self.steps))
+
+    @property
+    def absent(self) -> list[str]:
+        """The keys of the measurements that no step fills."""
+        keys = {name: {name, *phase.yields} for name, phase in PHASES.items()}
+        filled = {key for name in self.phases for key in keys.get(name, ())}
+        return sorted({key for own in keys.values() for key in own} - filled)
+
+    @property
+    def companions(self) -> dict[str, str]:
+        """The hosts that run steps beside others, with the phase of each."""
+        return {step["host"]: step["phase"] for step in self.steps if step["beside"]}
+
+    def peak(self, what: str) -> int:
+        """The most "services" or "containers" that the run asks for at one time."""
+        most = live = 0
+        for step in self.steps:
+            if step["phase"] == "create":
+                live += self.options(step)[what]
+            most, live = max(most, live), 0 if step["phase"] == "settle" else live
+        return most
+
+    @property
+    def container_records(self) -> int:
+        """How many there are before cleanup: the containers of deleted services run on until they are purged."""
+        churned = sum(
+            one["replicas"] * replaced(one["services"], one["churn"], one["hold"], one["churn_interval"])
+            for one in self.of_phase("hold")
+            if not one["churn_purge"]
+        )
+        return int(churned + sum(one["containers"] for one in self.of_phase("create")))
+
+    @property
+    def hold(self) -> float:
+        """Seconds for which the load is held."""
+        return float(sum(one["hold"] for one in self.of_phase("hold")))
+
+    @property
+    def calls(self) -> int:
+        """How many calls are kept as samples at most."""
+        planned = sum(one["latency_calls"] for one in self.of_phase("latency"))
+        return int(planned + THROUGHPUT_CALLS * len(self.of_phase("throughput")))
+
+    def deadline(self, step: Step) -> float:
+        return float(phase_of(step).deadline(self.options(step)))
+
+    @property
+    def longest(self) -> float:
+        """Seconds after which all steps have reached their deadlines."""
+        seconds = {step["key"]: self.deadline(step) for step in self.steps}
+        main = (step for step in self.steps if not step["beside"])
+        return sum(max(seconds[key] for key in (step["key"], *step["companions"])) for step in main)
+
+    @property
+    def judged_apart(self) -> list[dict[str, t.Any]]:
+        """Option `steps` of module judge."""
+        return [
+            {
+                **{name: step[name] for name in ("key", "id", "phase")},
+                "stands_for": [] if phase_of(step).merge else [step["phase"], *phase_of(step).yields],
+            }
+            for step in self.steps
+            if step["separate"]
+        ]
+
+    @property
+    def resumable(self) -> list[dict[str, t.Any]]:
+        """Option `steps` of module resume."""
+        return [
+            {
+                **{name: step[name] for name in ("key", "phase", "beside")},
+                "resume": phase_of(step).resume,
+                **{name: self.options(step)[name] for name in ("services", "replicas")},
+            }
+            for step in self.steps
+        ]

@@ -1,0 +1,94 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Check a scenario against the settings of a run. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import json
+import typing as t
+from collections.abc import Iterator, Mapping
+
+from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError
+
+from . import files
+from .expansion import Derive, expand
+from .files import Scenario
+from .phases import PHASES, TASKS
+
+LATENCY_PLAN = {"latency_calls", "latency_rate", "latency_seconds"}  # two of them give the third
+
+
+def prepare(
+    scenario: Scenario, settings: Mapping[str, t.Any], derive: Derive, built_in_objectives: list[t.Any]
+) -> dict[str, t.Any]:
+    """``{name, judge_as, file, steps, objectives}`` as plain data. Raises ScenarioError."""
+    steps = expand(scenario, settings, derive)
+    faults = next((one for one in scenario.each_step() if one.phase == "faults"), None)
+    if faults and not (settings["fault"] and scenario.judge_as in _fault_objectives(built_in_objectives)):
+        remedy = "add `settings: {fault_target: leader}` and `judge_as: leader-loss`, or worker and worker-loss."
+        raise scenario.error(faults.source, None, f"a fault needs a target and objectives: {remedy}")
+    prepared = {
+        "name": scenario.name,
+        "judge_as": scenario.judge_as,
+        "file": scenario.path,
+        "steps": steps,
+        "objectives": _objectives(scenario, built_in_objectives),
+    }
+    return json.loads(json.dumps(prepared, default=str))  # Ansible stores only plain types
+
+
+def unused(scenario: Scenario, typed: t.Collection[str], *, from_file: bool) -> Iterator[str]:
+    """A warning for each typed setting, without its prefix, that only steps read and no step of this scenario does."""
+    steps = [one for one in scenario.each_step() if one.phase != TASKS]
+    for name in sorted(typed):
+        phases = [phase for phase, one in PHASES.items() if name in (*one.settings, *one.run_settings)]
+        readers = [one for one in steps if one.phase in phases]
+        group = LATENCY_PLAN if name in LATENCY_PLAN else {name}
+        if name == "scenario_file" and not from_file:
+            yield f"warren_load_{name} has no effect: this playbook runs scenario {scenario.name}. Use scenario.yml."
+        elif name == files.ROUNDS and not _repeats(scenario.steps):
+            yield f"warren_load_{name} has no effect: no step of scenario {scenario.name} has `repeat: {name}`."
+        elif phases and not readers:
+            yield f"warren_load_{name} has no effect: scenario {scenario.name} has no {' or '.join(phases)} step."
+        elif readers and all(group & set(one.given) for one in readers):
+            yield f"warren_load_{name} has no effect: {scenario.place(readers[0].source)} sets it in `with`."
+
+
+def _repeats(entries: list[files.Entry]) -> bool:
+    return any(one.source.get("repeat") == files.ROUNDS or _repeats(one.steps) for one in entries)
+
+
+def _fault_objectives(rows: list[t.Any]) -> set[str]:
+    """The sets of objectives that look for lost writes."""
+    return {name for row in rows if row["path"].startswith("audit_writes.") for name in row.get("scenarios", ())}
+
+
+def _objectives(scenario: Scenario, built_in: list[t.Any]) -> list[dict[str, t.Any]]:
+    """The scenario's changes to the built-in objectives. A new one needs only id, path, unit and limits."""
+    known, changes = {row["id"] for row in built_in}, []
+    for given in scenario.objectives:
+        row = {**given, "origin": scenario.place(given)}
+        if str(given.get("id")) not in known and "path" in given:
+            path = str(given["path"])
+            step = next((one for one in scenario.each_step() if path.startswith(f"steps.{one.id}.")), None)
+            last = path.rpartition(".")[2]
+            defaults = {
+                "label": str(given.get("id")).replace("-", " ").capitalize()[:22],
+                "sentence": f"{path} is within its limits.",
+                "source": f"scenario {scenario.name}",
+                "statistic": last if last in ("p50", "p90", "p95", "p99", "max", "mean", "rate") else "value",
+                "direction": "below",
+                "timed": not (step and step.tasks),
+                "required": True,
+            }
+            row = defaults | row
+        elif str(given.get("id")) in known:
+            row.setdefault("scenarios", [scenario.judge_as])  # to name an objective is to ask for it
+        changes.append(row)
+        try:
+            merge(built_in, changes)
+        except ObjectiveError as error:
+            raise scenario.error(given, None, str(error)) from error
+    return changes

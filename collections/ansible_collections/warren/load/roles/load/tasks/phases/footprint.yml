@@ -1,0 +1,30 @@
+---
+# What the managers and workers hold now, on all hosts, and with profiles what of it which function does.
+- name: Take heap profiles
+  warren.load.profile:
+    state: settled
+    dir: "{{ item.dir }}"
+  loop: "{{ load_cluster.profilers if load_cluster.profile and load_settle != {} else [] }}"
+  loop_control: {label: "{{ item.host }}"}
+  delegate_to: "{{ item.host }}"
+  changed_when: false
+  ignore_unreachable: true
+  failed_when: false
+
+- name: Measure the footprint of the processes
+  warren.load.footprint:
+    processes: "{{ item.processes | rejectattr('kind', 'equalto', 'other') | list }}"
+  register: load_footprint
+  loop: "{{ load_cluster.samplers }}"
+  loop_control: {label: "{{ item.host }}"}
+  delegate_to: "{{ item.host }}"
+  changed_when: false
+  # A host that cannot be reached costs its numbers, not the run.
+  ignore_unreachable: true
+  failed_when: false
+  vars:
+    load_phase: footprint
+
+- name: Remember the footprint of the processes
+  ansible.builtin.set_fact:
+    step_measurements: {hosts: "{{ load_footprint.results }}"}

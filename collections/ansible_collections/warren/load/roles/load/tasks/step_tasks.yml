@@ -1,0 +1,17 @@
+---
+- name: Reset the measurements of the step
+  ansible.builtin.set_fact:
+    step_measurements: {}  # noqa: var-naming[no-role-prefix], the user's tasks set it
+
+- name: Run the task file of the step
+  ansible.builtin.include_tasks:
+    file: "{{ load_step.tasks }}"
+    apply:
+      timeout: "{{ load_step.timeout | int if load_step.phase == 'tasks' else 0 }}"
+
+- name: Record the measurements of the step
+  warren.load._step:
+    state: recorded
+    step: "{{ load_step }}"
+    measurements: "{{ step_measurements }}"
+  register: load_step_result

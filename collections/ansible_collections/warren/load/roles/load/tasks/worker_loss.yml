@@ -1,3 +1,0 @@
----
-- name: Create the services
-  ansible.builtin.import_tasks: create.yml

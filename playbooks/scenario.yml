@@ -1,0 +1,3 @@
+---
+- name: Run a scenario file
+  ansible.builtin.import_playbook: warren.load.scenario
