@@ -13,16 +13,11 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction, playbook_pid
-from ansible_collections.warren.load.plugins.plugin_utils.own_host import OwnHostAction
 
 
-class ActionModule(OwnHostAction, ReachingAction):
+class ActionModule(ReachingAction):
     def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Run the module, unless nobody is left to undo what it does."""
         if self._task.args.get("state") != "undone":
             playbook_pid()
         return super().act(task_vars)
-
-    def runs_here(self, task_vars: dict[str, t.Any]) -> bool:
-        """Only to undo: what renews a fault must be able to end apart from the playbook."""
-        return self._task.args.get("state") == "undone" and super().runs_here(task_vars)

@@ -9,7 +9,7 @@ from __future__ import annotations
 import time
 import typing as t
 
-from ansible_collections.warren.load.plugins.plugin_utils.own_host import OwnHostAction
+from ansible.plugins.action import ActionBase
 
 
 def offset(asked: float, answered: float, clock: t.Sequence[float]) -> dict[str, t.Any]:
@@ -24,7 +24,7 @@ def offset(asked: float, answered: float, clock: t.Sequence[float]) -> dict[str,
     }
 
 
-class ActionModule(OwnHostAction):
+class ActionModule(ActionBase):
     _supports_check_mode = True
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:

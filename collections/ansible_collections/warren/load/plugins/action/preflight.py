@@ -11,10 +11,9 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.owners import find_ended, owner
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction, playbook_pid
-from ansible_collections.warren.load.plugins.plugin_utils.own_host import OwnHostAction
 
 
-class ActionModule(OwnHostAction, ReachingAction):
+class ActionModule(ReachingAction):
     def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Run the module, and once more where the run that has the cluster turns out to be dead."""
         ended: set[str] = set()

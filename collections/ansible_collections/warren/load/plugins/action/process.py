@@ -7,8 +7,7 @@
 from __future__ import annotations
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction
-from ansible_collections.warren.load.plugins.plugin_utils.own_host import OwnHostAction
 
 
-class ActionModule(OwnHostAction, ReachingAction):
+class ActionModule(ReachingAction):
     pass

@@ -12,13 +12,13 @@ import typing as t
 from pathlib import Path
 
 from ansible.errors import AnsibleError
+from ansible.plugins.action import ActionBase
 
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.fetching import fetch
-from ansible_collections.warren.load.plugins.plugin_utils.own_host import OwnHostAction
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import summary as profiles
 
 
-class ActionModule(OwnHostAction):
+class ActionModule(ActionBase):
     TRANSFERS_FILES = False
     _requires_connection = True
     _supports_check_mode = True

@@ -12,10 +12,9 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.owners import is_dead, owner
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction, playbook_pid
-from ansible_collections.warren.load.plugins.plugin_utils.own_host import OwnHostAction
 
 
-class ActionModule(OwnHostAction, ReachingAction):
+class ActionModule(ReachingAction):
     def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Run the module, and once more if the holder has ended: a host cannot see the controller's processes."""
         own = self._task.args["controller"] = owner(playbook_pid())

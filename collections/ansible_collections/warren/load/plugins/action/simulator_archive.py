@@ -12,10 +12,9 @@ import zlib
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.simulator_archive import build
-from ansible_collections.warren.load.plugins.plugin_utils.own_host import OwnHostAction
 
 
-class ActionModule(OwnHostAction, ReachingAction):
+class ActionModule(ReachingAction):
     def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Send the archive with the module's arguments: a transfer apart would cost the host two more Pythons."""
         try:
