@@ -9,15 +9,14 @@ from __future__ import annotations
 import typing as t
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.report import pending_junit
 from ansible_collections.warren.load.plugins.plugin_utils.results.places import results_home
 
-SPEC: dict[str, dict[str, t.Any]] = {"results_dir": {"type": "path"}}
-
 
 class ActionModule(ControllerAction):
-    spec = SPEC
+    spec = documented_spec(__name__)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Write the report, and return its path for the tasks that replace it."""

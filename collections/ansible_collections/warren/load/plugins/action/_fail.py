@@ -8,16 +8,15 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.report import pending_junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import MISSING
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import known_to
 
-SPEC: dict[str, dict[str, t.Any]] = {"msg": {"type": "str"}}
-
 
 class ActionModule(ControllerAction):
-    spec = SPEC
+    spec = documented_spec(__name__)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Fail with the given message, or else with that of the rescued task."""

@@ -19,16 +19,13 @@ from ansible import constants
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, ENDED
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 from ansible_collections.warren.load.plugins.module_utils.units import UNITS
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction, playbook_pid
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.lanes import MAIN, Lanes
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import TASKS
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.run_state import RunState
 
-SPEC: dict[str, dict[str, t.Any]] = {
-    "state": {"type": "str", "required": True, "choices": ["begun", "recorded", "ended", "closed"]},
-    "step": {"type": "dict"},
-    "measurements": {"type": "raw"},
-}
+SPEC = documented_spec(__name__)
 NAME = re.compile(r"[a-z][a-z0-9_]{0,39}")
 MOST_MEASUREMENTS = 100
 

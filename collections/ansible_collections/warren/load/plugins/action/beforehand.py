@@ -17,24 +17,10 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.warren.load.plugins.module_utils.phases.preflight_checks import disk_needed
 from ansible_collections.warren.load.plugins.module_utils.units import clock
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.planning import replaced, room, room_held
 
-SPEC: dict[str, dict[str, t.Any]] = {
-    "results_dir": {"type": "path", "required": True},
-    "state_dir": {"type": "path"},
-    "objectives_file": {"type": "path", "required": True},
-    "services": {"type": "int", "required": True},
-    "replicas": {"type": "int", "required": True},
-    "calls": {"type": "int", "default": 1000},
-    "hold": {"type": "float", "default": 0.0},
-    "churn": {"type": "float", "default": 0.0},
-    "churn_interval": {"type": "float", "default": 60.0},
-    "processes": {"type": "int", "default": 1},
-    "profiled": {"type": "int", "default": 0},
-    "managers_here": {"type": "int", "default": 0},
-    "containers": {"type": "int", "default": 0},
-}
 MEGABYTE = 1 << 20
 FILES = 200  # that a run makes at most, but for profiles and the data of real managers
 OTHER_BASES = re.compile(r"[-+]?([0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?|0[0-7_]+)")  # 1:30 is 90, and 010 is 8
@@ -95,7 +81,7 @@ def misread(path: str, text: str) -> str:
 
 
 class ActionModule(ControllerAction):
-    spec = SPEC
+    spec = documented_spec(__name__)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Look at the controller's files, and fail with all that is wrong with them."""

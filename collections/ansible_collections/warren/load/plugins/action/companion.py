@@ -13,11 +13,9 @@ from ansible import constants
 from ansible.errors import AnsibleUndefinedVariable
 from ansible.plugins.action import add_host
 
-SPEC: dict[str, dict[str, t.Any]] = {
-    "name": {"type": "str", "required": True},
-    "groups": {"type": "list", "elements": "str", "default": []},
-    "variables": {"type": "dict", "default": {}},
-}
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
+
+SPEC = documented_spec(__name__)
 # Copied in addition to the variables that the host's connection, shell and become plugins declare.
 NAMES = (
     "ansible_connection",

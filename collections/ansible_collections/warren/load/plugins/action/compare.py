@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.report.comparison import compare, markdown, screen_lines
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import shown
@@ -23,15 +24,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.document impor
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.places import results_home
 
-SPEC: dict[str, dict[str, t.Any]] = {
-    "base": {"type": "str", "default": "previous"},
-    "new": {"type": "str", "default": "latest"},
-    "results_dir": {"type": "path"},
-}
-
 
 class ActionModule(ControllerAction):
-    spec = SPEC
+    spec = documented_spec(__name__)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Read both, compare, write, print."""

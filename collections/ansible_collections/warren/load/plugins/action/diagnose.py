@@ -13,6 +13,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.findings.diagnosis import (
     Picture,
@@ -26,15 +27,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.redaction impo
 
 
 class ActionModule(ControllerAction):
-    spec: t.ClassVar[dict[str, dict[str, t.Any]]] = {
-        "managers": {"type": "list", "elements": "str", "default": []},
-        "workers": {"type": "list", "elements": "str", "default": []},
-        "hosts": {"type": "dict", "default": {}},
-        "cluster": {"type": "dict", "default": {}},
-        "real_workers": {"type": "bool", "default": True},
-        "provider": {"type": "str", "default": ""},
-        "folder": {"type": "path", "required": True},
-    }
+    spec = documented_spec(__name__)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Check, write, pack."""

@@ -12,6 +12,7 @@ import typing as t
 
 from ansible.utils.display import Display
 
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_hosts, lima_records
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.limactl import (
@@ -22,33 +23,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.hosts.limactl import (
 )
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import Public, controller_state_dir
 
-SPEC: dict[str, dict[str, t.Any]] = {
-    "state": {"type": "str", "choices": ["present", "absent", "listed"], "default": "present"},
-    "mark": {"type": "str", "required": True},
-    "vms": {
-        "type": "list",
-        "elements": "dict",
-        "default": [],
-        "options": {
-            "name": {"type": "str", "required": True},
-            "role": {"type": "str", "required": True},
-            "definition": {"type": "dict", "required": True},
-        },
-    },
-    "limactl": {"type": "str", "default": "limactl"},
-    "lima_home": {"type": "str"},
-    "state_dir": {"type": "str"},
-    "start_timeout": {"type": "float", "default": 600},
-    "list_timeout": {"type": "float", "default": 30},
-    "clone_from": {"type": "int", "default": 0},
-    "golden": {"type": "str", "default": "warren-golden"},
-    "emulation": {"type": "bool", "default": False},
-    "disk_each": {"type": "str", "default": "3GiB"},
-}
-
 
 class ActionModule(ControllerAction):
-    spec = SPEC
+    spec = documented_spec(__name__)
     sentences = (LimactlError,)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:

@@ -9,15 +9,11 @@ from __future__ import annotations
 import typing as t
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import callback_writes
 from ansible_collections.warren.load.plugins.plugin_utils.results.document import part_with_earlier
 from ansible_collections.warren.load.plugins.plugin_utils.results.places import results_home
-
-SPEC: dict[str, dict[str, t.Any]] = {
-    "results_dir": {"type": "path"},
-    "tag": {"type": "str", "default": "load"},
-}
 
 
 def left_out(variables: t.Mapping[str, t.Any], tag: str) -> str:
@@ -46,7 +42,7 @@ def left_out(variables: t.Mapping[str, t.Any], tag: str) -> str:
 
 
 class ActionModule(ControllerAction):
-    spec = SPEC
+    spec = documented_spec(__name__)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Refuse a run that is none; else part with what an earlier one left."""

@@ -10,14 +10,11 @@ import datetime as dt
 import time
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import KINDS as ARRIVALS
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import (
-    MARKS,
-    SCALES,
-    SCENARIOS,
     ObjectiveError,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import expiry
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import plan_lines, render
@@ -27,56 +24,6 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.document impor
 from ansible_collections.warren.load.plugins.plugin_utils.results.earlier_runs import with_containers
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import known_to
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.planning import make_plan, plan_facts, schedule_of
-
-SPEC: dict[str, dict[str, t.Any]] = {
-    "run_id": {"type": "str", "required": True},
-    "work_dir": {"type": "str"},
-    "results_dir": {"type": "path", "required": True},
-    "cluster": {"type": "str", "default": ""},
-    "scale": {"type": "str", "choices": list(SCALES), "default": "custom"},
-    "services": {"type": "int", "required": True},
-    "replicas": {"type": "int", "required": True},
-    "containers": {"type": "int"},
-    "image": {"type": "str", "default": ""},
-    "kinds": {"type": "list", "elements": "dict", "default": []},
-    "managers": {"type": "list", "elements": "str", "default": []},
-    "workers": {"type": "int", "default": 0},
-    "generator": {"type": "str", "default": "localhost"},
-    "marks": {"type": "list", "elements": "str", "choices": list(MARKS), "default": []},
-    "dialect": {"type": "str", "choices": ["auto", "tasks", "containers"], "default": "auto"},
-    "scenario": {"type": "str", "choices": list(SCENARIOS), "default": "load"},
-    "name": {"type": "str"},
-    "steps": {"type": "list", "elements": "dict"},
-    "create_concurrency": {"type": "int", "default": 1},
-    "create_rate": {"type": "float", "default": 0.0},
-    "await_deadline": {"type": "float", "default": 300.0},
-    "latency_methods": {"type": "list", "elements": "str", "default": ["ListServices"]},
-    "latency_calls": {"type": "int", "default": 1000},
-    "latency_rate": {"type": "float", "default": 16.7},
-    "latency_arrivals": {"type": "str", "choices": list(ARRIVALS), "default": "poisson"},
-    "latency_calibration": {"type": "float", "default": 0.0},
-    "latency_warm_up": {"type": "float", "default": 0.0},
-    "latency_window": {"type": "float", "default": 60.0},
-    "latency_concurrency": {"type": "int", "default": 0},
-    "hold": {"type": "float", "default": 3600.0},
-    "churn": {"type": "float", "default": 0.0},
-    "churn_interval": {"type": "float", "default": 60.0},
-    "churn_purge": {"type": "bool", "default": True},
-    "settle": {"type": "float", "default": 1800.0},
-    "rounds": {"type": "int", "default": 6},
-    "clock_factor": {"type": "float", "default": 1.0},
-    "real_workers": {"type": "bool", "default": False},
-    "image_at_hand": {"type": "bool"},
-    "heartbeats": {"type": "str", "choices": ["full", "changes"], "default": "full"},
-    "costs": {"type": "str", "choices": ["ideal", "measured", "real"], "default": "real"},
-    "objectives": {"type": "list", "elements": "dict", "default": []},
-    "objective_changes": {"type": "raw"},
-    "fault": {"type": "dict", "default": {}},
-    "notes": {"type": "list", "elements": "str", "default": []},
-    "memory": {"type": "dict", "default": {}},
-    "profiles": {"type": "dict", "default": {}},
-    "keep": {"type": "bool", "default": False},
-}
 
 _OF_THE_RUN = ("cluster", "scale", "replicas", "image", "dialect", "keep")
 _POSITIVE = (
@@ -92,7 +39,7 @@ _POSITIVE = (
 
 
 class ActionModule(ControllerAction):
-    spec = SPEC
+    spec = documented_spec(__name__)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Make the plan, print it, and keep it until there are results."""

@@ -10,6 +10,7 @@ import json
 import typing as t
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import summary as profiles
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import shown
@@ -18,18 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.document impor
 
 
 class ActionModule(ControllerAction):
-    spec: t.ClassVar[dict[str, dict[str, t.Any]]] = {
-        "results": {"type": "list", "elements": "dict", "default": []},
-        "folder": {"type": "path", "required": True},
-        "services": {"type": "int", "default": 0},
-        "held_from": {"type": "float"},
-        "held_to": {"type": "float"},
-        "held_replaced": {"type": "int", "default": 0},
-        "first_create": {"type": "float"},
-        "note": {"type": "str", "default": ""},
-        "show": {"type": "bool", "default": False},
-        "earlier": {"type": "path", "default": ""},
-    }
+    spec = documented_spec(__name__)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Read, draw, write, print."""

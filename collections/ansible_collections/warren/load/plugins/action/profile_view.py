@@ -9,23 +9,14 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.profiles.profile_views import VIEWS, Question, answer
+from ansible_collections.warren.load.plugins.plugin_utils.profiles.profile_views import Question, answer
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
-
-SPEC: dict[str, dict[str, t.Any]] = {
-    "file": {"type": "path", "default": ""},
-    "view": {"type": "str", "choices": list(VIEWS), "default": "top"},
-    "function": {"type": "str", "default": ""},
-    "base": {"type": "path", "default": ""},
-    "diff_base": {"type": "path", "default": ""},
-    "sample_type": {"type": "str", "default": ""},
-    "rows": {"type": "int", "default": 20},
-}
 
 
 class ActionModule(ControllerAction):
-    spec = SPEC
+    spec = documented_spec(__name__)
     sentences: t.ClassVar[tuple[type[Exception], ...]] = (ProfileError,)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:

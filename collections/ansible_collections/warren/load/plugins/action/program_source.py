@@ -12,6 +12,7 @@ from urllib.request import getproxies_environment
 
 from ansible.module_utils.urls import open_url
 
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import SourceError, find
 
@@ -19,11 +20,7 @@ PATIENCE = 60  # seconds for a server to answer
 
 
 class ActionModule(ControllerAction):
-    spec: t.ClassVar[dict[str, dict[str, t.Any]]] = {
-        "source": {"type": "str", "required": True},
-        "sha256": {"type": "raw"},
-        "dest": {"type": "path", "required": True},
-    }
+    spec = documented_spec(__name__)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Find or load."""

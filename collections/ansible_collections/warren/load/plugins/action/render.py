@@ -12,6 +12,7 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.action.report import WANTED
 from ansible_collections.warren.load.plugins.action.report import ActionModule as ReportAction
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import FAULT_OVER
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import MISSING
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
@@ -19,15 +20,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import unfinis
 from ansible_collections.warren.load.plugins.plugin_utils.results.document import find_run, load, whole, write
 from ansible_collections.warren.load.plugins.plugin_utils.results.places import results_home
 
-SPEC: dict[str, dict[str, t.Any]] = {
-    "run": {"type": "str", "default": "latest"},
-    "results_dir": {"type": "path"},
-}
-
 
 class ActionModule(ReportAction):
     _requires_connection = False
-    spec = SPEC
+    spec = documented_spec(__name__)
     of_killed = True
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:

@@ -17,7 +17,7 @@ from ansible.release import __version__ as ansible_version
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
-from ansible_collections.warren.load.plugins.module_utils.objectives.rows import MARKS
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.fetching import fetch
 from ansible_collections.warren.load.plugins.plugin_utils.report import pending_junit, reports
@@ -41,26 +41,12 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.document impor
 from ansible_collections.warren.load.plugins.plugin_utils.results.places import collection_version
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, known_to
 
-SPEC: dict[str, dict[str, t.Any]] = {
-    "run": {"type": "dict", "required": True},
-    "results_dir": {"type": "path", "required": True},
-    "measurements": {"type": "dict", "default": {}},
-    "audit": {"type": "dict", "default": {}},
-    "judgement": {"type": "dict", "default": {}},
-    "environment": {"type": "dict", "default": {}},
-    "marks": {"type": "list", "elements": "str", "choices": list(MARKS), "default": []},
-    "phases": {"type": "list", "elements": "dict", "default": []},
-    "plan": {"type": "dict", "default": {}},
-    "findings": {"type": "list", "elements": "str", "default": []},
-    "work_dir": {"type": "str"},
-    "records": {"type": "dict", "default": {}},
-}
 WANTED = ("journal.jsonl", "-samples.csv", "-samples.csv.gz")  # ends of names of what phases leave
 
 
 class ActionModule(ControllerAction):
     _requires_connection = True
-    spec = SPEC
+    spec = documented_spec(__name__)
     of_killed = False
     """Whether the run was killed, so that what was kept of it is wanted for another report."""
 

@@ -2,23 +2,40 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The documentation of a module says what its action plugin takes."""
+"""Controller actions take the options that their modules document."""
 
 from __future__ import annotations
 
 import importlib
 
 import pytest
-import yaml
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-PLUGINS = "ansible_collections.warren.load.plugins"
-KEPT = ("type", "required", "default", "choices", "elements")
+from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import KINDS as ARRIVALS
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import MARKS
+from ansible_collections.warren.load.plugins.plugin_utils.profiles.profile_views import VIEWS
+
+
+def spec(name):
+    return importlib.import_module(f"ansible_collections.warren.load.plugins.action.{name}").ActionModule.spec
 
 
 @pytest.mark.parametrize(
-    "name", ["beforehand", "companion", "compare", "new_run", "plan", "profile_view", "render", "report"]
+    ("action", "option", "known"),
+    [
+        ("plan", "scale", SCALES),
+        ("plan", "marks", MARKS),
+        ("plan", "scenario", SCENARIOS),
+        ("plan", "latency_arrivals", ARRIVALS),
+        ("report", "marks", MARKS),
+        ("profile_view", "view", VIEWS),
+    ],
 )
-def test_the_documentation_says_what_is_taken(name):
-    documented = yaml.safe_load(importlib.import_module(f"{PLUGINS}.modules.{name}").DOCUMENTATION)["options"]
-    options = {name: {key: option[key] for key in KEPT if key in option} for name, option in documented.items()}
-    assert options == importlib.import_module(f"{PLUGINS}.action.{name}").SPEC
+def test_the_documented_choices_are_those_that_the_code_knows(action, option, known):
+    assert spec(action)[option]["choices"] == list(known)
+
+
+def test_documented_defaults_and_suboptions_are_applied():
+    result = ArgumentSpecValidator(spec("lima_vms")).validate({"mark": "m", "vms": [{"name": "a", "role": "worker"}]})
+    assert result.error_messages == ["missing required arguments: definition found in vms"]
+    assert result.validated_parameters["state"] == "present"

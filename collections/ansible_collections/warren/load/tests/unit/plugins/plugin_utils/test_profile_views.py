@@ -167,7 +167,8 @@ def test_what_cannot_be_answered_is_one_sentence(asked, sentence):
 
 def test_the_action_asks_what_the_question_has():
     expected = {field: Question.__dataclass_fields__[field].default for field in Question.__dataclass_fields__}
-    assert {name: option["default"] for name, option in profile_view.SPEC.items()} == {**expected, "file": ""}
+    spec = profile_view.ActionModule.spec
+    assert {name: option["default"] for name, option in spec.items()} == {**expected, "file": ""}
 
 
 def test_a_heap_that_is_a_difference_has_no_intervals_and_says_why():

@@ -1,0 +1,28 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The argument spec of an action plugin, read from the documentation of its module. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import importlib
+import typing as t
+
+from ansible.module_utils.common.yaml import yaml_load
+
+Spec = dict[str, dict[str, t.Any]]
+
+
+def documented_spec(action: str) -> Spec:
+    """The spec of the action plugin whose ``__name__`` is ``action``. Options of doc fragments are not included."""
+    module = importlib.import_module(action.replace(".plugins.action.", ".plugins.modules."))
+    return _spec(yaml_load(module.DOCUMENTATION)["options"])
+
+
+def _spec(options: Spec) -> Spec:
+    for option in options.values():
+        del option["description"]
+        option.pop("version_added", None)
+        if "suboptions" in option:
+            option["options"] = _spec(option.pop("suboptions"))
+    return options
