@@ -6,7 +6,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """What holds for every module; ``controller`` what holds besides for one whose work an action plugin does there."""
+    """The attributes of every module, and sections that several modules add to them."""
 
     DOCUMENTATION = r"""
 attributes:
@@ -14,6 +14,9 @@ attributes:
     description: Where it runs. What macOS lacks, such as C(/proc), is told as not known.
     platforms: posix
     support: full
+  diff_mode:
+    description: There is no difference to show.
+    support: none
 """
 
     CONTROLLER = r"""
@@ -21,7 +24,25 @@ attributes:
   action:
     description: Has an action plugin that does all of the work on the controller.
     support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
+"""
+
+    PROGRESS = r"""
+attributes:
+  action:
+    description: Has an action plugin that shows progress.
+    support: full
+"""
+
+    REACHING = r"""
+attributes:
+  action:
+    description: Has an action plugin that makes a host which cannot be reached a failed task.
+    support: full
+"""
+
+    READ_ONLY = r"""
+attributes:
+  check_mode:
+    description: Changes nothing.
+    support: full
 """

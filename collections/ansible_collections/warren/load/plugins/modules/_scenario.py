@@ -15,11 +15,8 @@ description:
   - Private to role C(load). It can change in any release.
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load.attributes.read_only
   - warren.load.attributes.controller
-attributes:
-  check_mode:
-    description: Changes nothing.
-    support: full
 """
 
 EXAMPLES = r"""

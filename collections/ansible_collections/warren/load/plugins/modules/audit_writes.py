@@ -21,14 +21,12 @@ description:
     write after them.
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
 attributes:
   check_mode:
     description: Changes nothing, also without check mode.
-    support: full
-  action:
-    description: Has an action plugin that shows progress.
     support: full
 """
 

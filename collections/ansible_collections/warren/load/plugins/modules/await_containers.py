@@ -24,12 +24,9 @@ description:
     and never too kind.
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
-attributes:
-  action:
-    description: Has an action plugin that shows progress.
-    support: full
 options:
   expected:
     description:

@@ -18,11 +18,8 @@ description:
   - Runs on the controller and changes nothing.
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load.attributes.read_only
   - warren.load.attributes.controller
-attributes:
-  check_mode:
-    description: Changes nothing.
-    support: full
 options:
   results_dir:
     description: The folder of all results. It need not exist yet.

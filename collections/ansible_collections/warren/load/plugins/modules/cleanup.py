@@ -23,14 +23,12 @@ description:
   - In the end it counts what is left at the API.
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
 attributes:
   check_mode:
     description: Counts what is there and changes nothing.
-    support: full
-  action:
-    description: Has an action plugin that shows progress.
     support: full
 options:
   run_id:

@@ -17,14 +17,9 @@ description:
   - With O(wait_for) it looks again until the cluster is as asked for, and fails with one sentence if it is not in time.
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load.attributes.read_only
   - warren.load.connection
 attributes:
-  check_mode:
-    description: Changes nothing.
-    support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
   action:
     description: >-
       Has an action plugin that finds out which of RV(claims) still bind, and makes a host which cannot be reached a

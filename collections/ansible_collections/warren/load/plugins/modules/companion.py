@@ -23,9 +23,6 @@ attributes:
   check_mode:
     description: The host is added in check mode too.
     support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
   action:
     description: An action plugin does it all.
     support: full

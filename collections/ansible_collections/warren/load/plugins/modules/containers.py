@@ -53,9 +53,6 @@ attributes:
   check_mode:
     description: Counts what is there, and removes nothing.
     support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
 """
 
 EXAMPLES = r"""

@@ -18,12 +18,9 @@ description:
   - Every intent is in the journal before it is sent, every acknowledgement after.
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
-attributes:
-  action:
-    description: Has an action plugin that shows progress.
-    support: full
 options:
   services:
     description: How many services to create.

@@ -37,9 +37,6 @@ attributes:
   check_mode:
     description: A look. In check mode nothing is packed.
     support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
   action:
     description: Has an action plugin that fetches the archive.
     support: full

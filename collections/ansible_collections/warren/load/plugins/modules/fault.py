@@ -20,6 +20,7 @@ description:
   - A host has one fault at a time unless O(together).
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load.attributes.reaching
 options:
   state:
     description:
@@ -121,12 +122,6 @@ options:
 attributes:
   check_mode:
     description: Tells whether it would do or undo something, and does neither.
-    support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
-  action:
-    description: Has an action plugin that makes a host which cannot be reached a failed task.
     support: full
 """
 

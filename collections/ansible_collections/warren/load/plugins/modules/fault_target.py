@@ -19,14 +19,8 @@ description:
     again. Containers of a worker need another worker.
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load.attributes.read_only
   - warren.load.connection
-attributes:
-  check_mode:
-    description: Changes nothing, also without check mode.
-    support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
 options:
   role:
     description: Whose turn it is. V(worker) is the one that holds most containers.

@@ -17,19 +17,13 @@ description:
   - Asks for a collection of garbage before it measures the heap.
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load.attributes.read_only
 options:
   processes:
     description: The processes, as M(warren.load.sampler) takes them.
     type: list
     elements: dict
     required: true
-attributes:
-  check_mode:
-    description: Changes nothing.
-    support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
 """
 
 EXAMPLES = r"""

@@ -19,12 +19,9 @@ description:
   - Reads the lists of services and of containers, and takes at most 2 % of the time for that.
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
-attributes:
-  action:
-    description: Has an action plugin that shows progress.
-    support: full
 options:
   seconds:
     description: How long the load is held. O(deadline) should be a few minutes later.

@@ -16,6 +16,7 @@ description:
   - Linux and macOS. What a system does not tell is null, with a sentence in RV(unavailable); it fails nothing.
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load.attributes.read_only
 options:
   name:
     description: The host's name in the result.
@@ -61,12 +62,6 @@ attributes:
   action:
     description: Has an action plugin that compares the host's clock with the controller's.
     support: full
-  check_mode:
-    description: Changes nothing.
-    support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
 """
 
 EXAMPLES = r"""

@@ -27,17 +27,12 @@ description:
     RV(green).
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load.attributes.reaching
 requirements:
   - jmespath
 attributes:
   check_mode:
     description: Can run in check mode.
-    support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
-  action:
-    description: Has an action plugin that makes a host which cannot be reached a failed task.
     support: full
 options:
   measurements:

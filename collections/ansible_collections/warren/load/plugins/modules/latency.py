@@ -21,13 +21,10 @@ description:
   - Calls that fail are counted by their text. In the response times they are as slow as O(timeout) at least.
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
   - warren.load.calls
-attributes:
-  action:
-    description: Has an action plugin that shows progress.
-    support: full
 options:
   calls:
     description: How many calls are planned.

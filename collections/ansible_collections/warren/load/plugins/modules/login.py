@@ -22,9 +22,6 @@ attributes:
   check_mode:
     description: A look. It is the same in check mode.
     support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
   action:
     description: An action plugin does it all.
     support: full

@@ -26,9 +26,6 @@ attributes:
   check_mode:
     description: Tells what it would make or remove, and does neither.
     support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
 options:
   state:
     description:

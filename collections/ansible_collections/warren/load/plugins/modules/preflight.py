@@ -27,9 +27,6 @@ attributes:
   check_mode:
     description: Claims nothing.
     support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
   action:
     description:
       - Has an action plugin that makes a host which cannot be reached a failed task.

@@ -22,12 +22,9 @@ description:
   - To run beside another phase it needs a O(work_dir) of its own.
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
-attributes:
-  action:
-    description: Has an action plugin that shows progress.
-    support: full
 options:
   seconds:
     description: How long it asks.

@@ -16,6 +16,7 @@ description:
   - Warren cannot be restarted on a used data directory, hence O(wipe).
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load.attributes.reaching
 options:
   name:
     description: What messages call the program.
@@ -161,12 +162,6 @@ options:
 attributes:
   check_mode:
     description: Tells whether it would start or stop something, and does neither.
-    support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
-  action:
-    description: Has an action plugin that makes a host which cannot be reached a failed task.
     support: full
 """
 

@@ -62,9 +62,6 @@ attributes:
   check_mode:
     description: Takes nothing in check mode.
     support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
   action:
     description: Has an action plugin that fetches the profiles, and reads them.
     support: full

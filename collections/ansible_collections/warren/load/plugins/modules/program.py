@@ -46,9 +46,6 @@ attributes:
   check_mode:
     description: In check mode nothing is copied, and a program that is not there is not asked.
     support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
   action:
     description: Has an action plugin that copies the program.
     support: full

@@ -52,9 +52,6 @@ attributes:
   check_mode:
     description: In check mode nothing is fetched or copied.
     support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
   action:
     description: Has an action plugin that fetches the libraries and copies them.
     support: full

@@ -22,14 +22,12 @@ description:
   - To run beside another phase it needs a O(work_dir) of its own.
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
 attributes:
   check_mode:
     description: Changes nothing, also without check mode.
-    support: full
-  action:
-    description: Has an action plugin that shows progress.
     support: full
 options:
   beside:

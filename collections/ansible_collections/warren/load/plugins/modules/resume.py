@@ -24,9 +24,6 @@ attributes:
   check_mode:
     description: Can run in check mode, and stops nothing then.
     support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
 options:
   run_id:
     description: The id of the run that was killed.

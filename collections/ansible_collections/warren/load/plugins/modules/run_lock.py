@@ -61,9 +61,6 @@ attributes:
   check_mode:
     description: Tells whether it would take or give up the lock, and does neither.
     support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
   action:
     description: Has an action plugin that looks for the owner on the controller, and fails for an unreachable host.
     support: full

@@ -119,9 +119,6 @@ attributes:
   check_mode:
     description: Starts and stops nothing in check mode.
     support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
   action:
     description: Has an action plugin that fetches the series.
     support: full

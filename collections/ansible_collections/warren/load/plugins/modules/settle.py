@@ -18,12 +18,9 @@ description:
   - M(warren.load.cleanup) removes what is left.
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
-attributes:
-  action:
-    description: Has an action plugin that shows progress.
-    support: full
 options:
   seconds:
     description: How long to wait after the last service is gone. O(deadline) should be later.

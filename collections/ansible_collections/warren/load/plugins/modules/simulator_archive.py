@@ -24,9 +24,6 @@ attributes:
   action:
     description: Has an action plugin that packs the file on the controller.
     support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
 options:
   dest:
     description: Where the file goes. A missing folder is made as M(warren.load.state_folder) makes one.

@@ -17,6 +17,7 @@ description:
   - Removes only a folder that was made by this collection.
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load.attributes.reaching
 options:
   path:
     description: The folder.
@@ -30,12 +31,6 @@ options:
 attributes:
   check_mode:
     description: Can run in check mode, and refuses what it would refuse otherwise.
-    support: full
-  diff_mode:
-    description: There is no difference to show.
-    support: none
-  action:
-    description: Has an action plugin that makes a host which cannot be reached a failed task.
     support: full
 """
 

@@ -24,13 +24,10 @@ description:
   - Calls that fail are counted by their text and are in no rate and no percentile.
 extends_documentation_fragment:
   - warren.load.attributes
+  - warren.load.attributes.progress
   - warren.load.connection
   - warren.load.run
   - warren.load.calls
-attributes:
-  action:
-    description: Has an action plugin that shows progress.
-    support: full
 options:
   calls:
     description: How many calls are made with O(concurrency) outstanding.
