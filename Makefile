@@ -35,8 +35,9 @@ help:
 	@echo "make load-medium  load-large, load-massive: the same with more; make load-custom ARGS='-e services=500 -e replicas=5'"
 	@echo "make setup        only set up .venv"
 	@echo "make check        lint and unit tests, for the work at hand (4 minutes on 2 cores)"
-	@echo "make test         all tests (19 to 25 minutes on 2 cores)"
-	@echo "make test ONLY=unit,molecule   some of them: $(AREAS) second-leg"
+	@echo "make test         all tests (about 25 minutes on 2 cores)"
+	@echo "make test ONLY=unit,molecule   some of them: $(AREAS)"
+	@echo "make test ONLY=second-leg      unit tests and one load test on the oldest Python at hand"
 	@echo "make contract WARREN_BINARY=PATH   the contract suite against the real Warren program"
 	@echo "make test-long    what takes too long for make test"
 	@echo "make test-second-leg       all tests on the oldest Python at hand"
@@ -95,23 +96,24 @@ $(LOADS): $(RUN_READY)
 RUN_SESSIONS := scripts/run_sessions.py
 ONLY ?= test
 
+# The recipes use exec so that a SIGTERM to make reaches the script, which then stops everything that the tests started.
 AREAS := lint sanity unit contract integration survival molecule
 
 .PHONY: test check $(AREAS) benchmark confusion fuzz test-long test-kills test-second-leg
 test: $(TEST_READY)
-	@$(BIN)/python $(RUN_SESSIONS) $(ONLY)
+	@exec $(BIN)/python $(RUN_SESSIONS) $(ONLY)
 
 check $(AREAS) benchmark confusion fuzz: $(TEST_READY)
-	@$(BIN)/python $(RUN_SESSIONS) $@
+	@exec $(BIN)/python $(RUN_SESSIONS) $@
 
 test-long: $(TEST_READY)
-	@$(BIN)/python $(RUN_SESSIONS) long
+	@exec $(BIN)/python $(RUN_SESSIONS) long
 
 test-kills: $(TEST_READY)
 	@$(BIN)/python -m nox -s kills -- $(ARGS)
 
 test-second-leg: $(TEST_READY)
-	@scripts/second-leg $(RUN_SESSIONS) $(filter-out lint,$(AREAS))
+	@exec scripts/second-leg $(RUN_SESSIONS) $(filter-out lint,$(AREAS))
 
 .PHONY: format
 format: $(TEST_READY)

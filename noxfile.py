@@ -24,7 +24,6 @@ HUNG = 900  # seconds after which a test fails with its stack, and does not hold
 # These integration tests start first. One that started last would run on while the other cores are idle.
 SLOW_FILES = ("test_containers", "test_faults", "test_soak", "test_ssh_hosts", "test_ssh_journey", "test_standalone")
 NOT_AT_HAND = 77  # exit code of scripts/second-leg
-TEST_ENVIRONMENT = {"PYTHONPATH": str(ROOT / "scripts")}  # for sitecustomize.py, which makes Ansible faster
 
 
 def pytest(session: nox.Session, *arguments: str) -> None:
@@ -33,7 +32,7 @@ def pytest(session: nox.Session, *arguments: str) -> None:
     junit = [f"--junitxml={ROOT}/.cache/logs/{name}.xml", "-ojunit_family=xunit1", "-ojunit_logging=all"]
     quiet = ["-q", "-rfE", "--tb=short", "--show-capture=no", "-ojunit_log_passing_tests=false"]
     hung = [] if session.name == "long" else [f"-ofaulthandler_timeout={HUNG}", "-ofaulthandler_exit_on_timeout=true"]
-    session.run("python", "-m", "pytest", *junit, *quiet, *hung, *arguments, *session.posargs, env=TEST_ENVIRONMENT)
+    session.run("python", "-m", "pytest", *junit, *quiet, *hung, *arguments, *session.posargs)
 
 
 @nox.session(python=False, tags=["test"])
@@ -75,14 +74,14 @@ def molecule(scenario: str) -> None:
     @nox.session(name=f"molecule-{scenario}", python=False, tags=tags)
     def session_of_scenario(session: nox.Session) -> None:
         command = ["molecule", "-c", ".config/molecule/config.yml", "test", "--scenario-name", scenario]
-        session.run(*command)  # without sitecustomize.py: Ansible as users have it
+        session.run(*command)
 
 
 for file in sorted(ROOT.glob("molecule/*/molecule.yml"), reverse=True):
     molecule(file.parent.name)
 
 
-@nox.session(name="second-leg", python=False, tags=["test"])
+@nox.session(name="second-leg", python=False)
 def second_leg(session: nox.Session) -> None:
     """Unit tests and one molecule scenario on the oldest Python at hand, and thus with an older ansible-core."""
     python = "scripts/second-leg"
@@ -101,7 +100,7 @@ def unit(session: nox.Session) -> None:
 
 @nox.session(name="ansible-lint", python=False, tags=["test", "lint"])
 def ansible_lint(session: nox.Session) -> None:
-    session.run("ansible-lint", "--offline", env=TEST_ENVIRONMENT)
+    session.run("ansible-lint", "--offline")
 
 
 @nox.session(python=False, tags=["test", "lint", "check"])
@@ -174,7 +173,7 @@ def fuzz(session: nox.Session) -> None:
 @nox.session(python=False)
 def kills(session: nox.Session) -> None:
     """What kill -9 at a random moment costs, in many runs; with `-- --runs N --seed N` as many, or to go on."""
-    environment = {"PYTHONPATH": os.pathsep.join(map(os.path.abspath, ("collections", "scripts")))}
+    environment = {"PYTHONPATH": os.path.abspath("collections")}
     session.run("python", "-m", "ansible_collections.warren.load.tests.kills", *session.posargs, env=environment)
 
 

@@ -2,11 +2,11 @@
 
     .venv/bin/python scripts/run_sessions.py NAME...
 
-NAME is a session or a tag. nox runs the sessions; this script counts their tests, repeats what failed, and ends with
-`N passed, N failed, N skipped`. A session without tests counts as one.
+NAME is a session or a tag. nox runs the sessions; this script counts their tests, and ends with
+`N passed, N failed, N skipped`. A session without tests counts as one. Nothing that the sessions started outlives this
+script, even if it is interrupted.
 
-Up to three failed tests are run once more, alone. One that passes then is named as flaky, and has to be mended. With CI
-set, a skipped test fails unless its reason matches a line of .ci/allowed-skips.txt.
+With CI set, a skipped test fails unless its reason matches a line of .ci/allowed-skips.txt.
 """
 
 from __future__ import annotations
@@ -16,7 +16,6 @@ import json
 import os
 import re
 import runpy
-import signal
 import subprocess
 import sys
 import time
@@ -26,6 +25,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 import clean_environment
+import leftovers
 import nox.registry
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -33,7 +33,6 @@ LOGS = ROOT / ".cache/logs"
 ALLOWED_SKIPS = ROOT / ".ci/allowed-skips.txt"
 SIDE_BY_SIDE = 3  # sessions, of which some mostly wait
 LINES = 60  # of each failure that are shown
-TRIED_ALONE = 3  # failed tests that are run once more
 ALL_LINES = 1000  # of all failures; the others are named
 NAMES = 300  # of failures under the summary
 BLOCK = re.compile(r"=+ \S+ (\S+): \w+")  # what nox puts above the output of a session
@@ -48,7 +47,6 @@ class Outcome:
     passed: int = 0
     failures: dict[str, str] = field(default_factory=dict)  # name: text
     skips: list[tuple[str, str]] = field(default_factory=list)  # name and reason
-    flaky: list[str] = field(default_factory=list)  # failed beside others, and passed alone
 
     def __str__(self) -> str:
         return f"{self.passed} passed, {len(self.failures)} failed, {len(self.skips)} skipped"
@@ -105,19 +103,6 @@ def read_tests(file: Path, outcome: Outcome) -> None:
             outcome.passed += 1
 
 
-def try_alone(outcomes: list[Outcome], env: dict[str, str]) -> None:
-    """Runs failed tests once more, alone, unless they are many. One that passes then is named as flaky."""
-    failed = [(outcome, name) for outcome in outcomes for name in outcome.failures if "::" in name]
-    for outcome, name in failed if len(failed) <= TRIED_ALONE else []:
-        python = "scripts/second-leg" if outcome.name == "second-leg" else sys.executable
-        print(f"==> once more, alone: {name}", flush=True)
-        command = [python, "-m", "pytest", "-q", "--tb=short", "--show-capture=no", name]
-        if subprocess.call(command, cwd=ROOT, env=env | {"PYTHONPATH": str(ROOT / "scripts")}) == 0:
-            del outcome.failures[name]
-            outcome.flaky.append(name)
-            outcome.passed += 1
-
-
 def refuse_skips(outcome: Outcome, allowed: Iterable[str]) -> None:
     """Makes a failure of each skip whose reason matches none of these patterns."""
     kept = []
@@ -153,7 +138,6 @@ def summary(outcomes: list[Outcome], seconds: float) -> str:
         total.failures |= {f"{outcome.name}: {name}": text for name, text in outcome.failures.items()}
         reasons.update(reason for _, reason in outcome.skips)
     lines += [f"skipped {count}: {reason}" for reason, count in reasons.most_common()]
-    lines += [f"FLAKY {name}: failed beside others, and passed alone" for one in outcomes for name in one.flaky]
     lines += [f"FAILED {name}" for name in list(total.failures)[:NAMES]]
     if len(total.failures) > NAMES:
         lines.append(f"and {len(total.failures) - NAMES} more: see .cache/logs")
@@ -166,8 +150,6 @@ def run_nox(sessions: list[str], env: dict[str, str]) -> tuple[dict[str, dict[st
     file = LOGS / "nox.json"
     several = len(sessions) > 1
     command = [sys.executable, "-m", "nox", "--report", str(file), "-s", *sessions]
-    # A shell that starts this in the background has it ignore SIGINT, and what it starts would inherit that.
-    signal.signal(signal.SIGINT, signal.default_int_handler)
     process = subprocess.Popen(
         [*command, "--parallel", str(SIDE_BY_SIDE), "--allow-parallel"] if several else command,
         cwd=ROOT,
@@ -176,9 +158,8 @@ def run_nox(sessions: list[str], env: dict[str, str]) -> tuple[dict[str, dict[st
         stdout=subprocess.PIPE if several else None,
         text=True,
         errors="replace",
+        start_new_session=True,  # Ctrl-C reaches this script alone, which stops the tests in order
     )
-    # nox then ends its sessions, and pytest removes what the tests made.
-    signal.signal(signal.SIGTERM, lambda *_: process.send_signal(signal.SIGINT))
     output: dict[str, str] = collections.defaultdict(str)
     name = ""
     for line in process.stdout or ():
@@ -199,9 +180,13 @@ def main(names: list[str]) -> int:
         old.unlink()
     started = time.monotonic()
     env = clean_environment.variables()
-    report, output = run_nox(sessions, env)
+    try:
+        with leftovers.stopped_afterwards() as mark:
+            report, output = run_nox(sessions, env | mark)
+    except KeyboardInterrupt:
+        print("interrupted", flush=True)
+        return 130
     outcomes = [outcome_of(report.get(name, {"name": name, "result": "not run"}), output[name]) for name in sessions]
-    try_alone(outcomes, env)
     for outcome in outcomes:
         refuse_skips(outcome, allowed)
     shown = [line for outcome in outcomes for line in details(outcome)]

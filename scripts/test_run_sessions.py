@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import os
+import signal
+import subprocess
 import sys
 from pathlib import Path
 
@@ -10,6 +12,9 @@ import clean_environment
 import pytest
 import run_sessions
 from run_sessions import Outcome
+
+from ansible_collections.warren.load.plugins.module_utils.node import process_table
+from ansible_collections.warren.load.tests.support.plays import eventually
 
 JUNIT = """\
 <testsuites><testsuite>
@@ -95,6 +100,8 @@ def test_every_part_that_make_names_exists() -> None:
     known = run_sessions.known_sessions()
     for name in ("test", "check", "lint", "sanity", "unit", "contract", "integration", "survival", "molecule", "long"):
         assert run_sessions.chosen([name], known), name
+    assert "second-leg" not in run_sessions.chosen(["test"], known)
+    assert run_sessions.chosen(["second-leg"], known) == ["second-leg"]
 
 
 def test_what_each_session_printed_is_known(logs: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -113,22 +120,80 @@ def test_what_each_session_printed_is_known(logs: Path, monkeypatch: pytest.Monk
     assert "this is wrong" in output["bad"]
 
 
-def test_a_failed_test_is_run_once_more_alone(logs: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(run_sessions, "ROOT", logs)
-    (logs / "test_a.py").write_text("def test_good(): pass\ndef test_bad(): assert False\n")
-    names = {"test_a.py::test_good": "was slow", "test_a.py::test_bad": "wrong"}
-    outcome = Outcome("unit", failures=dict(names))
-    run_sessions.try_alone([outcome], dict(os.environ))
-    assert (outcome.flaky, outcome.passed, list(outcome.failures)) == (
-        ["test_a.py::test_good"],
-        1,
-        ["test_a.py::test_bad"],
-    )
-    assert "FLAKY test_a.py::test_good" in run_sessions.summary([outcome], 1)
+RUNNER = """
+import os, pathlib, sys, clean_environment, run_sessions
+run_sessions.ROOT = pathlib.Path.cwd()
+run_sessions.LOGS = run_sessions.ROOT / "logs"
+clean_environment.variables = lambda: {k: v for k, v in os.environ.items() if not k.startswith(("NOX_", "PYTEST_"))}
+sys.exit(run_sessions.main(sys.argv[1:]))
+"""
+NOXFILE = """
+import sys, nox
+@nox.session(python=False)
+def tests(session):
+    session.run(sys.executable, "-m", "pytest", "-q", "--junitxml=logs/tests.xml", "-ojunit_family=xunit1")
+@nox.session(python=False)
+def other(session): pass
+"""
+FLAKY = """
+import os
+def test_passes_the_second_time():
+    first = not os.path.exists("ran")
+    open("ran", "w").close()
+    assert not first
+"""
+DETACHING = """
+import os, pathlib, subprocess, time, pytest
+@pytest.fixture
+def fixture():
+    yield
+    time.sleep(1)
+    pathlib.Path("torn-down").touch()
+def test_detaches(fixture):
+    daemon = "trap '' INT TERM HUP; sleep 120 >/dev/null 2>&1 & echo $!"
+    pid = subprocess.check_output(daemon, shell=True, start_new_session=True, text=True)
+    pathlib.Path("pids").write_text(f"{os.getpid()} {pid}")
+    time.sleep(%d)
+"""
 
-    many = Outcome("unit", failures=names | {"test_a.py::test_c": "", "test_a.py::test_d": ""})
-    run_sessions.try_alone([many], dict(os.environ))
-    assert len(many.failures) == 4
+
+def start_runner(folder, tests, *sessions):
+    (folder / "noxfile.py").write_text(NOXFILE)
+    (folder / "pytest.ini").touch()
+    (folder / "test_it.py").write_text(tests)
+    return subprocess.Popen(
+        [sys.executable, "-c", RUNNER, *sessions],
+        cwd=folder,
+        env=os.environ | {"PYTHONPATH": str(Path(run_sessions.__file__).parent)},
+        stdout=subprocess.PIPE,
+        text=True,
+        start_new_session=True,
+    )
+
+
+def test_a_flaky_test_fails(tmp_path):
+    runner = start_runner(tmp_path, FLAKY, "tests")
+    assert runner.communicate()[0].splitlines()[-1] == "0 passed, 1 failed, 0 skipped"
+    assert runner.returncode == 1
+
+
+@pytest.mark.parametrize(
+    ("number", "sessions"), [(signal.SIGINT, ["tests", "other"]), (signal.SIGTERM, ["tests"]), (None, ["tests"])]
+)
+def test_a_run_stops_what_it_started_and_nothing_else(tmp_path, number, sessions):
+    with subprocess.Popen(["sleep", "120"]) as bystander:
+        runner = start_runner(tmp_path, DETACHING % (120 if number else 0), *sessions)
+        file = tmp_path / "pids"
+        pids = eventually(lambda: file.exists() and file.read_text().split(), 120, lambda: "the test started")
+        if number:
+            os.killpg(runner.pid, number)
+        runner.communicate(timeout=90)
+        survived = bystander.poll() is None
+        bystander.kill()
+    assert [pid for pid in pids if process_table.start_time(int(pid))] == []
+    assert (tmp_path / "torn-down").exists()
+    assert survived
+    assert runner.returncode == (130 if number else 0)
 
 
 def test_the_stand_in_for_get_pip_makes_a_pip_that_is_uv(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -5,8 +5,7 @@
 
 Each is a set of namespaces with a real sshd. It has its own users, home folders, /tmp and /var/lib. It reaches its
 neighbours and the controller, and nothing else. Its Python is the machine's /usr/bin/python3, without ensurepip, pip or
-any third-party library. It uses scripts/sitecustomize.py if the caller does, so not in benchmarks. All of it ends with
-the host: nothing is written to the machine's own folders.
+any third-party library. All of it ends with the host: nothing is written to the machine's own folders.
 """
 
 from __future__ import annotations
@@ -147,17 +146,12 @@ class SshHosts(netns.Hosts):
             (own / file).write_text(text)
             (own / file).chmod(0o644 if file in ("passwd", "group", "authorized_keys") else 0o400)
         stdlib, packages = _python_folders()
-        (ROOT / ".cache/compiled").mkdir(mode=0o700, parents=True, exist_ok=True)
-        caller_keeps = hasattr(sys.modules.get("sitecustomize"), "kept_code")
-        keep_code = f"ln -sf /run/host/scripts/sitecustomize.py {stdlib}" if caller_keeps else ""
         sshd = sshd_command("0.0.0.0:22", "/run/host/host_key", "/run/host/authorized_keys")
         said = self.run(
             name,
             f"""set -e
             for file in passwd group shadow sudoers; do mount --bind /run/host/$file /etc/$file; done
-            mkdir -p /run/host/program/python /run/host/program/libraries /run/host/scripts /run/host/.cache/compiled
-            cp {ROOT}/scripts/sitecustomize.py /run/host/scripts
-            mount --bind {ROOT}/.cache/compiled /run/host/.cache/compiled
+            mkdir -p /run/host/program/python /run/host/program/libraries
             cp {self.folder}/simulator.pyz /run/host/program/warren-simulator
             mount --bind {sys.base_prefix} /run/host/program/python
             mount --bind {sysconfig.get_path("platlib")} /run/host/program/libraries
@@ -169,7 +163,6 @@ class SshHosts(netns.Hosts):
             mount -t tmpfs none {stdlib}
             ln -s /run/host/stdlib/* {stdlib}
             rm -f {stdlib}/ensurepip
-            {keep_code}
             install -d -m 0700 -o {USER} -g {USER} /home/{USER}
             install -d /run/sshd
             umask {login.umask}
