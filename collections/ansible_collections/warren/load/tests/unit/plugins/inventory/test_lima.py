@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 import os
 import shlex
+import subprocess
 import sys
 import threading
 from dataclasses import dataclass
@@ -22,7 +23,6 @@ import yaml
 
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_records import mac_address
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.limactl import machine_id
-from ansible_collections.warren.load.tests.support import ansible_forks
 
 COLLECTION = Path(__file__).resolve().parents[4]
 RECORDED = COLLECTION / "tests/unit/fixtures/limactl"
@@ -137,8 +137,14 @@ def inventory(
         "PATH": f"{stub.folder}{os.pathsep}{Path(sys.executable).parent}{os.pathsep}/usr/bin{os.pathsep}/bin",
         **(_environment or {}),
     }
-    done = ansible_forks.run(
-        ["ansible-inventory", "-i", str(stub.folder / (_source or _file)), "--list"], environment, stub.folder
+    done = subprocess.run(
+        [Path(sys.executable).with_name("ansible-inventory"), "-i", stub.folder / (_source or _file), "--list"],
+        env=environment,
+        cwd=stub.folder,
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        check=False,
     )
     return Listing(done.returncode, done.stdout, done.stderr)
 

@@ -5,6 +5,8 @@ from __future__ import annotations
 
 import json
 import os
+import subprocess
+import sys
 from pathlib import Path
 from typing import Any
 
@@ -12,7 +14,6 @@ import pytest
 
 from ansible_collections.warren.load.plugins.inventory.netns import InventoryModule
 from ansible_collections.warren.load.plugins.module_utils.node import netns_hosts
-from ansible_collections.warren.load.tests.support import ansible_forks
 
 ROOT = Path(__file__).resolve().parents[8]
 
@@ -25,7 +26,15 @@ def listed(tmp_path: Path, config: str = "plugin: warren.load.netns\n") -> tuple
         "WARREN_LOAD_NETNS_DIRECTORY": str(tmp_path / "there"),
         "WARREN_LOAD_NETNS_NAME": "",
     }
-    done = ansible_forks.run(["ansible-inventory", "-i", str(tmp_path / "netns.yml"), "--list"], environment, tmp_path)
+    done = subprocess.run(
+        [Path(sys.executable).with_name("ansible-inventory"), "-i", tmp_path / "netns.yml", "--list"],
+        env=environment,
+        cwd=tmp_path,
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
     done.check_returncode()
     # Ansible marks strings that are no templates.
     return json.loads(done.stdout, object_hook=lambda each: each.get("__ansible_unsafe", each)), done.stderr

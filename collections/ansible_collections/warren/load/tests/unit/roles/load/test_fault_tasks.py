@@ -7,13 +7,13 @@ from __future__ import annotations
 
 import json
 import os
+import subprocess
 import sys
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-from ansible_collections.warren.load.tests.support import ansible_forks
 from ansible_collections.warren.load.tests.support.worlds import COLLECTION
 
 RUN = "20261123-120102-4f1a"
@@ -97,7 +97,15 @@ class Tasks:
             **variables,
         }
         (self._folder / "vars.json").write_text(json.dumps(given), encoding="utf-8")
-        done = ansible_forks.run(["ansible-playbook", "-i", "faults,", str(play)], self._environment, self._folder)
+        done = subprocess.run(
+            [Path(sys.executable).with_name("ansible-playbook"), "-i", "faults,", play],
+            env=self._environment,
+            cwd=self._folder,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         print(done.stdout, done.stderr)
         assert done.returncode == 0
         found: dict[str, Any] = json.loads((self.work_dir / "told.json").read_text(encoding="utf-8"))
