@@ -9,7 +9,6 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from ansible import constants
 from ansible.errors import AnsibleUndefinedVariable
 from ansible.plugins.action import add_host
 
@@ -44,7 +43,6 @@ class ActionModule(add_host.ActionModule):
         return dict(super().run(tmp, task_vars))
 
     def _declared(self) -> t.Iterator[str]:
-        plugins = {"connection": self._connection, "shell": self._connection._shell, "become": self._connection.become}
-        for kind, plugin in plugins.items():
-            names = constants.config.get_plugin_vars(kind, plugin._load_name) if plugin else []
+        for plugin in filter(None, (self._connection, self._connection._shell, self._connection.become)):
+            names = (var["name"] for option in plugin.option_definitions.values() for var in option.get("vars") or ())
             yield from (name for name in names if name.startswith("ansible_"))

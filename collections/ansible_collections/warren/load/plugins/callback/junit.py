@@ -67,6 +67,7 @@ from ansible.template import Templar
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
+from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils.actions.delegation import host_of
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import (
     HOSTS,
@@ -178,7 +179,7 @@ class CallbackModule(CallbackBase):
         self._path = str(self.get_option("path") or "")
         self._case_properties = bool(self.get_option("case_properties"))
         self._timestamp = datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%S")
-        name = os.path.splitext(os.path.basename(str(getattr(playbook, "_file_name", ""))))[0].replace("_", "-")
+        name = os.path.splitext(os.path.basename(ansible_compat.playbook_path(playbook)))[0].replace("_", "-")
         self._playbook = Case(
             classname=PLAYBOOK,
             name=f"{name or 'playbook'} runs to its end",
@@ -191,7 +192,7 @@ class CallbackModule(CallbackBase):
         self._put(self._playbook)
 
     def _task_begins(self, host: t.Any, task: t.Any) -> None:
-        self._begun[task._uuid, host.get_name()] = time.monotonic()
+        self._begun[ansible_compat.task_id(task), host.get_name()] = time.monotonic()
         self._find_folder(host)
 
     def _find_folder(self, host: t.Any = None) -> None:
@@ -201,8 +202,7 @@ class CallbackModule(CallbackBase):
         self._looked = True
         if self._load_test and not self._path:
             manager = self._play.get_variable_manager()
-            if host is None and (inventory := getattr(manager, "_inventory", None)):
-                host = next(iter(inventory.get_hosts(ignore_limits=True)), None)  # whose groups may say where
+            host = host or ansible_compat.first_host(manager)  # whose groups may say where
             variables = manager.get_vars(play=self._play, host=host)
             templar = Templar(loader=self._play.get_loader(), variables=variables)
             folder = str(templar.template(variables.get("warren_load_results_dir")) or results_home())
@@ -333,7 +333,7 @@ class CallbackModule(CallbackBase):
                 own.output = case.output
 
     def _seconds(self, result: t.Any) -> float:
-        begun = self._begun.get((result.task._uuid, result.host.get_name()))
+        begun = self._begun.get((ansible_compat.task_id(result.task), result.host.get_name()))
         return time.monotonic() - begun if begun is not None else 0.0
 
     def _put(self, case: Case, *, write: bool = True) -> None:

@@ -57,11 +57,13 @@ requirements:
 
 import atexit
 import io
+import logging
 import os
 import re
 import signal
 import sys
 import time
+from collections.abc import Callable
 from functools import partial
 from typing import Any
 
@@ -70,6 +72,7 @@ from ansible.errors import AnsibleError
 from ansible.plugins.callback.default import CallbackModule as Default
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.plugin_utils.actions.ansible_compat import task_id
 from ansible_collections.warren.load.plugins.plugin_utils.actions.delegation import host_of
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Gathered
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASE_OF_MODULE
@@ -80,7 +83,7 @@ TALKING = tuple(
     f"warren.load.{name}"
     for name in (*PHASE_OF_MODULE, "_phase", "_step", "cleanup", "lima_vms", "fault", "fault_target")
 )
-COLOURS = re.compile(r"(\x1b\[[\d;]*m)")
+COLOURS = re.compile(r"\x1b\[[\d;]*m")
 # Without `interpreter_python = auto_silent`, Ansible prints this once for every host.
 DISCOVERED = re.compile(r"\[WARNING\]: Host \S+ is using the discovered Python interpreter")
 SIGNS = (3.0, 10.0, 30.0)  # seconds after which a waiting task is named; then each minute
@@ -97,6 +100,20 @@ def next_sign(age: float) -> float:
     return next((sign for sign in SIGNS if sign > age), 60.0 * (max(age, 0.0) // 60 + 1))
 
 
+class FilteredStream:
+    """A text stream that passes each write through ``edit``."""
+
+    def __init__(self, stream: Any, edit: Callable[[str], str]) -> None:
+        self._stream, self._edit = stream, edit
+
+    def write(self, text: str) -> int:
+        self._stream.write(self._edit(text))
+        return len(text)
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._stream, name)
+
+
 class CallbackModule(Default):
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "stdout"
@@ -108,17 +125,9 @@ class CallbackModule(Default):
         if isinstance(sys.stdout, io.TextIOWrapper):
             sys.stdout.reconfigure(line_buffering=True)
         self._secrets = Gathered()
-        # All that is shown and logged comes by here: results, warnings, and the lines of action plugins.
-        show = self._display.display
-
-        def display(msg: Any, *args: Any, **options: Any) -> None:
-            if DISCOVERED.search(str(msg)) and not self._display.verbosity:
-                return
-            # Ansible's own colours stay; whatever else moves a terminal is of somebody else.
-            parts = [part if part[:1] == "\x1b" else untrusted.lines(part) for part in COLOURS.split(str(msg))]
-            show(self._secrets.out_of("".join(parts)), *args, **options)
-
-        self._display.display = display
+        # Warnings, errors and the lines of action plugins bypass callbacks, so the streams and the log are filtered.
+        sys.stdout, sys.stderr = FilteredStream(sys.stdout, self._filter), FilteredStream(sys.stderr, self._filter)
+        logging.getLogger("ansible").addFilter(self._filter_log)
         self._play: Any = None
         self._said: set[str] = set()
         # Tasks under way, by host and task: when they began, and their line. A thread that printed would run in the
@@ -130,6 +139,19 @@ class CallbackModule(Default):
         os.register_at_fork(after_in_child=partial(signal.signal, signal.SIGALRM, signal.SIG_DFL))
         # On its way out Python gives signals back their own effect: an alarm that is still set would kill it.
         atexit.register(signal.setitimer, signal.ITIMER_REAL, 0)
+
+    def _filter(self, text: str) -> str:
+        """Remove secrets, terminal controls other than colours, and the warning about a discovered Python."""
+        if DISCOVERED.search(text) and not self._display.verbosity:
+            return ""
+        # Ansible colours each line by itself, which would split a secret of several lines.
+        plain = COLOURS.sub("", text)
+        clean = self._clean(plain)
+        return text if clean == plain else clean
+
+    def _filter_log(self, record: logging.LogRecord) -> bool:
+        record.msg, record.args = self._filter(record.getMessage()), None
+        return bool(record.msg)
 
     def _alarm(self, *_signal: object) -> None:
         """Name the tasks for which a sign of life is due, and set the alarm for the next."""
@@ -153,7 +175,7 @@ class CallbackModule(Default):
             signal.setitimer(signal.ITIMER_REAL, min(next_sign(age) - age for age in ages))
 
     def _ended(self, result: Any) -> None:
-        self._under_way.pop((result.host.name, result.task._uuid), None)
+        self._under_way.pop((result.host.name, task_id(result.task)), None)
 
     def _learn(self, result: Any) -> None:
         """Before a result is shown: what is secret in it."""
@@ -199,7 +221,7 @@ class CallbackModule(Default):
         if self._display.verbosity:
             super().v2_runner_on_start(host, task)
         elif task.action not in TALKING:
-            self._under_way[host.name, task._uuid] = (time.monotonic(), task)
+            self._under_way[host.name, task_id(task)] = (time.monotonic(), task)
             if not 0 < signal.getitimer(signal.ITIMER_REAL)[0] < SIGNS[0]:
                 signal.setitimer(signal.ITIMER_REAL, SIGNS[0])
 

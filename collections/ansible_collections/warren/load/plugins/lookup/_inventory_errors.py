@@ -42,8 +42,9 @@ import typing as t
 
 from ansible import constants as C  # noqa: N812, Ansible's own name for it
 from ansible.errors import AnsibleError
-from ansible.inventory.manager import IGNORED
 from ansible.plugins.lookup import LookupBase
+
+from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat
 
 DEFAULT = "/etc/ansible/hosts"
 # With one of these, a run needs no hosts from its inventory, or has a better message for their absence.
@@ -56,8 +57,7 @@ class LookupModule(LookupBase):
         self.set_options(direct=kwargs)
         needs_hosts = self.get_option("needs_hosts")
         sources = [str(source) for source in variables.get("ansible_inventory_sources") or [] if _is_named(source)]
-        # Ansible has no public record of what it parsed, and parsing again would repeat every call to a cloud.
-        parsed = set(variables["hostvars"]._inventory._inventory.processed_sources)
+        parsed = ansible_compat.parsed_inventories(variables["hostvars"])
         errors = [error for source in sources for error in self._errors(source, parsed, needs_hosts)]
         if errors or not (needs_hosts and sources) or variables["groups"]["all"]:
             return errors
@@ -108,5 +108,4 @@ def _files(source: str) -> list[str]:
     """The files that Ansible tries to parse for a source."""
     if not os.path.isdir(source):
         return [source]
-    names = [name for name in sorted(os.listdir(source)) if not IGNORED.search(os.fsencode(name))]
-    return [file for name in names for file in _files(os.path.join(source, name))]
+    return [file for name in ansible_compat.inventory_entries(source) for file in _files(os.path.join(source, name))]

@@ -1,15 +1,86 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The parts of Ansible that we use although they are not its public API. PRIVATE to the collection."""
+"""The parts of Ansible that we use although they are not its public API. PRIVATE to the collection.
+
+test_ansible_compat.py fails if another file uses one. Check this file against each new ansible-core.
+"""
 
 from __future__ import annotations
 
+import dataclasses
+import os
+import shlex
 import typing as t
 from collections.abc import Iterable, Iterator
 
 from ansible.errors import AnsibleError
+from ansible.inventory.manager import IGNORED
 from ansible.playbook.play import Play
+from ansible.plugins.action import ActionBase
+from ansible.template import Templar
+from ansible.utils.vars import load_extra_vars
+from ansible.vars.hostvars import HostVars
+
+
+class QuotedAsyncPython(ActionBase):
+    def _configure_module(self, *args: t.Any, **words: t.Any) -> tuple[t.Any, str]:
+        """Start a Python whose path needs quoting through sh: ansible-core 2.19 splits that path in async tasks."""
+        built, path = super()._configure_module(*args, **words)
+        python = (built.shebang or "").removeprefix("#!")
+        if self._task.async_val and shlex.quote(python) != python:
+            # sh runs these lines, and Python reads them as a string. pip's scripts start in the same way.
+            head = f"#!/bin/sh\n''':'\nexec {shlex.quote(python)} \"$0\" \"$@\"\n'''\n"
+            built = dataclasses.replace(built, shebang="#!/bin/sh", b_module_data=head.encode() + built.b_module_data)
+        return built, path
+
+
+def module_result(action: ActionBase, output: str, decoded: dict[str, t.Any]) -> dict[str, t.Any]:
+    """A module's output with its warnings and errors as Ansible can show them, or else ``decoded``."""
+    try:
+        parsed = action._parse_returned_data({"stdout": output, "stderr": "", "rc": 0}, "legacy")
+        # A dict in ansible-core 2.19, an object in 2.21.
+        return dict(parsed.as_result_dict(for_round_trip=True) if hasattr(parsed, "as_result_dict") else parsed)
+    except (AttributeError, TypeError):
+        return {key: value for key, value in decoded.items() if not key.startswith("_ansible")}
+
+
+def extra_vars(loader: t.Any) -> dict[str, t.Any]:
+    """The variables given with -e."""
+    return load_extra_vars(loader)
+
+
+def raw_host_vars(hostvars: t.Any, host: str) -> tuple[t.Any, t.Callable[[t.Any], t.Any]]:
+    """A host's untemplated variables, and a function that templates a value. ``hostvars[host]`` would run lookups."""
+    if not isinstance(hostvars, HostVars):
+        return hostvars[host], lambda value: value
+    raw = hostvars.raw_get(host)
+    return raw, Templar(loader=hostvars._loader, variables=raw).template
+
+
+def task_id(task: t.Any) -> str:
+    """An id that all copies of a task share."""
+    return task._uuid
+
+
+def playbook_path(playbook: t.Any) -> str:
+    return str(getattr(playbook, "_file_name", ""))
+
+
+def first_host(variable_manager: t.Any) -> t.Any:
+    """The first host of the inventory regardless of --limit, or None."""
+    inventory = getattr(variable_manager, "_inventory", None)
+    return next(iter(inventory.get_hosts(ignore_limits=True)), None) if inventory else None
+
+
+def parsed_inventories(hostvars: t.Any) -> set[str]:
+    """The inventory sources that Ansible parsed. Parsing them again would repeat every call to a cloud."""
+    return set(hostvars._inventory._inventory.processed_sources)
+
+
+def inventory_entries(folder: str) -> list[str]:
+    """The names in an inventory folder that Ansible does not ignore."""
+    return [name for name in sorted(os.listdir(folder)) if not IGNORED.search(os.fsencode(name))]
 
 
 def modules_in(path: str, task: t.Any, loader: t.Any) -> list[str]:

@@ -22,7 +22,6 @@ import json
 import multiprocessing
 import os
 import re
-import shlex
 import signal
 import time
 import typing as t
@@ -34,6 +33,7 @@ from ansible.utils.display import Display
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.engine.status import lease_text
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
+from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -194,7 +194,7 @@ class ReachingAction(ActionBase):
         return dict(self._execute_module(task_vars=task_vars))
 
 
-class ProgressAction(ReachingAction):
+class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
     """Base of action plugins that follow the module of their own name; a subclass names its phase."""
 
     phase = ""
@@ -230,16 +230,6 @@ class ProgressAction(ReachingAction):
             raise
         except AnsibleConnectionFailure as error:
             return self._failure(unreached(error))
-
-    def _configure_module(self, *args: t.Any, **words: t.Any) -> tuple[t.Any, str]:
-        """Start a Python whose path needs quoting through sh: ansible-core 2.19 splits that path in async tasks."""
-        built, path = super()._configure_module(*args, **words)
-        python = (built.shebang or "").removeprefix("#!")
-        if self._task.async_val and shlex.quote(python) != python:
-            # sh runs these lines, and Python reads them as a string. pip's scripts start in the same way.
-            head = f"#!/bin/sh\n''':'\nexec {shlex.quote(python)} \"$0\" \"$@\"\n'''\n"
-            built = dataclasses.replace(built, shebang="#!/bin/sh", b_module_data=head.encode() + built.b_module_data)
-        return built, path
 
     def _follow(self, work_dir: str, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         limit = _seconds(self._arguments.get("deadline")) + GRACE
@@ -367,13 +357,7 @@ class ProgressAction(ReachingAction):
             return self._failure(f"its process ended ({said[-1][:200] if said else 'as if it had been killed'})")
         if found.get("failed") and found.get("msg") == "Timeout exceeded":
             return self._failure(f"it was killed {GRACE:.0f} s after its deadline")
-        # Ansible's own reading of a module's output turns warnings and errors into what it can show. It yields a dict
-        # in ansible-core 2.19 and an object in 2.21.
-        try:
-            parsed = self._parse_returned_data({"stdout": poll.raw, "stderr": "", "rc": 0}, "legacy")
-            return dict(parsed.as_result_dict(for_round_trip=True) if hasattr(parsed, "as_result_dict") else parsed)
-        except (AttributeError, TypeError):
-            return {key: value for key, value in found.items() if not key.startswith("_ansible")}
+        return ansible_compat.module_result(self, poll.raw, found)
 
     def _failure(self, reason: str) -> dict[str, t.Any]:
         """A failed result: one sentence with what is left of the phase, and the remedy."""

@@ -12,9 +12,9 @@ import os
 import typing as t
 
 from ansible.template import Templar
-from ansible.vars.hostvars import HostVars
 
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, Secrets, is_distinct, is_secret
+from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat
 
 __all__ = ["REMOVED", "Gathered", "Secrets", "is_secret", "known_to", "values_in"]
 
@@ -67,11 +67,7 @@ def _everywhere(task_vars: t.Mapping[str, t.Any]) -> t.Iterator[str]:
     yield from values_in(os.environ)
     hosts = task_vars.get("hostvars") or {}
     for host in hosts:
-        if isinstance(hosts, HostVars):  # which would template every variable that is read
-            raw = hosts.raw_get(host)
-            yield from values_in(raw, Templar(loader=hosts._loader, variables=raw).template)
-        else:
-            yield from values_in(hosts[host])
+        yield from values_in(*ansible_compat.raw_host_vars(hosts, host))
 
 
 def _names(task_vars: t.Mapping[str, t.Any]) -> set[str]:
@@ -97,8 +93,8 @@ class Gathered:
         found = {*values_in(variables, templar.template)}
         arguments = (result.result.get("invocation") or {}).get("module_args")
         found.update(values_in(arguments if isinstance(arguments, dict) else {}))
-        if result.task._uuid not in self._tasks:
-            self._tasks.add(result.task._uuid)
+        if ansible_compat.task_id(result.task) not in self._tasks:
+            self._tasks.add(ansible_compat.task_id(result.task))
             found.update(_everywhere(variables))
             self._names |= _names(variables)
         if not found <= self._values:

@@ -7,7 +7,10 @@
 from __future__ import annotations
 
 import contextlib
+import io
+import logging
 import re
+import sys
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -16,8 +19,31 @@ from ansible.utils.display import Display
 
 from ansible_collections.warren.load.plugins.callback import quiet
 from ansible_collections.warren.load.plugins.callback.quiet import TALKING
+from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
 
 ACTIONS = Path(__file__).resolve().parents[4] / "plugins/action"
+
+
+@pytest.fixture(autouse=True)
+def unfiltered_afterwards(monkeypatch):
+    monkeypatch.setattr(sys, "stdout", sys.stdout)
+    monkeypatch.setattr(sys, "stderr", sys.stderr)
+    monkeypatch.setattr(logging.getLogger("ansible"), "filters", [])
+
+
+def test_what_bypasses_the_callback_is_filtered_too(caplog):
+    secret = "first-line-4711\nsecond-line-0815"
+    with contextlib.redirect_stdout(io.StringIO()) as out, contextlib.redirect_stderr(io.StringIO()) as err:
+        quiet.CallbackModule()._secrets._secrets = Secrets({secret})
+        Display().display("\x1b[0;31mred\x1b[0m")
+        Display().display("\x1b[2Jcleared")
+        Display().display("[WARNING]: Host 'a' is using the discovered Python interpreter at x", stderr=True)
+        Display().display("\n".join(f"\x1b[0;31m{line}\x1b[0m" for line in f"key {secret}".split("\n")), stderr=True)
+        logging.getLogger("ansible").error("key %s", secret)
+    assert out.getvalue() == "\x1b[0;31mred\x1b[0m\ncleared\n"
+    assert err.getvalue() == "key (removed)\n"
+    assert caplog.messages == ["key (removed)"]
+    assert "display" not in vars(Display())
 
 
 def test_what_shows_progress_needs_no_sign_of_life() -> None:
@@ -51,8 +77,7 @@ class Clock:
 def test_a_waiting_task_is_named_less_and_less_often(
     monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
 ) -> None:
-    clock, display = Clock(), Display()
-    monkeypatch.setattr(display, "display", display.display)  # which the plugin replaces
+    clock = Clock()
     monkeypatch.setattr(quiet, "signal", clock)
     monkeypatch.setattr(quiet, "time", clock)
     shown = quiet.CallbackModule()
@@ -84,8 +109,7 @@ def test_a_waiting_task_is_named_less_and_less_often(
     ]
 
 
-def test_a_line_reaches_a_log_at_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(Display(), "display", Display().display)  # the callback replaces it
+def test_a_line_reaches_a_log_at_once(tmp_path: Path) -> None:
     with (tmp_path / "log").open("w") as log, contextlib.redirect_stdout(log):
         quiet.CallbackModule()
         Display().display("await      1 of 2")
