@@ -2,26 +2,45 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Files that others may read while they are written."""
+"""Atomic writes and file locks. Standard library only, Python 3.9 and newer: this runs on cluster nodes too."""
 
 from __future__ import annotations
 
+import fcntl
 import os
-import tempfile
 import typing as t
+from contextlib import contextmanager
 
 if t.TYPE_CHECKING:
+    from collections.abc import Iterator
     from pathlib import Path
 
 
-def write_whole(path: Path, content: bytes) -> None:
-    """Write a file (mode 0644) as a whole or not at all, into a folder that is there. Raises OSError."""
-    handle, part = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
+@contextmanager
+def replacing(path: str | Path, mode: int = 0o666) -> Iterator[t.BinaryIO]:
+    """A new file that replaces ``path`` if the block succeeds, and is removed if not. The umask applies to ``mode``."""
+    # Not tempfile, whose imports would add to the sampler's memory.
+    part = f"{path}.{int.from_bytes(os.urandom(6), 'big')}"
+    handle = os.open(part, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode)
     try:
-        with os.fdopen(handle, "wb") as file:
-            file.write(content)
-        os.chmod(part, 0o644)
+        with open(handle, "wb") as file:
+            yield file
         os.replace(part, path)
     except BaseException:
         os.unlink(part)
         raise
+
+
+def write_whole(path: Path, content: bytes) -> None:
+    """Write a file (mode 0644) as a whole or not at all, into a folder that is there. Raises OSError."""
+    with replacing(path, 0o600) as file:
+        file.write(content)
+        os.fchmod(file.fileno(), 0o644)
+
+
+@contextmanager
+def locked(path: str | Path) -> Iterator[None]:
+    """Hold an exclusive lock, which the kernel releases if the process dies."""
+    with open(os.open(path, os.O_WRONLY | os.O_CREAT, 0o600), "wb") as file:
+        fcntl.flock(file, fcntl.LOCK_EX)
+        yield

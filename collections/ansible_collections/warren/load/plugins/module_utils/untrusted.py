@@ -108,6 +108,18 @@ def unpack(content: bytes, what: str, limit: int, remedy: str = "see who wrote i
     return unpacked
 
 
+def varint(data: bytes, at: int) -> tuple[int, int]:
+    """The protobuf number at ``at``, and the offset after it. Raises IndexError, OverflowError."""
+    value = shift = 0
+    while data[at] > 127:
+        value |= (data[at] & 127) << shift
+        shift += 7
+        at += 1
+        if shift > 63:
+            raise OverflowError("number of more than 64 bits")
+    return value | data[at] << shift, at + 1
+
+
 def profile_limit(packed: int) -> int:
     """Bytes that a gzipped profile of ``packed`` bytes may unpack to: real ones pack to a tenth."""
     return min(PROFILE, MEGABYTE + 100 * packed)

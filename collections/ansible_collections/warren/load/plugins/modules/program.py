@@ -118,6 +118,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.warren.load.plugins.module_utils.files import replacing
 from ansible_collections.warren.load.plugins.module_utils.node import identity, programs, state_folder
 
 ARGUMENTS: dict[str, t.Any] = {
@@ -167,11 +168,9 @@ def prepare(folder: str, check_mode: bool) -> bool:
 def take(arrived: str, path: str) -> None:
     """Put the file in its place, whole or not at all."""
     state_folder.make(os.path.dirname(path))
-    part = f"{path}.{os.getpid()}"
-    with open(arrived, "rb") as source, open(part, "wb") as target:
+    with open(arrived, "rb") as source, replacing(path, 0o700) as target:
         target.writelines(iter(lambda: source.read(1 << 20), b""))
-    os.chmod(part, 0o755)
-    os.replace(part, path)
+        os.fchmod(target.fileno(), 0o755)
 
 
 def main() -> None:

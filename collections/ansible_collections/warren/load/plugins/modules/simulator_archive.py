@@ -74,12 +74,12 @@ size:
 import base64
 import hashlib
 import os
-import tempfile
 import typing as t
 import zlib
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.warren.load.plugins.module_utils.files import replacing
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 
 ARGUMENTS: dict[str, t.Any] = {
@@ -110,14 +110,8 @@ def _put_anywhere(dest: str, content: bytes, check_mode: bool) -> bool:
             if stream.read() == content:
                 return False
     if not check_mode:
-        handle, part = tempfile.mkstemp(dir=os.path.dirname(dest))
-        try:
-            with open(handle, "wb") as target:
-                target.write(content)
-            os.replace(part, dest)
-        except OSError:
-            os.unlink(part)
-            raise
+        with replacing(dest, 0o600) as target:
+            target.write(content)
     return True
 
 

@@ -15,6 +15,8 @@ import shutil
 import typing as t
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.module_utils.files import replacing
+
 from .calls import BATCH
 
 if t.TYPE_CHECKING:
@@ -59,14 +61,11 @@ class Table:
             return
         os.close(self._file)
         self._file = None
-        part = Path(f"{self._packed}.part")
         try:
-            with self.path.open("rb") as source, gzip.open(part, "wb", compresslevel=5) as target:
-                shutil.copyfileobj(source, target, 1 << 20)
-            part.replace(self._packed)
+            with self.path.open("rb") as rows, replacing(self._packed) as file, gzip.open(file, "wb", 5) as target:
+                shutil.copyfileobj(rows, target, 1 << 20)
             self.path.unlink()
         except OSError as error:
-            part.unlink(missing_ok=True)
             self._failed(error)
 
     def _failed(self, error: OSError) -> None:

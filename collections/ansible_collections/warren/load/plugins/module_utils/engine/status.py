@@ -13,6 +13,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.files import replacing
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 
@@ -32,7 +33,6 @@ class Status:
 
     def __init__(self, work_dir: Path, phase: str, clock: Callable[[], float] = time.time) -> None:
         self._path = work_dir / "status.json"
-        self._part = work_dir / "status.json.part"
         self._phase = phase
         self._clock = clock
         self._started = clock()
@@ -57,8 +57,8 @@ class Status:
             "updated": time_now,
         }
         try:
-            self._part.write_text(json.dumps(document) + "\n", encoding="utf-8")
-            self._part.replace(self._path)
+            with replacing(self._path) as file:
+                file.write(f"{json.dumps(document)}\n".encode())
         except OSError:
             pass
 
@@ -118,8 +118,9 @@ class Lease:
             owner = self._path.read_text(encoding="utf-8").splitlines()
         except (OSError, ValueError):
             return "the lease is gone, nobody waits for the result"
-        if len(owner) == 3 and owner[0] == process_table.machine():
-            return None if process_table.may_run(int(owner[1]), owner[2]) else "ansible-playbook has ended"
+        named = len(owner) == 3 and owner[1].isdecimal()
+        if named and (alive := process_table.owner_alive(owner[0], int(owner[1]), owner[2])) is not None:
+            return None if alive else "ansible-playbook has ended"
         if stamp != self._stamp:
             self._stamp, self._renewed = stamp, now
         silent = now - self._renewed

@@ -17,7 +17,6 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer: this run
 
 from __future__ import annotations
 
-import fcntl
 import hashlib
 import json
 import os
@@ -30,17 +29,13 @@ from dataclasses import asdict, dataclass, field
 from types import FrameType
 from typing import Any
 
-from ansible_collections.warren.load.plugins.module_utils import masking, untrusted
+from ansible_collections.warren.load.plugins.module_utils.files import locked, replacing
 from ansible_collections.warren.load.plugins.module_utils.node import (
-    commands,
     identity,
-    ports,
     process_table,
     standalone,
     state_folder,
     supervision,
-    systemd,
-    unmarked_state,
 )
 
 from . import fault_kinds
@@ -54,21 +49,6 @@ TRIES = 60  # times, one each second, that the watchdog tries an undo that fails
 PATIENCE = 20.0  # seconds for the watchdog to undo before it is taken for dead
 READY_TIMEOUT = 30.0  # seconds; to take much memory takes time
 LONGEST = 3600.0  # seconds a fault may last
-# What a watchdog is made of, besides this module.
-PARTS = (
-    fault_kinds,
-    supervision,
-    identity,
-    state_folder,
-    unmarked_state,
-    process_table,
-    commands,
-    systemd,
-    ports,
-    standalone,
-    masking,
-    untrusted,
-)
 
 
 @dataclass
@@ -139,9 +119,7 @@ def arm(
         )
         with open(os.open(os.path.join(own, "lease"), os.O_WRONLY | os.O_CREAT, 0o600), "wb"):
             pass
-        program = os.path.join(own, "watchdog.pyz")
-        with open(program, "wb") as archive:
-            archive.write(standalone.archive((sys.modules[__name__], *PARTS)))
+        program = standalone.write(os.path.join(own, "watchdog.pyz"), sys.modules[__name__])
         _write(own, state)
         try:
             supervision.start(
@@ -399,13 +377,11 @@ def _clock(state: State) -> str:
 
 def _write(own: str, state: State) -> None:
     """For the caller's eyes only, whole, and on the disk: it is what undoing works from."""
-    part = os.path.join(own, f"fault.json.{os.getpid()}")
     try:
-        with open(os.open(part, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w", encoding="utf-8") as stream:
-            json.dump(asdict(state), stream)
+        with replacing(os.path.join(own, "fault.json"), 0o600) as stream:
+            stream.write(json.dumps(asdict(state)).encode())
             stream.flush()
             os.fsync(stream.fileno())
-        os.replace(part, os.path.join(own, "fault.json"))
     except FileNotFoundError:
         pass  # the folder was removed under a fault that is undone all the same
 
@@ -414,6 +390,5 @@ def _write(own: str, state: State) -> None:
 def _guard(folder: str) -> Iterator[None]:
     """Two who arm or undo at once wait for each other; the kernel drops the guard of a dead one."""
     state_folder.make(folder)
-    with open(os.open(os.path.join(folder, "guard"), os.O_WRONLY | os.O_CREAT, 0o600), "w", encoding="utf-8") as guard:
-        fcntl.flock(guard, fcntl.LOCK_EX)
+    with locked(os.path.join(folder, "guard")):
         yield

@@ -115,6 +115,11 @@ def may_run(pid: int, start: str) -> bool:
     return runs(pid, start) or hidden(pid)
 
 
+def owner_alive(where: str, pid: int, start: str) -> bool | None:
+    """Whether the owner of a lock, claim, lease or run is alive; None without a pid, or on another machine()."""
+    return may_run(pid, start) if pid and where == machine() else None
+
+
 def users(pid: int) -> set[int]:
     """The numbers of the users that a process has the rights of; empty if it is gone.
 

@@ -8,28 +8,40 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer: this run
 
 from __future__ import annotations
 
-import io
+import ast
+import importlib
+import importlib.util
 import zipfile
-from collections.abc import Sequence
+from collections.abc import Iterator
 from types import ModuleType
 from typing import Any
 
 
-def archive(parts: Sequence[ModuleType]) -> bytes:
-    """A zip archive of the modules that runs the ``main(arguments)`` of the first."""
-    out = io.BytesIO()
-    with zipfile.ZipFile(out, "w", zipfile.ZIP_STORED) as packed:
+def write(path: str, main: ModuleType) -> str:
+    """Write a zip archive that runs ``main.main(arguments)``, with the modules that it imports. Returns ``path``."""
+    parts = [main]
+    for part in parts:  # grows while it is read
+        parts += [each for each in dict.fromkeys(_imported(part)) if each not in parts]
+    with zipfile.ZipFile(path, "w", zipfile.ZIP_STORED) as packed:
         folders = set()
         for part in parts:
-            package, _dot, name = part.__name__.rpartition(".")
-            words = package.split(".")
-            folders |= {"/".join(words[: depth + 1]) for depth in range(len(words))}
-            packed.writestr("/".join((*words, f"{name}.py")), source(part))
+            words = part.__name__.split(".")
+            folders |= {"/".join(words[:depth]) for depth in range(1, len(words))}
+            packed.writestr("/".join(words) + ".py", source(part))
         for folder in sorted(folders):
             packed.writestr(f"{folder}/__init__.py", b"")
-        begin = f"import sys\nfrom {parts[0].__name__} import main\nsys.exit(main(sys.argv[1:]))\n"
-        packed.writestr("__main__.py", begin)
-    return out.getvalue()
+        packed.writestr("__main__.py", f"import sys\nfrom {main.__name__} import main\nsys.exit(main(sys.argv[1:]))\n")
+    return path
+
+
+def _imported(part: ModuleType) -> Iterator[ModuleType]:
+    """The modules of the collection that ``part`` names in a ``from ... import`` at its top level."""
+    for node in ast.parse(source(part)).body:
+        if isinstance(node, ast.ImportFrom):
+            name = importlib.util.resolve_name("." * node.level + (node.module or ""), part.__name__.rpartition(".")[0])
+            if name.startswith("ansible_collections."):
+                base = importlib.import_module(name)
+                yield from (getattr(base, each.name) for each in node.names) if hasattr(base, "__path__") else [base]
 
 
 def source(part: ModuleType) -> bytes:

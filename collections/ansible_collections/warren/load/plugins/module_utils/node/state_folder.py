@@ -24,6 +24,7 @@ import stat
 from contextlib import contextmanager
 from typing import IO, TYPE_CHECKING
 
+from ansible_collections.warren.load.plugins.module_utils.files import replacing
 from ansible_collections.warren.load.plugins.module_utils.node import unmarked_state
 
 if TYPE_CHECKING:
@@ -133,10 +134,8 @@ def remove(path: str) -> None:
 
 def write(path: str, content: str | bytes) -> None:
     """Replace a file of a folder that is safe, whole or not at all, for our eyes only. OSError."""
-    part = f"{path}.{os.getpid()}"
-    with open(os.open(part, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "wb") as stream:
+    with replacing(path, 0o600) as stream:
         stream.write(content.encode() if isinstance(content, str) else content)
-    os.replace(part, path)
 
 
 @contextmanager

@@ -8,7 +8,6 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer.
 
 from __future__ import annotations
 
-import fcntl
 import getpass
 import json
 import os
@@ -20,6 +19,7 @@ from contextlib import contextmanager
 from dataclasses import asdict, dataclass
 from typing import Any
 
+from ansible_collections.warren.load.plugins.module_utils.files import locked
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
 
 SILENCE = 600.0  # seconds without a sign of an owner whose process cannot be seen from here; bringing up gives none
@@ -55,12 +55,11 @@ class Lock:
         the renewals of its run's lease below ``runs_dir``, where that is given. ``dead``: a run that the controller
         knows to have ended.
         """
-        here = self.machine == process_table.machine()
-        if not here and self.machine.partition(" ")[0] != process_table.boot_id():
+        if self.machine != process_table.machine() and self.machine.partition(" ")[0] != process_table.boot_id():
             return "the machine has been restarted since"
-        if self.pid and here:  # an owner in another PID namespace cannot be seen, like one elsewhere
-            ended = not process_table.may_run(self.pid, self.pid_start)
-            return f"its owner {self.owner} has ended" if ended else None
+        alive = process_table.owner_alive(self.machine, self.pid, self.pid_start)
+        if alive is not None:
+            return None if alive else f"its owner {self.owner} has ended"
         lease = os.path.join(runs_dir, self.run_id, "lease") if runs_dir else ""
         if self.run_id == dead or (lease and os.path.lexists(lease) and not os.path.exists(lease)):
             return f"its owner {self.owner} has ended"
@@ -241,8 +240,7 @@ def _guard(path: str) -> Iterator[None]:
     state_folder.check(folder)
     state_folder.make(os.path.dirname(folder))  # the cluster's, which is then marked as ours
     state_folder.make(folder)
-    with open(path + ".guard", "w", encoding="utf-8") as guard:
-        fcntl.flock(guard, fcntl.LOCK_EX)
+    with locked(path + ".guard"):
         yield
 
 

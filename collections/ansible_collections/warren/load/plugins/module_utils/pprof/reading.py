@@ -76,7 +76,7 @@ def parse(data: bytes, name: str = "the profile") -> Profile:
         return _profile(data)
     except _Several as error:
         raise ProfileError(f"{name} holds several profiles, one after another: give each a file.") from error
-    except _Broken as error:
+    except (_Broken, OverflowError) as error:
         _refuse_others(data, name)
         if isinstance(error, _Short):
             raise ProfileError(f"{name} is cut short: capture it again.") from error
@@ -149,13 +149,13 @@ def _fields(data: bytes, most: int = untrusted.PROFILE_FIELDS) -> list[tuple[int
             tag = data[at]
             at += 1
             if tag > 127:
-                tag, at = _varint(data, at - 1)
+                tag, at = untrusted.varint(data, at - 1)
             kind = tag & 7
             if kind in (VARINT, BYTES):
                 value = data[at]
                 at += 1
                 if value > 127:
-                    value, at = _varint(data, at - 1)
+                    value, at = untrusted.varint(data, at - 1)
                 if kind == VARINT:
                     fields.append((tag >> 3, kind, value))
                 else:
@@ -170,18 +170,6 @@ def _fields(data: bytes, most: int = untrusted.PROFILE_FIELDS) -> list[tuple[int
     if at > end:
         raise _Short
     return fields
-
-
-def _varint(data: bytes, at: int) -> tuple[int, int]:
-    """The number that begins there, and where the next thing begins; IndexError if it has no end."""
-    value = shift = 0
-    while data[at] > 127:
-        value |= (data[at] & 127) << shift
-        shift += 7
-        at += 1
-        if shift > 63:
-            raise _Broken("number of more than 64 bits")
-    return value | data[at] << shift, at + 1
 
 
 def _numbers(data: bytes) -> dict[int, int]:

@@ -55,5 +55,5 @@ def _over(found: dict[str, t.Any]) -> list[dict[str, t.Any]]:
 
 def is_dead(claim: dict[str, t.Any]) -> bool:
     """Whether the owner was a process of this machine, and runs no more."""
-    here = claim["machine"] and claim["machine"] == process_table.machine()
-    return bool(here and claim["start"]) and not process_table.may_run(claim["pid"], claim["start"])
+    alive = process_table.owner_alive(claim["machine"], claim["pid"], claim["start"])
+    return bool(claim["machine"] and claim["start"]) and alive is False

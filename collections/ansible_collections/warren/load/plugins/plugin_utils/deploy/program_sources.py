@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import fcntl
 import lzma
 import os
 import re
@@ -17,6 +16,7 @@ from http.client import HTTPException
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.files import locked
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.module_utils.node.programs import ANY, architecture, sha256
 
@@ -112,8 +112,7 @@ def _loaded(
             if only_look:
                 continue
             state_folder.make(str(folder))
-            with open(folder / f"{wanted[:16]}.lock", "w", encoding="ascii") as lock:
-                fcntl.flock(lock, fcntl.LOCK_EX)  # two playbooks may want the same
+            with locked(folder / f"{wanted[:16]}.lock"):  # two playbooks may want the same
                 if not path.is_file():
                     _load(url, shown, wanted, path, opener)
         built = architecture(str(path))

@@ -14,7 +14,7 @@ COLLECTION = Path(__file__).resolve().parents[3]
 PACKAGE = "warren_simulator"
 UTILS = "ansible_collections/warren/load/plugins/module_utils"
 API = f"{UTILS}/api"
-BESIDE = ("untrusted.py",)  # what the api layer needs of the folder that it lies in
+BESIDE = ("untrusted.py", "files.py")  # what the simulator and the api layer need of module_utils
 START = f"import sys\n\nfrom {PACKAGE}.cli import main\n\nsys.exit(main(sys.argv[1:]))\n"
 DATE = (2026, 1, 1, 0, 0, 0)
 

@@ -9,7 +9,6 @@ PRIVATE to the collection.
 
 from __future__ import annotations
 
-import fcntl
 import hashlib
 import importlib.metadata
 import importlib.util
@@ -29,6 +28,7 @@ from ansible.module_utils.compat.version import LooseVersion
 from ansible.utils.display import Display
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.files import locked
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from ansible_collections.warren.load.plugins.module_utils.node import programs, state_folder
 
@@ -149,8 +149,7 @@ class Source:
         path = self.cache / f"{name}.zip"
         try:
             state_folder.make(str(self.cache))
-            with open(self.cache / f"{name}.guard", "w", encoding="ascii") as lock:
-                fcntl.flock(lock, fcntl.LOCK_EX)  # hosts of a kind ask at the same time
+            with locked(self.cache / f"{name}.guard"):  # hosts of a kind ask at the same time
                 if not path.is_file():
                     with tempfile.TemporaryDirectory(dir=self.cache) as folder:
                         self._fetch(kind, Path(folder, "libraries"))

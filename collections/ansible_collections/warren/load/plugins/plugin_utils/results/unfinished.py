@@ -21,13 +21,13 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, ENDED, FAULT_OVER, read
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import summary
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import playbook_pid
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import phase_of
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import summary
 
-from .fold import fold
-from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import playbook_pid
 from .document import SAMPLES, ResultsError, encode, prepare, write
+from .fold import fold
 
 BEGUN = "begun.json"
 STATUS = "status.json"  # of the engine that was killed
@@ -84,9 +84,7 @@ def told(folder: Path) -> Document:
 
 def _goes_on(folder: Path) -> bool:
     owner = told(folder).get("owner") or {}
-    return owner.get("machine") == process_table.machine() and process_table.may_run(
-        int(owner["pid"]), str(owner["start"])
-    )
+    return "machine" in owner and bool(process_table.owner_alive(owner["machine"], int(owner["pid"]), owner["start"]))
 
 
 def options(folder: Path) -> Document:
@@ -96,7 +94,9 @@ def options(folder: Path) -> Document:
     events = list(read(folder / "samples/journal.jsonl"))
     steps, records, began = _replay(known, events)
     fault_over = _taken(folder / "samples" / FAULT_OVER)
-    ended = {key for key, result in records.items() if not result.get("stopped")} | ({"faults"} if fault_over else set())
+    ended = {key for key, result in records.items() if not result.get("stopped")} | (
+        {"faults"} if fault_over else set()
+    )
     step = _interrupted(steps, began, ended)
     for one in (one for one in steps if one["key"] in began and one["key"] not in records):
         start = events[began[one["key"]]]

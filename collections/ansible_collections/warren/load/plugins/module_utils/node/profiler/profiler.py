@@ -18,36 +18,16 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 from urllib.parse import urlsplit
 
-from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node import (
-    commands,
-    containerd,
-    containers,
     identity,
-    process_table,
     standalone,
     state_folder,
     supervision,
-    unmarked_state,
 )
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import metrics_page, sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
 
 from . import profiling
 
-# What the program is made of.
-PARTS = (
-    profiling,
-    sampling,
-    identity,
-    state_folder,
-    unmarked_state,
-    containerd,
-    containers,
-    process_table,
-    commands,
-    metrics_page,
-    untrusted,
-)
 READY_TIMEOUT = 15.0
 GRACE = 20.0  # seconds, besides those of a CPU profile, that a program which is to end may take
 ARCHIVE = "profiles.tar"
@@ -77,9 +57,7 @@ def start(
     )
     path = os.path.join(folder, "settings.json")
     state_folder.write(path, json.dumps(settings))
-    program = os.path.join(folder, "profiler.pyz")
-    with open(program, "wb") as archive:
-        archive.write(standalone.archive(PARTS))
+    program = standalone.write(os.path.join(folder, "profiler.pyz"), profiling)
     record, _seconds = supervision.start(
         supervision.Program(
             name="profiler",

@@ -187,26 +187,15 @@ def _is_message(content: bytes) -> bool:
             fields += 1
             if fields > untrusted.PROFILE_FIELDS:
                 return False
-            tag, place = _varint(content, place)
-            size, place = _varint(content, place)
+            tag, place = untrusted.varint(content, place)
+            size, place = untrusted.varint(content, place)
             if not 1 <= tag >> 3 <= FIELDS or tag & 7 not in (0, 2):
                 return False
             place += size if tag & 7 else 0
             types += tag == 0x0A  # the types of its samples
-    except IndexError:
+    except (IndexError, OverflowError):
         return False
     return place == len(content) and types > 0
-
-
-def _varint(content: bytes, place: int) -> tuple[int, int]:
-    number = shift = 0
-    while True:
-        byte = content[place]
-        place += 1
-        number |= (byte & 0x7F) << shift
-        shift += 7
-        if byte < 0x80:
-            return number, place
 
 
 def cpu_of(pid: int) -> float | None:

@@ -23,9 +23,7 @@ from dataclasses import asdict, dataclass, field
 from typing import Any
 
 from ansible_collections.warren.load.plugins.module_utils.node import (
-    commands,
     containerd,
-    containers,
     host,
     identity,
     process_table,
@@ -33,7 +31,6 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
     standalone,
     state_folder,
     supervision,
-    unmarked_state,
 )
 from ansible_collections.warren.load.plugins.module_utils.stats import trends
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
@@ -41,17 +38,6 @@ from ansible_collections.warren.load.plugins.module_utils.unreadable import Tall
 from . import log_lines, metrics_page, sampling
 
 MEGABYTE = 1 << 20  # the guide's MB: its script divides ps's KiB by 1024
-PARTS = (
-    sampling,
-    identity,
-    state_folder,
-    unmarked_state,
-    containerd,
-    containers,
-    process_table,
-    commands,
-    metrics_page,
-)  # what the program is made of
 FILES = {"resources": "resources.csv", "metrics": "metrics.csv"}
 LOG = "the log"  # a source of unreadable records
 STALE = 60.0  # seconds: a running sampler that is this late with its next sample can no longer write
@@ -121,9 +107,7 @@ def start(
     marks = {name: asdict(log_lines.mark(path)) for name, path in paths.items() if path}
     for name, content in (("settings.json", settings), ("logs.json", marks)):
         state_folder.write(os.path.join(folder, name), json.dumps(content))
-    program = os.path.join(folder, "sampler.pyz")
-    with open(program, "wb") as archive:
-        archive.write(standalone.archive(PARTS))
+    program = standalone.write(os.path.join(folder, "sampler.pyz"), sampling)
     record, _seconds = supervision.start(
         supervision.Program(
             name="sampler",

@@ -40,6 +40,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dia
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NotLeader, WarrenError, from_rpc
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, WORKER_POLL
+from ansible_collections.warren.load.plugins.module_utils.files import replacing
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterable
@@ -488,9 +489,8 @@ class Fleet:
     def write_stats(self) -> None:
         """Replace the stats file; a reader never sees half of one."""
         if self.options.stats_file:
-            part = Path(f"{self.options.stats_file}.part")
-            part.write_text(json.dumps(self.stats()), encoding="utf-8")
-            part.replace(self.options.stats_file)
+            with replacing(self.options.stats_file) as file:
+                file.write(json.dumps(self.stats()).encode())
 
 
 def rss_bytes() -> int:

@@ -10,11 +10,12 @@ Warren takes them on the command line alone, where every user of the machine can
 from __future__ import annotations
 
 import dataclasses
-import os
 import secrets
 import time
 import typing as t
 from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.files import replacing
 
 if t.TYPE_CHECKING:
     import argparse
@@ -79,7 +80,5 @@ def given(arguments: argparse.Namespace) -> str:
 
 def write(path: Path, text: str) -> None:
     """Put a token into a file that its owner alone can read, in place of the one that was there."""
-    part = path.with_name(f"{path.name}.{secrets.token_hex(8)}")
-    with open(os.open(part, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o600), "w") as file:
-        file.write(text + "\n")
-    part.replace(path)
+    with replacing(path, 0o600) as file:
+        file.write(f"{text}\n".encode())

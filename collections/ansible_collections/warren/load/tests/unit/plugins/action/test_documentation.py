@@ -12,7 +12,7 @@ import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import KINDS as ARRIVALS
-from ansible_collections.warren.load.plugins.module_utils.objectives.rows import MARKS
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import MARKS, SCALES, SCENARIOS
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.profile_views import VIEWS
 
 

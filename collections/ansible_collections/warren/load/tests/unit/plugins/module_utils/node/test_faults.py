@@ -463,7 +463,7 @@ def test_what_cannot_be_armed_for_want_of_space_is_no_fault(place, counted, monk
     def refuse(modules):
         raise no_space()
 
-    monkeypatch.setattr(standalone, "archive", refuse)
+    monkeypatch.setattr(standalone, "write", refuse)
     with pytest.raises(OSError, match="No space left"):
         arm(place, Ask("counted", "manager-1"))
     assert faults.states(place) == []

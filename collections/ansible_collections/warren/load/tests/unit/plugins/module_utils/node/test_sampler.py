@@ -612,7 +612,7 @@ def test_from_a_page_alone():
 def test_the_program_stands_alone(tmp_path):
     """Everything that it imports is in its archive: it runs with an empty path, from anywhere."""
     archive = tmp_path / "sampler.pyz"
-    archive.write_bytes(standalone.archive(sampler.PARTS))
+    standalone.write(str(archive), sampling)
     settings = {
         "run_id": "r",
         "targets": [{"name": "m", "pid_file": "/nowhere"}],
