@@ -19,7 +19,7 @@ from ansible.inventory.manager import IGNORED
 from ansible.playbook.play import Play
 from ansible.plugins.action import ActionBase
 from ansible.template import Templar
-from ansible.utils.vars import load_extra_vars
+from ansible.utils.vars import load_extra_vars as load_extra_vars  # noqa: PLC0414, the variables given with -e
 from ansible.vars.hostvars import HostVars
 
 
@@ -43,11 +43,6 @@ def module_result(action: ActionBase, output: str, decoded: dict[str, t.Any]) ->
         return dict(parsed.as_result_dict(for_round_trip=True) if hasattr(parsed, "as_result_dict") else parsed)
     except (AttributeError, TypeError):
         return {key: value for key, value in decoded.items() if not key.startswith("_ansible")}
-
-
-def extra_vars(loader: t.Any) -> dict[str, t.Any]:
-    """The variables given with -e."""
-    return load_extra_vars(loader)
 
 
 def raw_host_vars(hostvars: t.Any, host: str) -> tuple[t.Any, t.Callable[[t.Any], t.Any]]:

@@ -10,9 +10,8 @@ import os
 import typing as t
 from collections.abc import Mapping
 
-from ansible.utils.vars import load_extra_vars
-
 from ansible_collections.warren.load.plugins.module_utils.node import identity, state_folder
+from ansible_collections.warren.load.plugins.plugin_utils.actions.ansible_compat import load_extra_vars
 from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION, caller_folder, results_home
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts, former_state, services_file

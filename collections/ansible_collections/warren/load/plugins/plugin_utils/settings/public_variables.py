@@ -12,8 +12,8 @@ import re
 import typing as t
 
 from ansible import constants
-from ansible.utils.vars import load_extra_vars
 
+from ansible_collections.warren.load.plugins.plugin_utils.actions.ansible_compat import load_extra_vars
 from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
 
 from .cluster_facts import SHORT_NAMES, Public
