@@ -29,12 +29,12 @@ class Command(t.NamedTuple):
 
 # All commands. A new one is a line here and two functions in a module of its own.
 COMMANDS: dict[tuple[str, ...], Command] = {
-    ("cluster", "init"): Command("manager", "add_init_flags", "start_first", "Start the first manager of a cluster"),
+    ("cluster", "init"): Command("startup", "add_init_flags", "start_first", "Start the first manager of a cluster"),
     ("cluster", "join-token"): Command("client_commands", "add_token_flags", "join_token", "Generate a join token"),
     ("cluster", "info"): Command("client_commands", "add_manager_flag", "cluster_info", "Show the Raft cluster"),
     ("cluster", "join"): Command("client_commands", "add_stub_flags", "cluster_join", "Does nothing, as in Warren"),
     ("init",): Command("client_commands", "add_cli_flags", "init_cli", "Get the command line a certificate"),
-    ("manager", "join"): Command("manager", "add_join_flags", "start_joining", "Start a manager that joins a cluster"),
+    ("manager", "join"): Command("startup", "add_join_flags", "start_joining", "Start a manager that joins a cluster"),
     ("worker", "start"): Command(
         "hollow_cli", "add_worker_flags", "start_worker", "Start one worker, hollow unless told"
     ),
