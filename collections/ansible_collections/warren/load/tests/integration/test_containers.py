@@ -88,6 +88,7 @@ def test_what_runs_on_the_hosts_decides(plays: Plays, hosts: Hosts) -> None:
     assert re.findall(r"-id (\S+)", hosts.run("worker-1", "ps -ww -C containerd-shim -o args")) == ["strangers"]
 
 
+@pytest.mark.long
 def test_what_runs_on_without_its_worker_or_its_containerd(hosts: Hosts, tmp_path: Path) -> None:
     plays = Plays(hosts, tmp_path)
     plays.settings["workers"] = 2

@@ -107,6 +107,7 @@ def test_a_missing_inventory_is_refused_and_reported(home, tmp_path):
     assert stats(output) == {"verdict": "error", "green": False, "run_id": "", "results": ""}
 
 
+@pytest.mark.long
 def test_a_locked_cluster_is_reported(home, sandbox):
     held = lock.new_lock("sandbox", "20261123-120102-4f1a", 600, time.time(), os.getpid())
     lock.acquire(f"{sandbox.state}/sandbox/locks/sandbox.json", held, time.time())

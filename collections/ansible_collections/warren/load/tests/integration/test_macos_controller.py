@@ -86,6 +86,7 @@ def test_a_load_test_without_proc_and_ip(sandbox: Sandbox, hidden: list[str]) ->
     assert sandbox.processes() == {}
 
 
+@pytest.mark.long
 def test_vms_are_created_and_removed_without_proc_and_ip(tmp_path: Path, hidden: list[str]) -> None:
     lima = Lima(tmp_path, hidden)
     assert (lima.play("hosts-up", *TWO).returncode, lima.there()) == (0, VMS)

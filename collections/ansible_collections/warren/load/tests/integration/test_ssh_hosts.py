@@ -94,6 +94,7 @@ def test_a_start_that_failed_can_be_tried_again(ssh_hosts: SshHosts) -> None:
 
 
 @pytest.mark.skipif(not container_worlds.usable(), reason=container_worlds.WHY_NOT or "needs control groups")
+@pytest.mark.long
 def test_real_containers_are_watched_and_removed_as_root(ssh_hosts: SshHosts) -> None:
     """The process of each ends at once, and Warren leaves its task."""
     container_worlds.start_containerd(ssh_hosts, "worker-1")

@@ -182,6 +182,7 @@ def test_struck_with_a_sandbox_of_its_own(sandbox: Place, phase: str, number: si
         sandbox.wait_until_gone()
 
 
+@pytest.mark.long
 def test_a_sandbox_that_was_there_before_stays(sandbox: Place) -> None:
     """Whatever becomes of a run in it; a run that ends by itself leaves it too (test_load_small.py)."""
     sandbox.run("cluster-up")
