@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError
 from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import selection
@@ -18,7 +19,7 @@ ONE_HOST_AT_A_TIME = ("pause", "add_host")  # Ansible's free strategy refuses th
 
 
 class ActionModule(ControllerAction):
-    sentences = (ScenarioError,)
+    sentences = (ScenarioError, ObjectiveError)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         context = (task_vars, self._templar, self._loader)
@@ -31,9 +32,9 @@ class ActionModule(ControllerAction):
                 f"{task_vars['ansible_forks']} forks: run it with --forks {lanes + 1} or more."
             )
         self._check_tasks(scenario, side_by_side=lanes > 1)
-        warnings = list(
-            selection.unused(scenario, cluster_lookup.typed(*context), from_file=not run.var("load_scenario"))
-        )
+        typed = cluster_lookup.typed(*context)
+        warnings = [*selection.unused(scenario, typed, from_file=not run.var("load_scenario"))]
+        warnings += run.unused_in_files(typed)
         return {"changed": False, "scenario": prepared, "warnings": warnings}
 
     def _check_tasks(self, scenario: Scenario, *, side_by_side: bool) -> None:

@@ -7,23 +7,20 @@
 from __future__ import annotations
 
 import os
-import re
 import shutil
 import tempfile
 import typing as t
 
-import yaml
-from ansible.errors import AnsibleError
-
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError
 from ansible_collections.warren.load.plugins.module_utils.phases.preflight_checks import disk_needed
 from ansible_collections.warren.load.plugins.module_utils.units import clock
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.planning import replaced, room, room_held
+from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file
 
 MEGABYTE = 1 << 20
 FILES = 200  # that a run makes at most, but for profiles and the data of real managers
-OTHER_BASES = re.compile(r"[-+]?([0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?|0[0-7_]+)")  # 1:30 is 90, and 010 is 8
 
 
 def place(option: str, path: str, needed: int, hold: float = 0.0) -> tuple[int, str]:
@@ -64,22 +61,6 @@ def place(option: str, path: str, needed: int, hold: float = 0.0) -> tuple[int, 
     return free, ""
 
 
-def misread(path: str, text: str) -> str:
-    """A sentence for the first number that YAML takes for another one; empty where there is none."""
-    for event in yaml.parse(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader)):
-        if (
-            isinstance(event, yaml.ScalarEvent)
-            and event.start_mark
-            and event.implicit[0]
-            and OTHER_BASES.fullmatch(event.value)
-        ):
-            return (
-                f"warren_load_objectives_file is {path}, which says {event.value} in line {event.start_mark.line + 1}, "
-                f"and YAML takes that for {yaml.safe_load(event.value)}: write the number that you mean in decimals."
-            )
-    return ""
-
-
 class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
 
@@ -102,17 +83,8 @@ class ActionModule(ControllerAction):
 
     def _objectives(self, path: str) -> str:
         """Why the file cannot be used, as a sentence; what is in it is for the module judge to check."""
-        if not os.path.isfile(path):
-            return f"warren_load_objectives_file is {path}, which is no file: correct the path, or leave it out."
         try:
-            found = self._loader.load_from_file(path)
-        except (AnsibleError, ValueError) as error:
-            reason = " ".join(str(error).split("\n\n", maxsplit=1)[0].split())
-            return f"warren_load_objectives_file is {path}, which is not YAML: {reason.rstrip('.')}."
-        if not isinstance(found, list):
-            return (
-                f"warren_load_objectives_file is {path}, which is not a list: write one '- id: ...' entry for each "
-                "objective."
-            )
-        with open(path, encoding="utf-8") as file:
-            return misread(path, file.read())
+            objectives_file.load(path, self._loader.get_text_file_contents)
+        except ObjectiveError as error:
+            return str(error)
+        return ""

@@ -508,7 +508,7 @@ def _measured(found: t.Any, row: Row) -> Measured | str:
     # passes.
     if isinstance(value, bool) or not isinstance(value, (int, float)) or not math.isfinite(value):
         return "is not a number"
-    factor = convert(1.0, str(given.get("unit") or row.unit), row.unit)
+    factor = convert(1.0, str(given.get("unit") or row.measured_in or row.unit), row.unit)
     if factor is None:
         return f"was measured in {given.get('unit')}, not in {row.unit}"
     if value < 0 and row.statistic not in _SIGNED and dimension(row.unit) != "growth":

@@ -12,17 +12,20 @@ from __future__ import annotations
 import difflib
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.units import UNITS, convert
+
 from .rows import REQUIRED, ObjectiveError
 
 _MERGED = ("limits", "not_judged_with")  # key by key; all other keys are replaced
+_IN_UNIT = ("limits", "scales", "timers")
 
 
 def merge(rows: t.Sequence[t.Any], changes: t.Any) -> list[t.Any]:
     """``rows`` with ``changes`` (a list of rows, or None for no change), as new plain data.
 
     A change whose id is among ``rows`` needs only the keys that it changes. A limit that it gives without a scale holds
-    at every scale for which it gives none. ``disabled: true`` switches the row off. Any other id adds a row. Raises
-    ObjectiveError for the first change that cannot be placed.
+    at every scale for which it gives none. A new unit converts the limits that the row inherits. ``disabled: true``
+    switches the row off. Any other id adds a row. Raises ObjectiveError for the first change that cannot be placed.
     """
     if changes is None:
         return list(rows)
@@ -30,23 +33,28 @@ def merge(rows: t.Sequence[t.Any], changes: t.Any) -> list[t.Any]:
         raise ObjectiveError("The changes to the objectives are not a list: write one '- id: ...' entry for each.")
     merged = {row["id"] if isinstance(row, dict) and "id" in row else number: row for number, row in enumerate(rows)}
     built_in = [name for name in merged if isinstance(name, str)]
-    seen: set[str] = set()
+    seen: dict[str, str] = {}
     for position, change in enumerate(changes, 1):
         if not isinstance(change, dict) or not isinstance(change.get("id"), str):
-            raise ObjectiveError(f"Objective number {position} has no 'id': write '- id: ...' and what changes.")
+            raise _error(change, f"Objective number {position} has no 'id': write '- id: ...' and what changes.")
         name = change["id"]
         if name in seen:
-            raise ObjectiveError(f"Objective '{name}' is there twice: put both changes under one id.")
-        seen.add(name)
+            raise _error(change, f"Objective '{name}' is there twice{seen[name]}: put both changes under one id.")
+        seen[name] = f", first in {change['origin']}" if "origin" in change else ""
         disabled = change.get("disabled", False)
         if not isinstance(disabled, bool):
-            raise ObjectiveError(f"Objective '{name}': 'disabled' must be true or false, not {disabled!r}.")
+            raise _error(change, f"Objective '{name}': 'disabled' must be true or false, not {disabled!r}.")
         entry = {key: value for key, value in change.items() if key != "disabled"}
         if name not in merged:
             _check_new(name, entry, built_in, disabled=disabled)
-        row = _changed(merged[name], entry) if name in merged else entry
+        row = _changed(_converted(merged[name], entry), entry) if name in merged else entry
         merged[name] = {**row, "disabled": True} if disabled else row
     return list(merged.values())
+
+
+def _error(change: t.Any, problem: str) -> ObjectiveError:
+    has_origin = isinstance(change, dict) and "origin" in change
+    return ObjectiveError(f"{change['origin']}: {problem}" if has_origin else problem)
 
 
 def _check_new(name: str, entry: dict[str, t.Any], built_in: list[str], *, disabled: bool) -> None:
@@ -56,7 +64,35 @@ def _check_new(name: str, entry: dict[str, t.Any], built_in: list[str], *, disab
     near = difflib.get_close_matches(name, built_in, 1)
     hint = f"did you mean '{near[0]}'?" if near else f"there are {', '.join(built_in)}"
     remedy = "correct its id" if disabled else f"correct its id, or add {', '.join(missing)} for a row of your own"
-    raise ObjectiveError(f"Objective '{name}' is none of the built-in ones ({hint}): {remedy}.")
+    raise _error(entry, f"Objective '{name}' is none of the built-in ones ({hint}): {remedy}.")
+
+
+def _converted(row: dict[str, t.Any], change: dict[str, t.Any]) -> dict[str, t.Any]:
+    """The row with its numbers in the unit of the change."""
+    old, new = row.get("unit"), change.get("unit", row.get("unit"))
+    same_path = change.get("path", row.get("path")) == row.get("path")
+    row = {key: value for key, value in row.items() if same_path or key != "measured_in"}
+    if old == new or old not in UNITS or new not in UNITS:  # load_rows refuses unknown units
+        return row
+    factor = convert(1.0, old, new)
+    if factor is not None:
+        numbers = {key: _scaled(row[key], factor) for key in _IN_UNIT if key in row}
+        return {**({"measured_in": old} if same_path else {}), **row, **numbers}
+    # Another kind of unit is right only for another measurement, with no limit left of the old one.
+    if same_path or any((_changed(row, change).get(key) or None) != (change.get(key) or None) for key in _IN_UNIT):
+        units = ", ".join(unit for unit in UNITS if convert(1.0, old, unit))
+        problem = f"its limits are in {old}, which cannot be converted to unit '{new}'"
+        raise _error(change, f"Objective '{row['id']}': {problem}: use one of {units}, or add a row with a new id.")
+    return row
+
+
+def _scaled(value: t.Any, factor: float) -> t.Any:
+    if isinstance(value, dict):
+        return {key: _scaled(one, factor) for key, one in value.items()}
+    try:
+        return value if isinstance(value, bool) else float(f"{float(value) * factor:.12g}")  # no 0.30000000000000004
+    except (TypeError, ValueError, OverflowError):
+        return value  # a JMESPath expression, whose value the judge converts
 
 
 def _changed(row: dict[str, t.Any], change: dict[str, t.Any]) -> dict[str, t.Any]:

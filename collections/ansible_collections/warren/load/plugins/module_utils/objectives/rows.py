@@ -14,6 +14,7 @@ A row (keys with a * are required)::
     statistic*  p50, p95, p99, mean, max, count, total, rate, ...: what the value is
     path*       JMESPath into measurements
     unit*       unit of the limits; measured values are converted
+    measured_in unit of a measured value that is a bare number (default: unit, or the row's unit before it was changed)
     direction*  below | above | equal: on which side of a limit a good value lies
     inclusive   the limit itself is good too (default no: "< 100 ms", "> 1/s"; yes: "100 nodes")
     limits*     {target, acceptable, critical}: numbers, or a JMESPath into measurements ("await.expected").
@@ -80,6 +81,7 @@ _TEXTS = (
     "each",
     "if_missing",
     "origin",
+    "measured_in",
 )
 _FLAGS = ("inclusive", "timed", "exact", "size", "disabled", "required")
 _OTHERS = ("scales", "advice", "marks", "not_judged_with", "scenarios", "timers")
@@ -127,6 +129,7 @@ class Row:
     scenarios: tuple[str, ...] = ()
     junit_name: str = ""
     required: bool = False
+    measured_in: str = ""
 
     def limits_at(self, scale: str) -> dict[str, Limit]:
         """The limits that hold at a scale."""
@@ -223,8 +226,9 @@ def _row(entry: t.Any, position: int, shape: Fields) -> Row:
         )
     if entry["direction"] not in DIRECTIONS:
         raise ObjectiveError(f"{name}: direction '{entry['direction']}' is unknown: use {', '.join(DIRECTIONS)}.")
-    if entry["unit"] not in UNITS:
-        raise ObjectiveError(f"{name}: unit '{entry['unit']}' is unknown: use one of {', '.join(UNITS)}.")
+    for unit in (entry["unit"], entry.get("measured_in")):
+        if unit and unit not in UNITS:
+            raise ObjectiveError(f"{name}: unit '{unit}' is unknown: use one of {', '.join(UNITS)}.")
     if entry.get("each", KINDS[0]) not in KINDS:
         raise ObjectiveError(f"{name}: each '{entry['each']}' is unknown: use {' or '.join(KINDS)}.")
     label = entry.get("label", entry["id"].replace("-", " ").capitalize())
@@ -261,6 +265,7 @@ def _row(entry: t.Any, position: int, shape: Fields) -> Row:
         required=entry.get("required", False),
         samples=entry.get("samples", "calls"),
         best=entry.get("best", ""),
+        measured_in=entry.get("measured_in", ""),
         each=entry.get("each", ""),
         scenarios=tuple(_words(name, "scenarios", entry.get("scenarios"), SCENARIOS)),
         marks=("simulator", *(mark for mark in marks if mark != "simulator")),

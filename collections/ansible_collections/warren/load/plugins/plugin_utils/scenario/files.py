@@ -16,7 +16,7 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCENARIOS
 from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
-from ansible_collections.warren.load.plugins.plugin_utils.settings import user_yaml
+from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file, user_yaml
 
 from .phases import PHASES, TASKS
 
@@ -127,6 +127,7 @@ def parse(text: str, path: str) -> Scenario:
         raise scenario.error(
             top, None, "a scenario is a mapping: start the file with `steps:` and list the steps below."
         )
+    user_yaml.match_keys(top, KEYS)
     _check_keys(scenario, top, KEYS, "a scenario")
     stem = re.sub(r"[^a-z0-9_-]+", "-", Path(path).stem.lower()).strip("-_")[:40]
     scenario.name = _text(scenario, top, "name") or stem or "scenario"
@@ -135,6 +136,7 @@ def parse(text: str, path: str) -> Scenario:
     if scenario.name in built_in_names() and Path(path).parent != BUILT_IN:
         scenario.name = f"my-{scenario.name}"  # results of a changed copy must not pass for the built-in scenario's
     scenario.settings = _mapping(scenario, top, "settings")
+    user_yaml.match_keys(scenario.settings, SETTINGS)
     for name, value in scenario.settings.items():
         if name not in SETTINGS:
             remedy = suggest(name, SETTINGS)
@@ -143,9 +145,10 @@ def parse(text: str, path: str) -> Scenario:
             scenario.settings[name] = scenario.beside_file(str(value))
     scenario.steps = _entries(scenario, top, 1)
     _assign_ids(scenario)
-    scenario.objectives = _list(scenario, top, "objectives", "- {id: ..., path: ..., unit: ..., limits: {target: ...}}")
+    rows = _list(scenario, top, "objectives", "- {id: ..., path: ..., unit: ..., limits: {target: ...}}")
+    scenario.objectives = [objectives_file.normalized(row, path) for row in rows]
     implied = next(filter(None, (PHASES[one.phase].judge_as for one in scenario.each_step() if not one.tasks)), DEFAULT)
-    scenario.judge_as = _text(scenario, top, "judge_as") or implied
+    scenario.judge_as = _text(scenario, top, "judge_as").lower() or implied
     if scenario.judge_as not in SCENARIOS:
         raise scenario.error(
             top, "judge_as", f"judge_as is {scenario.judge_as!r}: {suggest(scenario.judge_as, SCENARIOS)}"
@@ -164,6 +167,8 @@ def _entries(scenario: Scenario, parent: dict[str, t.Any], depth: int) -> list[E
     items = _list(scenario, parent, "steps", "- phase: create")
     if not items:
         raise scenario.error(parent, "steps", "there are no steps: list at least one, such as `- phase: create`.")
+    for item in items:
+        user_yaml.match_keys(item, (*STEP_KEYS, "steps"))
     return [_group(scenario, item, depth) if "steps" in item else _step(scenario, item) for item in items]
 
 
@@ -179,7 +184,7 @@ def _step(scenario: Scenario, item: dict[str, t.Any]) -> Entry:
     _check_keys(scenario, item, STEP_KEYS, "a step")
     _check_repeat(scenario, item)
     phase, tasks, _beside = (_text(scenario, item, key) for key in ("phase", "tasks", "beside"))
-    given = _mapping(scenario, item, "with")
+    phase, given = phase.lower(), _mapping(scenario, item, "with")
     if bool(phase) == bool(tasks):
         raise scenario.error(item, None, f"a step needs either `phase` ({', '.join(PHASES)}) or `tasks` (a task file).")
     if tasks:
@@ -192,6 +197,7 @@ def _step(scenario: Scenario, item: dict[str, t.Any]) -> Entry:
     if "timeout" in item:
         raise scenario.error(item, "timeout", "only a step with `tasks` has a timeout: remove it.")
     allowed = PHASES[phase].settings
+    user_yaml.match_keys(given, allowed)
     for name in given:
         if name not in allowed:
             remedy = suggest(name, allowed) if allowed else "remove `with`."
@@ -219,6 +225,8 @@ def _assign_ids(scenario: Scenario) -> None:
 
 
 def _check_repeat(scenario: Scenario, item: dict[str, t.Any]) -> None:
+    if "repeat" in item:
+        item["repeat"] = user_yaml.keyword(item["repeat"], [ROUNDS])
     repeat = item.get("repeat", 1)
     if repeat != ROUNDS and (isinstance(repeat, bool) or not isinstance(repeat, int) or repeat < 1):
         remedy = f"give a whole number of 1 or more, or `{ROUNDS}` for the setting warren_load_rounds."

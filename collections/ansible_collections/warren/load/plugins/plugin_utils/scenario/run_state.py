@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.merging imp
 from ansible_collections.warren.load.plugins.plugin_utils.findings import run_notes
 from ansible_collections.warren.load.plugins.plugin_utils.results import fold, sampled
 from ansible_collections.warren.load.plugins.plugin_utils.results.tested_hosts import tested_hosts
-from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup
+from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup, objectives_file, services_file
 
 from . import selection
 from .phases import PHASES, phase_of
@@ -78,6 +78,23 @@ class RunState:
     @cached
     def objectives(self) -> list[Data]:
         return merge(self._built_in_objectives, self.scenario["objectives"])
+
+    @cached
+    def objective_changes(self) -> list[Data] | None:
+        """The rows of warren_load_objectives_file. Raises ObjectiveError."""
+        path = self.cluster["objectives_file"]
+        return objectives_file.load(path, self._loader.get_text_file_contents) if path else None
+
+    def unused_in_files(self, typed: t.Collection[str]) -> list[str]:
+        """Warnings about the parts of the user's files that have no effect. Raises ObjectiveError."""
+        changes = self.objective_changes or []
+        rows, scenario = merge(self.objectives, changes), self.scenario
+        changes = [*scenario["objectives"], *changes]
+        warnings = list(objectives_file.unused(changes, rows, self.cluster["scale"], scenario["judge_as"]))
+        if path := self.cluster["services_file"]:
+            text = services_file.read(path, self._loader.get_text_file_contents)
+            warnings += services_file.unused(text, path, self.sizes["services"], typed)
+        return warnings
 
     @cached
     def schedule(self) -> Schedule:

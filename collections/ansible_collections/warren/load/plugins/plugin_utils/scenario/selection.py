@@ -69,7 +69,7 @@ def _objectives(scenario: Scenario, built_in: list[t.Any]) -> list[dict[str, t.A
     """The scenario's changes to the built-in objectives. A new one needs only id, path, unit and limits."""
     known, changes = {row["id"] for row in built_in}, []
     for given in scenario.objectives:
-        row = {**given, "origin": scenario.place(given)}
+        row = dict(given)
         if str(given.get("id")) not in known and "path" in given:
             path = str(given["path"])
             step = next((one for one in scenario.each_step() if path.startswith(f"steps.{one.id}.")), None)
@@ -90,5 +90,5 @@ def _objectives(scenario: Scenario, built_in: list[t.Any]) -> list[dict[str, t.A
         try:
             merge(built_in, changes)
         except ObjectiveError as error:
-            raise scenario.error(given, None, str(error)) from error
+            raise files.ScenarioError(str(error)) from error
     return changes

@@ -8,7 +8,6 @@ Pure: the lookup `warren.load.cluster` hands everything in. PRIVATE to the colle
 
 from __future__ import annotations
 
-import dataclasses
 import difflib
 import ipaddress
 import json
@@ -25,7 +24,6 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import wind
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import KINDS as ARRIVALS
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import lasting, mean_share
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import KINDS
-from ansible_collections.warren.load.plugins.module_utils.masking import is_secret
 from ansible_collections.warren.load.plugins.module_utils.node import ports, state_folder
 from ansible_collections.warren.load.plugins.module_utils.phases.methods import DEFAULT, parse_mix
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload
@@ -568,6 +566,7 @@ def derive(public: Public, around: Surroundings) -> dict[str, t.Any]:
         == "keep",
         "remove_orphans": public.choice("warren_load_orphans", CHOICES["warren_load_orphans"], "keep") == "remove",
         "fail_at": public.choice("warren_load_fail_at", CHOICES["warren_load_fail_at"], "missed"),
+        "services_file": _path(public, around, "warren_load_services_file"),
         "objectives_file": _path(public, around, "warren_load_objectives_file"),
         "results_dir": _path(public, around, "warren_load_results_dir") or around.results_home,
         "create_concurrency": concurrency,
@@ -864,8 +863,8 @@ def _kinds(public: Public, shares: t.Sequence[tuple[Kind, int]]) -> dict[str, t.
         for kind, count in shares
         if count
     ]
-    hidden = [value for kind, _count in shares for name, value in kind.env.items() if is_secret(name)]
-    kinds = json.dumps([dataclasses.asdict(kind) for kind, _count in shares])
+    hidden = services_file.secrets([kind for kind, _count in shares])
+    kinds = json.dumps([vars(kind) for kind, _count in shares])
     return {"kinds": kinds, "kinds_shown": shown, "kinds_secrets": hidden}
 
 

@@ -2,66 +2,53 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read a file with the services of a user's own workload, and say in one sentence what is wrong with it."""
+"""Read the services of a user's own workload: a list of kinds, or Warren's manifests."""
 
 from __future__ import annotations
 
+import copy
 import dataclasses
 import difflib
+import functools
 import os
 import re
 import typing as t
-
-import yaml
-from ansible.errors import AnsibleError
+from collections.abc import Iterator, Sequence
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.api.images import unfit
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind
+from ansible_collections.warren.load.plugins.module_utils.masking import is_secret
+from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload
+
+from . import user_yaml
 
 KEYS = tuple(field.name for field in dataclasses.fields(Kind))
 MOST = {"replicas": 10_000, "weight": 1000}
 MOST_KINDS = 1000
 IMAGE = "docker.io/library/nginx:alpine"
 EXAMPLE = f"{{image: {IMAGE}, replicas: 3}}"
-VAULT = "$ANSIBLE_VAULT"
-LIMIT = untrusted.MEGABYTE
+VAULT, LIMIT = user_yaml.VAULT, user_yaml.LIMIT
+_SETTING = "warren_load_services_file"
+_FORMS = f"give a list of services, such as - {EXAMPLE}, or Warren's manifests of `kind: Service`."
+_MANIFEST = ("apiVersion", "kind", "metadata", "spec")
+
+Entry = dict[str, t.Any]
 
 
 class ServicesFileError(Exception):
-    """A file that describes no services; str() is one sentence with the file, the entry and the remedy."""
-
-
-class _Loader(yaml.BaseLoader):
-    """Takes every value as the text that is written: ``on`` and ``1.10`` mean themselves in an environment."""
-
-    def construct_mapping(self, node: t.Any, deep: bool = False) -> dict[t.Any, t.Any]:
-        seen: set[str] = set()
-        for key in (key for key, _value in node.value if isinstance(key, yaml.ScalarNode)):
-            if key.value in seen:
-                raise yaml.constructor.ConstructorError(None, None, f"{key.value} is there twice", key.start_mark)
-            seen.add(key.value)
-        found: dict[t.Any, t.Any] = super().construct_mapping(node, deep=deep)
-        return found
+    """A file that describes no services; str() is one sentence with the file, the line and the remedy."""
 
 
 def read(path: str, decrypt: t.Callable[[str], str]) -> str:
     """The text of a file; ``decrypt`` gives that of a vault. Raises ServicesFileError."""
-    where = f"warren_load_services_file {path}"
     if not os.path.isfile(path):
-        raise ServicesFileError(f"{where} is no file here: give one with a list of services, such as - {EXAMPLE}.")
+        raise ServicesFileError(
+            f"{_SETTING} {path} is no file here: give one with a list of services, such as - {EXAMPLE}."
+        )
     try:
-        content = untrusted.read_file(path, LIMIT)
-        return decrypt(path) if content.startswith(VAULT.encode()) else content.decode("utf-8-sig")
-    except UnicodeDecodeError:
-        raise ServicesFileError(f"{where} is no text in UTF-8: save it as that.") from None
-    except OSError as error:
-        raise ServicesFileError(f"{where} cannot be read ({error.strerror}): let this user read it.") from None
-    except untrusted.TooLarge as error:
-        raise ServicesFileError(f"warren_load_services_file {error}") from None
-    except AnsibleError as error:
-        reason = untrusted.line(str(error)).rstrip(".")
-        raise ServicesFileError(f"{where} cannot be decrypted ({reason}): give the password of its vault.") from None
+        return user_yaml.read(path, decrypt)
+    except user_yaml.YamlError as error:
+        raise ServicesFileError(f"{_SETTING} {error}") from None
 
 
 def parse(text: str, path: str, image: str, replicas: int, *, whole_names: bool = True) -> list[Kind]:
@@ -70,67 +57,156 @@ def parse(text: str, path: str, image: str, replicas: int, *, whole_names: bool 
     ``image`` and ``replicas`` are for entries that say none. ``whole_names``: images must be named as Warren's workers
     need it.
     """
-    where = f"warren_load_services_file {path}"
-    try:
-        entries = yaml.load(text, Loader=_Loader)
-    except (yaml.YAMLError, RecursionError, ValueError) as error:
-        mark = getattr(error, "problem_mark", None)
-        line = f", line {mark.line + 1}" if mark is not None else ""
-        told = [getattr(error, part, None) for part in ("context", "problem", "reason")]
-        reason = untrusted.line(", ".join(str(part) for part in told if part) or "it is nested too deeply")
-        raise ServicesFileError(f"{where}{line}: {reason}: correct its YAML.") from None
-    if isinstance(entries, dict) and entries:
-        raise ServicesFileError(f"{where} is a mapping: make it a list of services, such as - {EXAMPLE}.")
-    if not isinstance(entries, list) or not entries:
-        raise ServicesFileError(f"{where} has no list of services: give one at least, such as - {EXAMPLE}.")
-    if len(entries) > MOST_KINDS:
-        raise ServicesFileError(f"{where} has {len(entries)} entries: give {MOST_KINDS} at most, with weights.")
     kinds = []
-    for number, entry in enumerate(entries, 1):
-        try:
-            kinds.append(_kind(entry, image, replicas, whole_names))
-        except ValueError as error:
-            raise ServicesFileError(f"{where}, entry {number}: {untrusted.line(str(error))}") from None
+    for line, given in _load(text, path)[0]:
+        kinds.append(Kind(**{"image": image, "replicas": replicas, **given}))
+        if whole_names and (wrong := unfit(kinds[-1].image, "image")):
+            raise _error(path, line, wrong)
     return kinds
 
 
-def _kind(entry: t.Any, image: str, replicas: int, whole_names: bool) -> Kind:
-    """One entry. ValueError with a sentence."""
-    if not isinstance(entry, dict):
-        raise ValueError(f"it is {_shown(entry)}, and has to be a mapping, such as {EXAMPLE}.")
-    for key in entry:
-        if key == "name":
-            raise ValueError(
-                "there is no key name: the run names its services, so that cleanup finds them; leave it out."
-            )
-        if key not in KEYS:
-            near = difflib.get_close_matches(key, KEYS, 1, 0.6)
-            hint = f"did you mean {near[0]}?" if near else f"there are {', '.join(KEYS)}."
-            raise ValueError(f"there is no key {_shown(key)}: {hint}")
-    entry = {key: value for key, value in entry.items() if value != ""}  # what is left empty is not given
-    named = _text(entry.get("image", image), "image")
-    if not named.isprintable() or " " in named:
-        raise ValueError(f"image is {_shown(named)}: give the full name of an image, such as {IMAGE}.")
-    if whole_names and (wrong := unfit(named, "image")):
-        raise ValueError(wrong)
-    env, command = entry.get("env", {}), entry.get("command", [])
-    if not isinstance(env, dict):
-        raise ValueError(
-            f"env is {_shown(env, secret=True)}: give a mapping of names to values, such as {{LOG_LEVEL: info}}."
+def unused(text: str, path: str, services: int, typed: t.Collection[str] = ()) -> list[str]:
+    """Warnings about what a run of that many services does not send: of a valid file, and of ``typed`` settings."""
+    entries, warnings = _load(text, path)
+    shares = Workload(parse(text, path, IMAGE, 1, whole_names=False)).shares(services)
+    if idle := [line for (line, _given), count in zip(entries, shares, strict=True) if not count]:
+        needed = sum(given.get("weight", 1) for _line, given in entries)
+        problem = f"{len(idle)} of {len(entries)} kinds get none of the {services} services ({_lines(idle)})"
+        warnings = [*warnings, f"{problem}: run with -e services={needed} or more."]
+    for name in ("image", "replicas"):
+        if name in typed and all(name in given for _line, given in entries):
+            warnings = [*warnings, f"every kind has its own {name}, so warren_load_{name} has no effect."]
+    return [untrusted.line(f"{_SETTING} {path}: {warning}") for warning in warnings]
+
+
+def secrets(kinds: Sequence[Kind]) -> list[str]:
+    """The values to mask in every output: vaulted ones, and those of variables that are named like a secret."""
+    names = set(filter(is_secret, {name for kind in kinds for name in kind.env}))
+    values = (pair for kind in kinds for pair in (*kind.env.items(), *enumerate(kind.command)))
+    return [str(value) for name, value in values if name in names or isinstance(value, user_yaml.Vaulted)]
+
+
+def _error(path: str, line: int, problem: str) -> ServicesFileError:
+    return ServicesFileError(untrusted.line(f"{_SETTING} {path}, line {line}: {problem}"))
+
+
+def _lines(lines: Sequence[int]) -> str:
+    return f"line{'s' * (len(lines) > 1)} {', '.join(map(str, lines[:5]))}{', ...' * (len(lines) > 5)}"
+
+
+@functools.lru_cache(maxsize=4)  # one task asks several times
+def _load(text: str, path: str) -> tuple[list[tuple[int, Entry]], list[str]]:
+    """The line and the checked keys of each kind, and warnings about what manifests have besides."""
+    entries, dropped = [], dict[str, list[int]]()
+    try:
+        for line, item in _items(user_yaml.parse(text, path, typed=False), path):
+            entry, others = _of_manifest(item, path) if "kind" in item else (item, [])
+            for name in others:
+                dropped.setdefault(name, []).append(line)
+            if entry is not None:
+                entries.append((line, _checked(entry, path)))
+    except user_yaml.YamlError as error:
+        raise ServicesFileError(f"{_SETTING} {error}") from None
+    if not entries:
+        raise ServicesFileError(f"{_SETTING} {path} has no list of services: {_FORMS}")
+    if len(entries) > MOST_KINDS:
+        raise ServicesFileError(
+            f"{_SETTING} {path} has {len(entries)} entries: give {MOST_KINDS} at most, with weights."
         )
-    for name in env:
-        if not name or "=" in name or not name.isprintable():
-            shown = _shown(re.sub(r"(?s)=.+", "=…", name))
-            raise ValueError(f"env has the name {shown}: no variable can have it; correct it.")
-    if not isinstance(command, list):
-        raise ValueError(f"command is {_shown(command, secret=True)}: give a list of words, such as [sleep, 1h].")
-    return Kind(
-        image=named,
-        replicas=_whole(entry.get("replicas", str(replicas)), "replicas"),
-        env={_text(name, "env"): _text(value, f"env.{name}", secret=True) for name, value in env.items()},
-        command=[_text(word, "command") for word in command],
-        weight=_whole(entry.get("weight", "1"), "weight"),
+    names = ", ".join(f"{name} ({_lines(lines)})" for name, lines in dropped.items())
+    warning = (
+        f"the run creates replicated services with its own names and cannot send these parts of manifests: {names}."
     )
+    return entries, [warning] if dropped else []
+
+
+def _items(documents: list[t.Any], path: str) -> Iterator[tuple[int, Entry]]:
+    for document in documents:
+        items = document if isinstance(document, list) else [document]
+        for position, item in enumerate(items):
+            line = user_yaml.line_of(document, position)
+            if isinstance(item, dict):
+                user_yaml.match_keys(item, (*KEYS, *_MANIFEST))
+            if not isinstance(item, dict) or (item is document and "kind" not in item):
+                raise _error(path, line, f"this is {_shown(item, secret=True)}: {_FORMS}")
+            yield line, item
+
+
+def _of_manifest(manifest: Entry, path: str) -> tuple[Entry | None, list[str]]:
+    """The entry for a manifest of `warren apply`, if it is a service, and the names of its other parts."""
+    if str(manifest["kind"]).lower() != "service":
+        return None, [f"kind {_shown(manifest['kind'])}"]
+    spec, metadata = (value if isinstance(value := manifest.get(key), dict) else {} for key in ("spec", "metadata"))
+    user_yaml.match_keys(spec, (*KEYS, "mode"))
+    if not spec.get("image"):
+        raise _error(path, user_yaml.line_of(manifest, "spec"), "this service has no spec.image: add it.")
+    sent = (*KEYS, "mode") if str(spec.get("mode")).lower() == "replicated" else KEYS
+    others = [key for key in manifest if key not in _MANIFEST]
+    others += [f"metadata.{key}" for key in metadata if key.lower() != "name"]
+    others += [f"spec.{key}" for key in spec if key not in sent]
+    entry = copy.copy(spec)  # keeps its lines; other manifests may share it through an alias
+    for key in spec.keys() - set(KEYS):
+        del entry[key]
+    entry["replicas"] = entry.get("replicas") or "1"  # Warren's default
+    return entry, others
+
+
+def _checked(entry: Entry, path: str) -> Entry:
+    """The arguments of Kind that an entry gives. What is left empty is not given."""
+    given = {}
+    for key, value in entry.items():
+        try:
+            if key == "name":
+                raise ValueError("there is no key name: the run names its services for its cleanup, so leave it out.")
+            if key not in KEYS:
+                near = difflib.get_close_matches(key.lower(), KEYS, 1, 0.6)
+                hint = f"did you mean {near[0]}?" if near else f"there are {', '.join(KEYS)}."
+                raise ValueError(f"there is no key {_shown(key)}: {hint}")
+            if value != "":
+                given[key] = {"image": _image, "env": _env, "command": _command}.get(key, _whole)(value, key)
+        except ValueError as error:
+            raise _error(path, user_yaml.line_of(entry, key), str(error)) from None
+    return given
+
+
+def _image(value: t.Any, name: str) -> str:
+    if not _text(value, name).isprintable() or " " in value:
+        raise ValueError(f"{name} is {_shown(value)}: give the full name of an image, such as {IMAGE}.")
+    return str(value)
+
+
+def _env(value: t.Any, name: str) -> dict[str, str]:
+    if isinstance(value, list) and all(isinstance(one, dict) for one in value):
+        value = _of_pairs(value)
+    if not isinstance(value, dict):
+        raise ValueError(
+            f"{name} is {_shown(value, secret=True)}: give a mapping of names to values, such as {{LOG_LEVEL: info}}."
+        )
+    for key in value:
+        if not key or "=" in key or not key.isprintable():
+            shown = _shown(re.sub(r"(?s)=.+", "=…", key))
+            raise ValueError(f"{name} has the name {shown}: no variable can have it; correct it.")
+    return {key: _text(one, f"{name}.{key}") for key, one in value.items()}
+
+
+def _of_pairs(pairs: list[Entry]) -> Entry:
+    """An environment that is written as a list of `{name, value}`, as in most of Warren's examples."""
+    lines: dict[str, int] = {}
+    for pair in pairs:
+        user_yaml.match_keys(pair, ("name", "value"))
+        name, line = pair.get("name"), user_yaml.line_of(pair)
+        if not isinstance(name, str) or pair.keys() - {"name", "value"}:
+            raise ValueError(f"the variable in line {line} has {', '.join(pair)}: give just its name and value.")
+        if name in lines:
+            raise ValueError(f"env.{name} is there twice, in lines {lines[name]} and {line}: remove one.")
+        lines[name] = line
+    return {pair["name"]: pair.get("value", "") for pair in pairs}
+
+
+def _command(value: t.Any, name: str) -> list[str]:
+    if not isinstance(value, list):
+        raise ValueError(f"{name} is {_shown(value, secret=True)}: give a list of words, such as [sleep, 1h].")
+    return [_text(word, name) for word in value]
 
 
 def _whole(value: t.Any, name: str) -> int:
@@ -139,13 +215,13 @@ def _whole(value: t.Any, name: str) -> int:
     raise ValueError(f"{name} is {_shown(value)}: give a whole number from 1 to {MOST[name]}.")
 
 
-def _text(value: t.Any, name: str, *, secret: bool = False) -> str:
-    """A text that a request can carry. The value of a variable is not shown."""
+def _text(value: t.Any, name: str) -> str:
+    """A text that a request can carry."""
     if not isinstance(value, str):
-        raise ValueError(f"{name} is {'no text' if secret else _shown(value)}: give a text.")
+        raise ValueError(f"{name} is {_shown(value)}: give a text.")
     if value.startswith(VAULT):
-        raise ValueError(f"{name} is encrypted by itself: encrypt the whole file (ansible-vault encrypt) instead.")
-    if "\0" in value or any("\ud800" <= character <= "\udfff" for character in value):
+        raise ValueError(f"{name} is encrypted, but has no tag: write `!vault |` before it.")
+    if "\0" in value or value.encode(errors="replace").decode() != value:
         raise ValueError(f"{name} has a character that no process can be given: take it out.")
     return value
 
@@ -153,6 +229,6 @@ def _text(value: t.Any, name: str, *, secret: bool = False) -> str:
 def _shown(value: t.Any, *, secret: bool = False) -> str:
     if isinstance(value, (dict, list)):
         return "a mapping" if isinstance(value, dict) else "a list"
-    if secret:
+    if secret or isinstance(value, user_yaml.Vaulted):
         return "a text"
     return repr(value if len(value) <= 60 else f"{value[:59]}…")

@@ -1,74 +1,215 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The one reader of YAML files that users write. PRIVATE to the collection."""
+"""The one reader of YAML files that users write. PRIVATE to the collection.
+
+It builds values from the parser's events, because PyYAML's constructors forget lines, accept duplicate keys, expand
+aliases without limit, and are too slow for a file that every task reads.
+"""
 
 from __future__ import annotations
 
+import codecs
+import re
 import typing as t
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable
 
 import yaml
 from ansible.errors import AnsibleError
+from ansible.parsing.vault import EncryptedString
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 
-VAULT = b"$ANSIBLE_VAULT"
+VAULT = "$ANSIBLE_VAULT"
+LIMIT = untrusted.MEGABYTE
+MAX_DEPTH = 40
+_CORE = "tag:yaml.org,2002:"
+_TEXT_TAGS = ("!", "!unsafe", f"{_CORE}str")
+_TYPE_TAGS = tuple(f"{_CORE}{name}" for name in ("int", "float", "bool", "null", "map", "seq", "merge"))
+_WORDS = {"": None, "~": None, "null": None, "true": True, "yes": True, "on": True}
+_WORDS |= {"false": False, "no": False, "off": False}
+# Decimals only. YAML 1.1 reads 1:30 as 90 and 010 as 8: they stay text, for the setting to interpret.
+_NUMBER = re.compile(
+    r"[-+]?(?!0\d)(?:(?P<whole>\d+(?:_\d+)*)|(?:\d+(?:_\d+)*\.?\d*|\.\d+)(?:e[-+]?\d+)?)", re.IGNORECASE | re.ASCII
+)
 
 
 class YamlError(Exception):
     """str() is one sentence with the file, the line and the remedy."""
 
 
-class _Mapping(dict[t.Any, t.Any]):
-    line = 1
-    lines: dict[t.Any, int]
+class Vaulted(str):
+    """The plain text of a `!vault` value."""
 
 
-class _List(list[t.Any]):
-    line = 1
-    lines: dict[t.Any, int]
+class _Located:
+    def __init__(self, name: str, line: int) -> None:
+        self.name, self.line = name, line
+        self.lines: dict[t.Any, int] = {}
 
 
-class _Loader(yaml.SafeLoader):
-    def construct_yaml_map(self, node: t.Any) -> Iterator[_Mapping]:
-        found = _Mapping()
-        yield found
-        found.update(self.construct_mapping(node))
-        found.line = node.start_mark.line + 1
-        found.lines = {self.construct_object(key): key.start_mark.line + 1 for key, _value in node.value}
-
-    def construct_yaml_seq(self, node: t.Any) -> Iterator[_List]:
-        found = _List()
-        yield found
-        found.extend(self.construct_sequence(node))
-        found.line = node.start_mark.line + 1
-        found.lines = {position: item.start_mark.line + 1 for position, item in enumerate(node.value)}
+class _Mapping(_Located, dict[str, t.Any]):
+    pass
 
 
-_Loader.add_constructor("tag:yaml.org,2002:map", _Loader.construct_yaml_map)
-_Loader.add_constructor("tag:yaml.org,2002:seq", _Loader.construct_yaml_seq)
+class _List(_Located, list[t.Any]):
+    pass
 
 
 def read(path: str, decrypt: Callable[[str], str]) -> str:
     """The text of a file. ``decrypt`` reads a vault. Raises YamlError."""
     try:
-        content = untrusted.read_file(path, untrusted.MEGABYTE)
-        return decrypt(path) if content.startswith(VAULT) else content.decode("utf-8-sig")
-    except (OSError, ValueError, AnsibleError) as error:
-        raise YamlError(f"{path} cannot be read ({untrusted.line(str(error))}).") from None
+        content = untrusted.read_file(path, LIMIT, "make it smaller")
+        if content.startswith(VAULT.encode()):
+            content = decrypt(path).encode("utf-8", "surrogateescape")
+        return content.decode("utf-16" if content[:2] in (codecs.BOM_LE, codecs.BOM_BE) else "utf-8-sig")
+    except UnicodeDecodeError as error:
+        raise _error(
+            path, error.object.count(b"\n", 0, error.start) + 1, "this is not UTF-8: save it as that."
+        ) from None
+    except OSError as error:
+        raise YamlError(f"{path} cannot be read ({error.strerror}): check the path and its permissions.") from None
+    except untrusted.TooLarge as error:
+        raise YamlError(str(error)) from None
+    except AnsibleError as error:
+        raise YamlError(f"{path} {_undecryptable(error)}") from None
 
 
-def parse(text: str, name: str) -> list[t.Any]:
-    """The documents of the file ``name`` that are not empty. Raises YamlError."""
+def parse(text: str, name: str, *, typed: bool = True) -> list[t.Any]:
+    """The documents of the file ``name`` that are not empty. Raises YamlError.
+
+    Keys are always text. So are values, exactly as written, unless ``typed``.
+    """
+    content = text.encode("utf-8", "surrogatepass")
     try:
-        return [document for document in yaml.load_all(text, Loader=_Loader) if document is not None]
-    except (yaml.YAMLError, RecursionError, ValueError) as error:
-        mark = getattr(error, "problem_mark", None)
-        problem = untrusted.line(str(getattr(error, "problem", error)))
-        raise YamlError(f"{name}, line {mark.line + 1 if mark else 1}: {problem}: correct the YAML.") from None
+        return _Builder(content, name, typed).documents()
+    except yaml.reader.ReaderError as error:
+        line = content.count(b"\n", 0, error.position) + 1
+        raise _error(name, line, f"{error.reason}: remove the character, or save the file as UTF-8.") from None
+    except yaml.MarkedYAMLError as error:
+        lines = text.splitlines() or [""]
+        line = min(error.problem_mark.line + 1 if error.problem_mark else 1, len(lines))
+        if re.match(r"[ -]*\t", lines[line - 1]):
+            raise _error(name, line, "YAML does not allow tabs here: indent with spaces.") from None
+        start = f" ({error.context} that starts in line {error.context_mark.line + 1})" if error.context_mark else ""
+        raise _error(name, line, f"{error.problem}{start}: correct the YAML.") from None
 
 
 def line_of(container: t.Any, key: t.Any = None) -> int:
     """The line of a mapping or list from parse(), or of one of its keys or positions."""
-    return int(getattr(container, "lines", {}).get(key, getattr(container, "line", 1)))
+    return container.lines.get(key, container.line) if isinstance(container, _Located) else 1
+
+
+def keyword(value: t.Any, known: Iterable[str]) -> t.Any:
+    """The known word that differs from ``value`` only in letter case, or else ``value``."""
+    return next((word for word in known if word.lower() == str(value).lower()), value)
+
+
+def match_keys(mapping: t.Any, known: Iterable[str]) -> None:
+    """Give the keys of a mapping from parse() the letter case of the known ones. Raises YamlError for duplicates."""
+    for key in list(mapping):
+        if (word := keyword(key, known)) != key:
+            if word in mapping:
+                raise _duplicate(mapping.name, word, mapping.lines[word], mapping.lines[key])
+            mapping[word], mapping.lines[word] = mapping.pop(key), mapping.lines.pop(key)
+
+
+def _error(name: str, line: int, problem: str) -> YamlError:
+    return YamlError(untrusted.line(f"{name}, line {line}: {problem}"))
+
+
+def _duplicate(name: str, key: str, *lines: int) -> YamlError:
+    return _error(name, max(lines), f"{key} is there twice, first in line {min(lines)}: remove one.")
+
+
+def _undecryptable(error: Exception) -> str:
+    return f"cannot be decrypted ({untrusted.line(str(error)).rstrip('.')}): give the password of its vault."
+
+
+class _Builder:
+    def __init__(self, content: bytes, name: str, typed: bool) -> None:
+        self._next = getattr(yaml, "CSafeLoader", yaml.SafeLoader)(content).get_event
+        self._name, self._typed = name, typed
+        self._size = 0  # characters so far, with aliases expanded
+        self._anchors: dict[str, tuple[t.Any, int]] = {}  # finished values and their sizes
+
+    def documents(self) -> list[t.Any]:
+        found = []
+        while event := self._next():
+            if isinstance(event, yaml.DocumentStartEvent):
+                found.append(self._value(self._next(), 0))
+        return [document for document in found if document not in (None, "")]
+
+    def _error(self, event: t.Any, problem: str) -> YamlError:
+        return _error(self._name, event.start_mark.line + 1, problem)
+
+    def _value(self, event: t.Any, depth: int, *, is_key: bool = False) -> t.Any:
+        if isinstance(event, yaml.AliasEvent):
+            return self._alias(event)
+        if event.tag and event.tag not in (*_TEXT_TAGS, *_TYPE_TAGS, "!vault"):
+            raise self._error(event, f"the tag {event.tag} is not supported: remove it, or quote the value.")
+        if depth > MAX_DEPTH:
+            raise self._error(event, f"this is nested more than {MAX_DEPTH} levels deep: correct the YAML.")
+        before = self._size
+        self._anchors.pop(event.anchor, None)
+        if isinstance(event, yaml.ScalarEvent):
+            self._size += len(event.value)
+            value = event.value if is_key else self._scalar(event)
+        else:
+            value = (self._mapping if isinstance(event, yaml.MappingStartEvent) else self._list)(event, depth + 1)
+        self._size += 1
+        if event.anchor:
+            self._anchors[event.anchor] = (value, self._size - before)
+        return value
+
+    def _alias(self, event: t.Any) -> t.Any:
+        if event.anchor not in self._anchors:
+            remedy = f"define &{event.anchor} before it and not around it, or quote the value."
+            raise self._error(event, f"the alias *{event.anchor} is undefined or recursive: {remedy}")
+        value, size = self._anchors[event.anchor]
+        self._size += size
+        if self._size > LIMIT:
+            limit = untrusted.megabytes(LIMIT)
+            raise self._error(event, f"with its aliases expanded, the file has more than {limit}: make it smaller.")
+        return value
+
+    def _scalar(self, event: t.Any) -> t.Any:
+        text = event.value
+        if event.tag == "!vault":
+            try:
+                return Vaulted(EncryptedString(ciphertext=text))
+            except (AnsibleError, ValueError) as error:
+                raise self._error(event, f"this value {_undecryptable(error)}") from None
+        if not self._typed or event.tag in _TEXT_TAGS or (event.style and not event.tag):
+            return text
+        if len(text) < 100 and (number := _NUMBER.fullmatch(text)):
+            return int(text) if number["whole"] else float(text)
+        return _WORDS.get(text.lower(), text)
+
+    def _list(self, start: t.Any, depth: int) -> _List:
+        found = _List(self._name, start.start_mark.line + 1)
+        while not isinstance(event := self._next(), yaml.SequenceEndEvent):
+            found.lines[len(found)] = event.start_mark.line + 1
+            found.append(self._value(event, depth))
+        return found
+
+    def _mapping(self, start: t.Any, depth: int) -> _Mapping:
+        found, inherited = _Mapping(self._name, start.start_mark.line + 1), []
+        while not isinstance(event := self._next(), yaml.MappingEndEvent):
+            key, line = self._value(event, depth, is_key=True), event.start_mark.line + 1
+            if not isinstance(key, str):
+                raise self._error(event, "a key must be text, and {{ ... }} is not templated here: write the value.")
+            if key in found:
+                raise _duplicate(self._name, key, found.lines[key], line)
+            value = self._value(self._next(), depth)
+            if key == "<<":
+                inherited += value if isinstance(value, list) else [value]
+                if not all(isinstance(one, dict) for one in inherited):
+                    raise self._error(event, "<< merges mappings: write `<<: *name` or `<<: [*first, *second]`.")
+            else:
+                found[key], found.lines[key] = value, line
+        for other in inherited:  # the mapping's own keys win, then those of the earlier source
+            for key in other:
+                if key not in found:
+                    found[key], found.lines[key] = other[key], other.lines[key]
+        return found

@@ -21,8 +21,7 @@ load_scenario_read: "{{ lookup('warren.load._run', 'scenario') }}"
 load_sizes: "{{ lookup('warren.load._run', 'sizes') }}"
 load_objectives: "{{ lookup('warren.load._run', 'objectives') }}"
 load_objectives_file: "{{ load_cluster.objectives_file or load_built_in_objectives }}"
-load_objective_changes: >-
-  {{ lookup('ansible.builtin.file', load_cluster.objectives_file) | from_yaml if load_cluster.objectives_file != '' else none }}
+load_objective_changes: "{{ lookup('warren.load._run', 'objective_changes') }}"
 load_marks: "{{ lookup('warren.load._run', 'marks') }}"
 # The environment of the user's own services. Reports hide these values like those of secret variables.
 load_kinds_secrets: "{{ load_cluster.kinds_secrets if warren_load_services_file | default(services_file | default(not load_scenario)) else [] }}"

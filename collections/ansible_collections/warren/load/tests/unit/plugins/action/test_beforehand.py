@@ -56,14 +56,9 @@ def test_there_is_room(options, disk, tmp_path):
 @pytest.mark.parametrize(
     ("text", "sentence"),
     [
-        (None, "which is no file: correct the path, or leave it out."),
-        ("- id: [", "which is not YAML: "),
-        ("id: alone", "which is not a list: write one '- id: ...' entry for each objective."),
-        (
-            "- id: x\n  limits: {target: 1:30}",
-            "which says 1:30 in line 2, and YAML takes that for 90: write the number",
-        ),
-        ("- limits:\n    target: 010", "which says 010 in line 2, and YAML takes that for 8: write the number"),
+        (None, "is {path}, which is no file: correct the path, or leave it out."),
+        ("- id: [", "{path}, line 1: "),
+        ("id: alone", "{path}, line 1: this is not a list of objectives: write '- id: ...' for each."),
     ],
 )
 def test_objectives_that_cannot_be_read(options, disk, tmp_path, text, sentence):
@@ -72,7 +67,7 @@ def test_objectives_that_cannot_be_read(options, disk, tmp_path, text, sentence)
         path.write_text(text)
     result = run({**options, "objectives_file": str(path)})
     assert result["failed"]
-    assert result["msg"].startswith(f"warren_load_objectives_file is {path}, {sentence}")
+    assert result["msg"].startswith(f"warren_load_objectives_file {sentence.format(path=path)}")
     assert "\n" not in result["msg"]
 
 

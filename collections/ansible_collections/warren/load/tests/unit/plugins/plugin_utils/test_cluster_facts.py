@@ -874,7 +874,7 @@ def test_services_of_ones_own() -> None:
     real = {"warren_load_sandbox": False, "warren_load_services_file": "mine.yml"}
     (told,) = facts(real, groups=groups, services_file=lambda path: text, folder="/here")["errors"]
     assert told.startswith(
-        "warren_load_services_file /here/mine.yml, entry 2: image is 'nginx', which names no registry"
+        "warren_load_services_file /here/mine.yml, line 2: image is 'nginx', which names no registry"
     )
 
 

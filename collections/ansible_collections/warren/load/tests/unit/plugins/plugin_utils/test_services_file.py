@@ -12,7 +12,12 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload, workload
-from ansible_collections.warren.load.plugins.plugin_utils.settings.services_file import ServicesFileError, parse, read
+from ansible_collections.warren.load.plugins.plugin_utils.settings.services_file import (
+    ServicesFileError,
+    parse,
+    read,
+    unused,
+)
 
 NGINX, PAUSE = "docker.io/library/nginx:alpine", "registry.k8s.io/pause:3.9"
 EXAMPLE = Path(__file__).parents[8] / "examples/services.yml"
@@ -35,18 +40,18 @@ def test_values_are_taken_as_they_are_written():
 @pytest.mark.parametrize(
     ("text", "says"),
     [
-        ("", "mine.yml has no list of services: give one"),
+        ("", "mine.yml has no list of services: give a list"),
         ("[]", "has no list of services"),
-        ("nginx", "has no list of services"),
-        ("services: []", "is a mapping: make it a list"),
+        ("nginx", "line 1: this is a text: give a list of services"),
+        ("services: []", "line 1: this is a mapping: give a list of services"),
         ("- image: [", "line 1: "),
         ("- a: b\n c", "line 2: "),
-        ("- {}\n---\n- {}", "another document"),
         ("- {image: a.b/c:1, image: a.b/c:2}", "image is there twice"),
         ("- \x00", "not allowed"),
-        ("[" * 5000, "correct its YAML"),
-        ("- nginx", "entry 1: it is 'nginx', and has to be a mapping"),
-        ("- {}\n- {replica: 2}", "entry 2: there is no key 'replica': did you mean replicas?"),
+        ("[" * 5000, "correct the YAML"),
+        ("[" * 50 + "]" * 50, "nested more than 40 levels"),
+        ("- nginx", "line 1: this is a text: give a list of services"),
+        ("- {}\n- {replica: 2}", "line 2: there is no key 'replica': did you mean replicas?"),
         ("- {ports: 80}", "there is no key 'ports': there are image, replicas, env, command, weight."),
         ("- {name: ../../etc}", "there is no key name: the run names its services"),
         ("- {replicas: 0}", "replicas is '0': give a whole number from 1 to 10000."),
@@ -58,11 +63,17 @@ def test_values_are_taken_as_they_are_written():
         ("- {image: {a: b}}", "image is a mapping: give a text."),
         ("- {env: [A=b]}", "env is a list: give a mapping"),
         ("- {env: {A=B: c}}", "env has the name 'A=…'"),
-        ("- {env: {A: [c]}}", "env.A is no text"),
-        ('- {env: {A: "\\ud800"}}', "env.A has a character"),
-        ("- {env: {A: !vault $ANSIBLE_VAULT;1.1}}", "env.A is encrypted by itself"),
+        ("- {env: {A: [c]}}", "env.A is a list: give a text"),
+        ('- {env: {A: "\\0"}}', "env.A has a character"),
+        ('- {env: {A: "\\ud800"}}', "line 1: "),
+        ("- {env: {A: $ANSIBLE_VAULT;1.1}}", "env.A is encrypted, but has no tag"),
+        ("kind: Service\nspec: {replicas: 2}", "line 2: this service has no spec.image"),
+        ("kind: Secret", "has no list of services"),
+        ("- env:\n  - {name: A}\n  - {name: A}", "env.A is there twice, in lines 2 and 3"),
+        ("- env:\n  - {name: A, valueFrom: b}", "the variable in line 2 has name, valueFrom"),
+        ("- image: a.b/c:1\n  Image: a.b/c:2", "line 2: image is there twice, first in line 1"),
         ("- {command: sleep 1h}", "command is a text: give a list of words"),
-        ("- &a [*a]", "correct its YAML"),
+        ("- &a [*a]", "undefined or recursive"),
     ],
 )
 def test_what_is_wrong_is_one_sentence(text, says):
@@ -90,6 +101,45 @@ def test_files_that_cannot_be_read(tmp_path):
     for name, says in (("none", "is no file here"), (".", "is no file here"), ("latin", "UTF-8"), ("large", "1 MB")):
         with pytest.raises(ServicesFileError, match=says):
             read(str(tmp_path / name), str)
+
+
+def test_merge_keys_documents_and_letter_case():
+    text = f"- &web {{Image: {NGINX}, REPLICAS: 4, env: &env {{Path: a, PATH: b}}}}\n"
+    text += "---\n- <<: *web\n  env: {<<: *env, PATH: c}"
+    assert kinds(text) == [Kind(NGINX, 4, {"Path": "a", "PATH": "b"}), Kind(NGINX, 4, {"Path": "a", "PATH": "c"})]
+
+
+MANIFESTS = f"""\
+apiVersion: warren.io/v1
+kind: Service
+metadata: {{name: web, labels: {{tier: front}}}}
+spec: {{image: "{NGINX}", replicas: 4, mode: replicated, env: {{A: 1}}, healthCheck: {{type: tcp}}}}
+---
+kind: Secret
+spec: {{data: hunter2}}
+---
+kind: service
+spec: {{image: "{PAUSE}", mode: global, command: [/pause], env: [{{name: B, value: 010}}], healthCheck: {{}}}}
+"""
+
+
+def test_manifests_are_read_with_the_defaults_of_warren_apply():
+    assert kinds(MANIFESTS) == [Kind(NGINX, 4, {"A": "1"}), Kind(PAUSE, 1, {"B": "010"}, ["/pause"])]
+
+
+def test_what_manifests_have_besides_is_named():
+    (warning,) = unused(MANIFESTS, "mine.yml", 2)
+    assert warning.endswith(
+        "metadata.labels (line 1), spec.healthCheck (lines 1, 9), kind 'Secret' (line 6), spec.mode (line 9)."
+    )
+
+
+def test_kinds_without_a_service_and_overridden_settings_are_named():
+    text = "- {replicas: 1, weight: 3}\n- {replicas: 2}"
+    assert unused(text, "mine.yml", 4, ["image"]) == []
+    idle, overridden = unused(text, "mine.yml", 1, ["replicas"])
+    assert idle.endswith("1 of 2 kinds get none of the 1 services (line 2): run with -e services=4 or more.")
+    assert overridden.endswith("warren_load_replicas has no effect.")
 
 
 def test_kinds_take_turns():

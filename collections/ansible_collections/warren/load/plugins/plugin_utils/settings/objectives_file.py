@@ -1,0 +1,84 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A user's changes to the objectives, from their own file or from a scenario. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import json
+import os
+import typing as t
+from collections.abc import Callable, Iterator
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError
+from ansible_collections.warren.load.plugins.module_utils.units import UNITS
+
+from . import user_yaml
+
+Row = dict[str, t.Any]
+LOWER_CASE = ("id", "direction", "each", "marks", "scenarios")  # keys whose values are lower-case words
+
+
+def load(path: str, decrypt: Callable[[str], str]) -> list[Row]:
+    """The rows of all documents of a file. Module judge checks what they say. Raises ObjectiveError."""
+    if not os.path.isfile(path):
+        raise ObjectiveError(
+            f"warren_load_objectives_file is {path}, which is no file: correct the path, or leave it out."
+        )
+    try:
+        documents = user_yaml.parse(user_yaml.read(path, decrypt), path)
+        return [row for document in documents or [None] for row in _rows(document, path)]
+    except user_yaml.YamlError as error:
+        raise ObjectiveError(f"warren_load_objectives_file {error}") from None
+
+
+def normalized(given: Row, path: str) -> Row:
+    """A row from user_yaml.parse as plain data, in the judge's letter case, with its origin. Raises YamlError."""
+    _lower_keys(given)
+    row = {**given, "origin": f"{path}, line {user_yaml.line_of(given)}"}
+    for key, value in given.items():
+        if key in LOWER_CASE:
+            row[key] = [_lower(word) for word in value] if isinstance(value, list) else _lower(value)
+        elif key == "unit":
+            row[key] = user_yaml.keyword(value, UNITS)
+    return dict(json.loads(json.dumps(row)))
+
+
+def unused(changes: list[Row], merged: list[Row], scale: str, scenario: str) -> Iterator[str]:
+    """A warning for each change, or part of one, that this run does not judge by. ``merged``: all rows after them."""
+    rows = {row["id"]: row for row in merged}
+    for change in changes:
+        row, scales = rows[change["id"]], change.get("scales")
+        if not change.keys() - {"id", "origin", "disabled", "scenarios"}:
+            continue
+        if row.get("disabled"):
+            problem = "is disabled, so its other keys have no effect"
+        elif isinstance(only := row.get("scenarios"), list) and only and scenario not in only:
+            problem = (
+                f"has no effect: it is judged in {', '.join(map(str, only))}, and this run is judged as {scenario}"
+            )
+        elif isinstance(scales, dict) and (others := [name for name in scales if name != scale]):
+            problem = f"has limits for scale {', '.join(others)}, which have no effect: this run has scale {scale}"
+        else:
+            continue
+        yield untrusted.line(f"{change['origin']}: Objective '{row['id']}' {problem}.")
+
+
+def _rows(document: t.Any, path: str) -> Iterator[Row]:
+    for position, item in enumerate(document if isinstance(document, list) else [None]):
+        if not isinstance(item, dict):
+            place = f"{path}, line {user_yaml.line_of(document, position)}"
+            raise user_yaml.YamlError(f"{place}: this is not a list of objectives: write '- id: ...' for each.")
+        yield normalized(item, path)
+
+
+def _lower(value: t.Any) -> t.Any:
+    return value.lower() if isinstance(value, str) else value
+
+
+def _lower_keys(value: t.Any) -> None:
+    if isinstance(value, dict):
+        user_yaml.match_keys(value, [key.lower() for key in value])
+        for one in value.values():
+            _lower_keys(one)
