@@ -193,7 +193,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils.faults import fault_kinds, watchdog
-from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import Ask, FaultError
+from ansible_collections.warren.load.plugins.module_utils.faults.kind import Ask, FaultError
 from ansible_collections.warren.load.plugins.module_utils.node import identity, state_folder
 
 ARGUMENTS: dict[str, t.Any] = {

@@ -39,7 +39,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
 )
 
 from . import fault_kinds
-from .fault_kinds import Ask, FaultError, Kind
+from .kind import Ask, FaultError, Kind
 
 APPLIED = "Applied"
 FAILED = "Failed: "

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import os
 import subprocess
+from collections.abc import Sequence
 
 PATIENCE = 5.0  # seconds for a command to say what it knows
 
@@ -21,6 +22,12 @@ def output(argv: list[str], patience: float = PATIENCE) -> str:
 
 def answer(argv: list[str], patience: float = PATIENCE) -> str | None:
     """As output(), but None if the command fails or times out: "" means that it succeeded and printed nothing."""
+    printed, error = run(argv, patience)
+    return printed if error is None else None
+
+
+def run(argv: Sequence[str], timeout: float) -> tuple[str, str | None]:
+    """What a command prints and None, or "" and why it failed."""
     try:
         # The sampler runs without Ansible, and AnsibleModule.run_command would wait for ever.
         done = subprocess.run(  # pylint: disable=ansible-bad-function
@@ -30,9 +37,14 @@ def answer(argv: list[str], patience: float = PATIENCE) -> str | None:
             text=True,
             errors="replace",
             check=False,
-            timeout=patience,
+            timeout=timeout,
             env=dict(os.environ, LC_ALL="C", TZ="UTC0"),  # start times from ps are compared as text
         )
-    except (OSError, subprocess.TimeoutExpired):
-        return None
-    return done.stdout if done.returncode == 0 else None
+    except FileNotFoundError:
+        return "", f"there is no program {argv[0]}"
+    except (OSError, subprocess.TimeoutExpired) as error:
+        return "", str(error)
+    if done.returncode == 0:
+        return done.stdout, None
+    said = [line.rstrip(".") for line in done.stderr.strip().splitlines()]
+    return "", "; ".join(said) or f"{argv[0]} ended with exit code {done.returncode}"

@@ -17,7 +17,10 @@ import time
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.faults import fault_kinds, watchdog
-from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import Ask, FaultError
+from ansible_collections.warren.load.plugins.module_utils.faults import host as host_faults
+from ansible_collections.warren.load.plugins.module_utils.faults import network as network_faults
+from ansible_collections.warren.load.plugins.module_utils.faults import process as process_faults
+from ansible_collections.warren.load.plugins.module_utils.faults.kind import Ask, FaultError
 from ansible_collections.warren.load.plugins.module_utils.node import commands, process_table, supervision
 
 PYTHON = sys.executable
@@ -47,8 +50,9 @@ except OSError as error:
 """
 CUT = """
 import json, sys
-from ansible_collections.warren.load.plugins.module_utils.node import fault_kinds
-kind, ask = fault_kinds.Cut(), fault_kinds.Ask("cut", "manager-1", addresses=["10.99.0.1:7946"])
+from ansible_collections.warren.load.plugins.module_utils.faults.kind import Ask
+from ansible_collections.warren.load.plugins.module_utils.faults.network import Cut
+kind, ask = Cut(), Ask("cut", "manager-1", addresses=["10.99.0.1:7946"])
 verb = sys.argv[1]
 if verb == "refuse":
     sys.exit(print(kind.refusal(ask)))
@@ -138,11 +142,11 @@ def test_a_host_is_cut_off_on_warrens_ports_alone_and_reached_again(two_hosts):
     assert two_hosts(0, PYTHON, "-c", CUT, "undo") == "manager-1 reaches the others again"
     assert asked(two_hosts, 1, "10.99.0.1", 7946) == "ping"
     assert two_hosts(0, PYTHON, "-c", CUT, "undo") == "manager-1 was not cut off any more"
-    assert str(fault_kinds.RULE) not in two_hosts(0, "ip", "rule", "show")
+    assert str(network_faults.RULE) not in two_hosts(0, "ip", "rule", "show")
 
 
 def test_a_rule_of_others_that_has_the_preference_of_the_trial_stays(two_hosts):
-    theirs = str(fault_kinds.RULE + 1)
+    theirs = str(network_faults.RULE + 1)
     two_hosts(0, "ip", "rule", "add", "pref", theirs, "to", "10.98.0.0/24", "blackhole")
     assert two_hosts(0, PYTHON, "-c", CUT, "refuse") == "None"
     assert [line for line in two_hosts(0, "ip", "rule", "show").splitlines() if line.startswith(theirs)] == [
@@ -185,11 +189,11 @@ def test_packet_loss_says_what_it_lacks(monkeypatch):
     assert refusal("packet_loss", loss=0).startswith("loss is 0: ")
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setattr(shutil, "which", lambda name: f"/sbin/{name}")
-    monkeypatch.setattr(fault_kinds, "_run", lambda *words: "Error: Specified qdisc kind is unknown")
+    monkeypatch.setattr(network_faults, "_run", lambda *words: "Error: Specified qdisc kind is unknown")
     assert "which this one lacks (Error: Specified qdisc kind is unknown): load module sch_netem" in refusal(
         "packet_loss", loss=5
     )
-    monkeypatch.setattr(fault_kinds, "_run", lambda *words: None)
+    monkeypatch.setattr(network_faults, "_run", lambda *words: None)
     monkeypatch.setattr(commands, "output", lambda words: "qdisc netem 8001: root limit 1000 delay 1ms")
     assert refusal("packet_loss", loss=5, interface="eth0").startswith(
         "Fault packet_loss would replace what shapes eth0 already (netem)"
@@ -201,7 +205,7 @@ def test_packet_loss_says_what_it_lacks(monkeypatch):
 def test_packet_loss_is_told_to_tc_and_taken_back(program, tmp_path):
     record = f'echo "$*" >> {tmp_path}/ran'
     program("tc", f"case $2 in show) echo qdisc netem 8001: root loss 2.5%;; *) {record};; esac")
-    kind = fault_kinds.PacketLoss()
+    kind = network_faults.PacketLoss()
     plan = kind.prepare(Ask("packet_loss", "worker-1", interface="lo", loss=2.5))
     kind.apply(plan)
     assert kind.undo(plan) == "worker-1 loses no packets any more"
@@ -215,7 +219,7 @@ def test_packet_loss_is_told_to_tc_and_taken_back(program, tmp_path):
 
 def test_packet_loss_of_a_host_that_cannot_be_asked_is_not_undone(program):
     program("tc", "echo Cannot open netlink socket >&2; exit 1")
-    kind = fault_kinds.PacketLoss()
+    kind = network_faults.PacketLoss()
     with pytest.raises(FaultError, match=r"^Whether worker-1 still loses packets .* \(Cannot open netlink socket\)"):
         kind.undo({"name": "worker-1", "interface": "lo", "loss": 5})
     # With the interface went what was done to it.
@@ -223,7 +227,7 @@ def test_packet_loss_of_a_host_that_cannot_be_asked_is_not_undone(program):
     assert kind.undo(plan) == "worker-1 lost no packets any more"
 
 
-PLAN = {"name": "manager-1", "ports": [7946], "preference": fault_kinds.RULE}
+PLAN = {"name": "manager-1", "ports": [7946], "preference": network_faults.RULE}
 SHOWN = {"-4": '"-4 rule show"|"rule show"', "-6": '"-6 rule show"'}
 NO_SUCH_RULE = "echo RTNETLINK answers: No such file or directory >&2; exit 2"
 
@@ -232,7 +236,7 @@ NO_SUCH_RULE = "echo RTNETLINK answers: No such file or directory >&2; exit 2"
 def test_a_cut_of_a_host_that_cannot_be_asked_is_not_undone(family, program, monkeypatch):
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     program("ip", f'case "$*" in *del*) {NO_SUCH_RULE};; {SHOWN[family]}) echo Killed >&2; exit 1;; esac')
-    kind = fault_kinds.Cut()
+    kind = network_faults.Cut()
     sentence = f"The host does not show its routing rules (ip {family} rule show: Killed)"
     with pytest.raises(FaultError, match=f"^{re.escape(sentence)}"):
         kind.undo(PLAN)
@@ -243,7 +247,7 @@ def test_a_cut_of_a_host_that_cannot_be_asked_is_not_undone(family, program, mon
 def test_rules_that_stay_are_noticed(family, program):
     program("ip", f'case "$*" in *del*) {NO_SUCH_RULE};; {SHOWN[family]}) echo "1913: from all blackhole";; esac')
     with pytest.raises(FaultError, match=f"^manager-1 is still cut off: .* ip {family} rule del pref 1913"):
-        fault_kinds.Cut().undo(PLAN)
+        network_faults.Cut().undo(PLAN)
 
 
 def test_a_kernel_without_ipv6_can_be_cut_off(program, monkeypatch, tmp_path):
@@ -257,7 +261,7 @@ def test_a_kernel_without_ipv6_can_be_cut_off(program, monkeypatch, tmp_path):
         "*": f'echo "$*" >> {tmp_path}/ran',
     }
     program("ip", f'case "$*" in {" ".join(f"{words}) {what};;" for words, what in cases.items())} esac')
-    kind, ask = fault_kinds.Cut(), Ask("cut", "manager-1", addresses=["10.0.0.1:7946"])
+    kind, ask = network_faults.Cut(), Ask("cut", "manager-1", addresses=["10.0.0.1:7946"])
     assert kind.refusal(ask) is None
     kind.apply(kind.prepare(ask))
     assert len((tmp_path / "ran").read_text().splitlines()) == 3  # one to try, one for each side
@@ -267,7 +271,7 @@ def test_a_kernel_without_ipv6_can_be_cut_off(program, monkeypatch, tmp_path):
 def test_a_cut_of_half_a_host_is_an_error(program):
     program("ip", 'case "$*" in -6*) echo RTNETLINK answers: Operation not permitted >&2; exit 2;; esac')
     with pytest.raises(FaultError, match=r"^manager-1 could not be cut off: ip: .*Operation not permitted"):
-        fault_kinds.Cut().apply(PLAN)
+        network_faults.Cut().apply(PLAN)
 
 
 # --- the host ---------------------------------------------------------------------------------------------------------
@@ -277,18 +281,18 @@ def test_a_cut_of_half_a_host_is_an_error(program):
 def clock(monkeypatch):
     """A clock of this module's own, and how far it is off."""
     state = {"off": 0.0}
-    monkeypatch.setattr(fault_kinds, "_now", lambda: time.time() + state["off"])
-    monkeypatch.setattr(fault_kinds, "_difference", lambda: 1000.0 + state["off"])
+    monkeypatch.setattr(host_faults, "_now", lambda: time.time() + state["off"])
+    monkeypatch.setattr(host_faults, "_difference", lambda: 1000.0 + state["off"])
 
     def set_clock(seconds):
         state["off"] = seconds - time.time()
 
-    monkeypatch.setattr(fault_kinds, "_set_clock", set_clock)
+    monkeypatch.setattr(host_faults, "_set_clock", set_clock)
     return state
 
 
 def test_a_clock_goes_wrong_and_right_again(clock):
-    kind = fault_kinds.ClockStep()
+    kind = host_faults.ClockStep()
     plan = kind.prepare(Ask("clock_step", "worker-1", offset=-45.0))
     kind.apply(plan)
     assert clock["off"] == pytest.approx(-45, abs=0.1)
@@ -299,7 +303,7 @@ def test_a_clock_goes_wrong_and_right_again(clock):
 
 
 def test_a_clock_that_a_time_service_put_right_is_left_alone(clock):
-    kind = fault_kinds.ClockStep()
+    kind = host_faults.ClockStep()
     plan = kind.prepare(Ask("clock_step", "worker-1", offset=45.0))
     kind.apply(plan)
     clock["off"] = 0.4
@@ -309,7 +313,7 @@ def test_a_clock_that_a_time_service_put_right_is_left_alone(clock):
 
 def test_what_is_shared_with_other_hosts_is_refused(monkeypatch):
     monkeypatch.setattr(os, "geteuid", lambda: 0)
-    monkeypatch.setattr(fault_kinds, "_memory_free", lambda: 500)
+    monkeypatch.setattr(host_faults, "_memory_free", lambda: 500)
     assert refusal("clock_step", offset=5, shares_kernel=True).startswith("Fault clock_step needs a host with a clock")
     assert refusal("clock_step", offset=5, shares_kernel=True, anyway=True) is None
     assert refusal("memory_pressure", memory=5, shares_kernel=True, anyway=True) is None
@@ -321,10 +325,10 @@ def test_what_is_shared_with_other_hosts_is_refused(monkeypatch):
 
 
 def test_memory_that_is_not_there_is_a_sentence(monkeypatch):
-    monkeypatch.setattr(fault_kinds, "_memory_free", lambda: 500)
+    monkeypatch.setattr(host_faults, "_memory_free", lambda: 500)
     assert refusal("memory_pressure", memory=436) is None
     assert refusal("memory_pressure", memory=437).startswith("Fault memory_pressure of 437 MB leaves less than 64 MB")
-    monkeypatch.setattr(fault_kinds, "_memory_free", lambda: None)
+    monkeypatch.setattr(host_faults, "_memory_free", lambda: None)
     assert refusal("memory_pressure", memory=1).startswith("Fault memory_pressure needs Linux")
 
 
@@ -343,8 +347,8 @@ def slow(tmp_path, monkeypatch):
     (device / "vda1/dev").write_text("254:1\n")
     status = os.stat(tmp_path)
     (tmp_path / "block" / f"{os.major(status.st_dev)}:{os.minor(status.st_dev)}").symlink_to(device / "vda1")
-    monkeypatch.setattr(fault_kinds, "BLOCK_DEVICES", str(tmp_path / "block"))
-    monkeypatch.setattr(fault_kinds, "_control_group", lambda pid: str(group))
+    monkeypatch.setattr(host_faults, "BLOCK_DEVICES", str(tmp_path / "block"))
+    monkeypatch.setattr(host_faults, "_control_group", lambda pid: str(group))
     record = supervision.Record("worker-1", process.pid, process_table.start_time(process.pid), "", {})
     supervision._write_record(str(tmp_path / "pid.json"), record)
     yield group, {"pid_file": str(tmp_path / "pid.json"), "path": str(tmp_path)}
@@ -356,23 +360,23 @@ def test_the_control_group_of_a_process(tmp_path, monkeypatch):
     """Of version 2, as /proc names it; with version 1 alone there is none."""
     told = {"/proc/7/cgroup": "1:name=systemd:/x\n0::/system.slice/w.service\n", "/proc/8/cgroup": "4:memory:/x\n"}
     monkeypatch.setattr(process_table, "read_text", lambda path: told.get(path, ""))
-    monkeypatch.setattr(fault_kinds, "CGROUPS", str(tmp_path))
-    assert fault_kinds._control_group(7) is None
+    monkeypatch.setattr(host_faults, "CGROUPS", str(tmp_path))
+    assert host_faults._control_group(7) is None
     (tmp_path / "cgroup.controllers").write_text("io memory\n")
-    assert fault_kinds._control_group(7) == str(tmp_path / "system.slice/w.service")
-    assert fault_kinds._control_group(8) is None
-    assert fault_kinds._control_group(9) is None
+    assert host_faults._control_group(7) == str(tmp_path / "system.slice/w.service")
+    assert host_faults._control_group(8) is None
+    assert host_faults._control_group(9) is None
 
 
 def test_a_program_that_is_not_there_is_said():
-    assert fault_kinds._run("no-such-program-here") == "there is no program no-such-program-here"
-    assert fault_kinds._run("true") is None
+    assert network_faults._run("no-such-program-here") == "there is no program no-such-program-here"
+    assert network_faults._run("true") is None
 
 
 @pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
 def test_a_slow_disk_gets_the_limit_of_its_whole_disk_and_the_old_one_back(slow):
     group, options = slow
-    kind, ask = fault_kinds.SlowDisk(), Ask("slow_disk", "worker-1", bytes_per_second=100000, iops=20, **options)
+    kind, ask = host_faults.SlowDisk(), Ask("slow_disk", "worker-1", bytes_per_second=100000, iops=20, **options)
     (group / "io.max").write_text("254:0 rbps=max wbps=5 riops=max wiops=max\n")
     assert kind.refusal(ask) is None
     plan = kind.prepare(ask)
@@ -395,7 +399,7 @@ def test_a_disk_that_cannot_be_slowed_is_a_sentence(slow, monkeypatch, tmp_path)
     assert "knows no disk behind /proc" in refusal("slow_disk", **{**limited, "path": "/proc"})
     (group / "io.max").unlink()
     assert "in a control group with io.max" in refusal("slow_disk", **limited)
-    monkeypatch.setattr(fault_kinds, "_control_group", lambda pid: None)
+    monkeypatch.setattr(host_faults, "_control_group", lambda pid: None)
     assert "needs control groups of version 2" in refusal("slow_disk", **limited)
     assert refusal("slow_disk", iops=5, pid_file=str(tmp_path / "none")).startswith("No such process: ")
 
@@ -408,11 +412,11 @@ def test_only_the_very_process_is_signalled():
     process = subprocess.Popen([PYTHON, "-c", "import time; time.sleep(60)"])
     try:
         start = process_table.start_time(process.pid)
-        assert fault_kinds.send(process.pid, "1", signal.SIGKILL) is False
+        assert process_faults.send(process.pid, "1", signal.SIGKILL) is False
         assert process.poll() is None
-        assert fault_kinds.send(process.pid, start, signal.SIGKILL) is True
+        assert process_faults.send(process.pid, start, signal.SIGKILL) is True
         assert process.wait(10) == -9
-        assert fault_kinds.send(process.pid, start, signal.SIGKILL) is False
+        assert process_faults.send(process.pid, start, signal.SIGKILL) is False
     finally:
         process.kill()
         process.wait()

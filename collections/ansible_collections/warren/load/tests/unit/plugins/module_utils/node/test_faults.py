@@ -22,8 +22,9 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.faults import fault_kinds
+from ansible_collections.warren.load.plugins.module_utils.faults import process as process_faults
 from ansible_collections.warren.load.plugins.module_utils.faults import watchdog as faults
-from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import Ask, FaultError
+from ansible_collections.warren.load.plugins.module_utils.faults.kind import Ask, FaultError, Kind
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, standalone, supervision
 
 pytestmark = pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
@@ -49,7 +50,7 @@ def sleeper(tmp_path):
     supervision.stop(pid_file, 0.1)
 
 
-class Counted(fault_kinds.Kind):
+class Counted(Kind):
     """Does nothing, and knows how often; undoing it fails ``failures`` times."""
 
     def __init__(self, failures=0):
@@ -224,8 +225,8 @@ def test_it_is_undone_when_its_folder_is_removed(folder, sleeper):
 
 def test_it_outlives_the_task_that_armed_it(folder, sleeper):
     code = (
-        "import sys, time; from ansible_collections.warren.load.plugins.module_utils.node import fault_kinds, faults\n"
-        f"faults.arm({folder!r}, 'one', fault_kinds.Ask('pause', 'manager-1', pid_file={sleeper!r}), {RUN!r}, "
+        "import sys, time; from ansible_collections.warren.load.plugins.module_utils.faults import kind, watchdog\n"
+        f"watchdog.arm({folder!r}, 'one', kind.Ask('pause', 'manager-1', pid_file={sleeper!r}), {RUN!r}, "
         "seconds=1.5, lease=0)\nprint('armed', flush=True)\ntime.sleep(60)"
     )
     collections = str(Path(faults.__file__).parents[6])
@@ -341,7 +342,7 @@ def test_a_changed_pid_is_a_sentence_and_nobody_is_hit(folder, sleeper):
 
 
 def test_a_process_that_ends_before_the_fault_is_a_sentence(folder, sleeper, monkeypatch):
-    prepare = fault_kinds.Pause.prepare
+    prepare = process_faults.Pause.prepare
 
     def late(self, asked):
         plan = prepare(self, asked)
@@ -349,7 +350,7 @@ def test_a_process_that_ends_before_the_fault_is_a_sentence(folder, sleeper, mon
         until(lambda: process_table.start_time(plan["pid"]) is None)
         return plan
 
-    monkeypatch.setattr(fault_kinds.Pause, "prepare", late)
+    monkeypatch.setattr(process_faults.Pause, "prepare", late)
     with pytest.raises(FaultError, match=r"^No such process: manager-1 .* ended before the fault"):
         arm(folder, ask(sleeper))
     assert faults.read(f"{folder}/one").state == "failed"
@@ -389,7 +390,7 @@ def test_an_undo_that_fails_is_said_and_can_be_tried_again(folder, sleeper, monk
         raise PermissionError(1, "Operation not permitted")
 
     with monkeypatch.context() as patched:
-        patched.setattr(fault_kinds, "send", refuse)
+        patched.setattr(process_faults, "send", refuse)
         with pytest.raises(FaultError, match=r"^Fault pause of manager-1: Operation not permitted"):
             faults.undo(folder)
     assert faults.read(f"{folder}/one").going

@@ -1,0 +1,224 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Faults of a host: slow_disk, clock_step and memory_pressure.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on nodes.
+"""
+
+from __future__ import annotations
+
+import mmap
+import os
+import re
+import sys
+import time
+from typing import Any
+
+from ansible_collections.warren.load.plugins.module_utils.node import process_table
+
+from .kind import Ask, FaultError, Kind
+from .process import process_of
+
+CGROUPS = "/sys/fs/cgroup"
+BLOCK_DEVICES = "/sys/dev/block"
+ANYWAY = "set warren_load_fault_anyway to true to do it to the whole machine"
+MEMORY_LEFT = 64  # MB that memory pressure leaves to the host
+SLICE = 16 << 20  # bytes taken at a time, so that the undo never waits for all of them
+PAGE = mmap.PAGESIZE
+
+
+class SlowDisk(Kind):
+    """A process may read and write only so much of the disk of its data (io.max of its control group)."""
+
+    def refusal(self, ask: Ask) -> str | None:
+        if ask.bytes_per_second <= 0 and ask.iops <= 0:
+            return "Fault slow_disk needs a limit: set warren_load_fault_disk_rate or warren_load_fault_disk_iops."
+        try:
+            record = process_of(ask)
+        except FaultError as error:
+            return str(error)
+        group = _control_group(record.pid)
+        if group is None:
+            return (
+                "Fault slow_disk needs control groups of version 2 on the host, which has none: boot it with "
+                "systemd.unified_cgroup_hierarchy=1, or set warren_load_fault to pause."
+            )
+        if not os.path.exists(os.path.join(group, "io.max")):
+            return (
+                f"Fault slow_disk needs {ask.name} in a control group with io.max, which {group} lacks: run it where "
+                "systemd runs the host, with IOAccounting, or set warren_load_fault to pause."
+            )
+        if not os.access(os.path.join(group, "io.max"), os.W_OK):
+            return "Fault slow_disk needs root on the host: set ansible_become to true."
+        others = _others(group, record.pid)
+        if others:
+            return (
+                f"Fault slow_disk would also slow process {others[0]}, which shares the control group of {ask.name}: "
+                "run it as a unit of systemd's, or set warren_load_fault to pause."
+            )
+        if _disk(ask.path) is None:
+            return (
+                f"Fault slow_disk knows no disk behind {ask.path or 'no path'} (a file system in memory, or an "
+                "overlay): put the data on a disk (warren_load_data_dir), or set warren_load_fault to pause."
+            )
+        return None
+
+    def prepare(self, ask: Ask) -> dict[str, Any]:
+        group, disk = _control_group(process_of(ask).pid), _disk(ask.path)
+        if group is None or disk is None:
+            raise FaultError(str(self.refusal(ask)))
+        path = os.path.join(group, "io.max")
+        before = next((line for line in process_table.read_text(path).splitlines() if line.startswith(disk + " ")), "")
+        limits = {
+            "rbps": ask.bytes_per_second,
+            "wbps": ask.bytes_per_second,
+            "riops": ask.iops,
+            "wiops": ask.iops,
+        }
+        during = " ".join(f"{name}={limit}" for name, limit in limits.items() if limit > 0)
+        unlimited = f"{disk} rbps=max wbps=max riops=max wiops=max"
+        return {"name": ask.name, "file": path, "during": f"{disk} {during}", "before": before or unlimited}
+
+    def apply(self, plan: dict[str, Any]) -> None:
+        _write(plan["file"], plan["during"])
+
+    def undo(self, plan: dict[str, Any]) -> str:
+        if not os.path.exists(plan["file"]):
+            return f"the control group of {plan['name']} is gone"
+        _write(plan["file"], plan["before"])
+        return f"the disk of {plan['name']} is as fast as before"
+
+
+class ClockStep(Kind):
+    """The host's clock goes wrong at once, by some seconds."""
+
+    def refusal(self, ask: Ask) -> str | None:
+        if ask.offset == 0:
+            return "offset is 0: say by how many seconds the clock is to be wrong (warren_load_fault_offset)."
+        if ask.shares_kernel and not ask.anyway:
+            return (
+                f"Fault clock_step needs a host with a clock of its own: {ask.name} shares its with this machine; take "
+                f"virtual machines, such as inventory lima, or {ANYWAY}."
+            )
+        if not sys.platform.startswith("linux") or os.geteuid() != 0:
+            return "Fault clock_step needs Linux and root on the host: set ansible_become to true."
+        return None
+
+    def prepare(self, ask: Ask) -> dict[str, Any]:
+        return {"name": ask.name, "offset": ask.offset, "difference": _difference()}
+
+    def apply(self, plan: dict[str, Any]) -> None:
+        _set_clock(_now() + plan["offset"])
+
+    def undo(self, plan: dict[str, Any]) -> str:
+        wrong = _difference() - plan["difference"]
+        # A time service may have put it right before us: the nearer of the two is what it is.
+        if abs(wrong - plan["offset"]) >= abs(wrong):
+            return f"the clock of {plan['name']} was right already"
+        _set_clock(_now() - plan["offset"])
+        return f"the clock of {plan['name']} is right again"
+
+
+class MemoryPressure(Kind):
+    """Somebody takes so much memory; who applies it holds it, and gives it back in any case by ending."""
+
+    held = True
+
+    def __init__(self) -> None:
+        self._taken: list[mmap.mmap] = []
+
+    def refusal(self, ask: Ask) -> str | None:
+        if ask.memory <= 0:
+            return f"memory is {ask.memory}: say how many MB are to be taken (warren_load_fault_memory)."
+        if ask.shares_kernel and not ask.anyway:
+            return (
+                f"Fault memory_pressure needs a host with memory of its own: {ask.name} shares its with this machine; "
+                f"take virtual machines, such as inventory lima, or {ANYWAY}."
+            )
+        free = _memory_free()
+        if free is None:
+            return "Fault memory_pressure needs Linux on the host: set warren_load_fault to pause."
+        if ask.memory > free - MEMORY_LEFT:
+            return (
+                f"Fault memory_pressure of {ask.memory} MB leaves less than {MEMORY_LEFT} MB of the {free} MB that are "
+                "free: set warren_load_fault_memory to less."
+            )
+        return None
+
+    def prepare(self, ask: Ask) -> dict[str, Any]:
+        return {"name": ask.name, "memory": ask.memory}
+
+    def apply(self, plan: dict[str, Any]) -> None:
+        try:
+            with open("/proc/self/oom_score_adj", "w", encoding="ascii") as stream:
+                stream.write("1000")  # if somebody must go, it is us
+        except OSError:
+            pass
+        left = plan["memory"] << 20
+        while left > 0:
+            part = mmap.mmap(-1, min(SLICE, left))
+            for offset in range(0, len(part), PAGE):
+                part[offset] = 1  # a page that nobody wrote takes no memory
+            self._taken.append(part)
+            left -= len(part)
+
+    def undo(self, plan: dict[str, Any]) -> str:
+        while self._taken:
+            self._taken.pop().close()
+        return f"the memory of {plan['name']} is free again"
+
+
+def _memory_free() -> int | None:
+    found = re.search(r"^MemAvailable:\s+(\d+) kB", process_table.read_text("/proc/meminfo"), re.MULTILINE)
+    return int(found.group(1)) // 1024 if found else None
+
+
+def _now() -> float:
+    return time.time()
+
+
+def _difference() -> float:
+    """The clock, seen from one that nobody sets."""
+    return time.time() - time.monotonic()
+
+
+def _set_clock(seconds: float) -> None:
+    time.clock_settime(time.CLOCK_REALTIME, seconds)
+
+
+def _control_group(pid: int) -> str | None:
+    """The folder of the process's control group of version 2."""
+    found = re.search(r"^0::(/.*)$", process_table.read_text(f"/proc/{pid}/cgroup"), re.MULTILINE)
+    if found is None or not os.path.exists(os.path.join(CGROUPS, "cgroup.controllers")):
+        return None
+    return os.path.join(CGROUPS, found.group(1).strip("/"))
+
+
+def _others(group: str, pid: int) -> list[int]:
+    """Processes of the group that are neither the one nor come from it."""
+    below = process_table.children()
+    own, found = set(), [pid]
+    while found:
+        own.add(found[-1])
+        found.extend(below.get(found.pop(), []))
+    listed = process_table.read_text(os.path.join(group, "cgroup.procs")).split()
+    return [int(each) for each in listed if int(each) not in own]
+
+
+def _disk(path: str) -> str | None:
+    """The disk, as MAJOR:MINOR, that holds the path; None where none does."""
+    try:
+        device = os.stat(path).st_dev
+    except OSError:
+        return None
+    number = f"{os.major(device)}:{os.minor(device)}"
+    folder = os.path.realpath(os.path.join(BLOCK_DEVICES, number))
+    if os.path.exists(os.path.join(folder, "partition")):
+        folder = os.path.dirname(folder)
+    return process_table.read_text(os.path.join(folder, "dev")).strip() or None
+
+
+def _write(path: str, text: str) -> None:
+    with open(path, "w", encoding="ascii") as stream:
+        stream.write(text)
