@@ -12,6 +12,7 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node.state_folder import OF_ROOT
+from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.settings import former_state
 
@@ -58,7 +59,7 @@ class ActionModule(ControllerAction):
     def _ask(self) -> dict[str, t.Any]:
         """Run COMMAND. A slow host may need longer for its first sudo than Ansible waits, so it gets several tries."""
         # As modules are sent: sudo may ask for a terminal, which they have only without pipelining.
-        piped = self._is_pipelining_enabled("new")
+        piped = ansible_compat.pipelines(self)
         command, data = ("/bin/sh", COMMAND.encode()) if piped else (COMMAND, None)
         tries = 0
         while True:

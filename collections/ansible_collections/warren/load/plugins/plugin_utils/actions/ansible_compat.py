@@ -45,6 +45,11 @@ def module_result(action: ActionBase, output: str, decoded: dict[str, t.Any]) ->
         return {key: value for key, value in decoded.items() if not key.startswith("_ansible")}
 
 
+def pipelines(action: ActionBase) -> bool:
+    """Whether the action's modules are sent through standard input."""
+    return action._is_pipelining_enabled("new")
+
+
 def raw_host_vars(hostvars: t.Any, host: str) -> tuple[t.Any, t.Callable[[t.Any], t.Any]]:
     """A host's untemplated variables, and a function that templates a value. ``hostvars[host]`` would run lookups."""
     if not isinstance(hostvars, HostVars):

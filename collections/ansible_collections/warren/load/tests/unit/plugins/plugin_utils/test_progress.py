@@ -126,13 +126,20 @@ class Action(ProgressAction):
         quote = type("Shell", (), {"quote": staticmethod(shlex.quote), "set_option": lambda *_option: None})()
         self._connection = type("Connection", (), {"_shell": quote})()
         self._task = type(
-            "Task", (), {"check_mode": check, "args": args or {"work_dir": "/w", "deadline": "10"}, "async_val": 0}
+            "Task",
+            (),
+            {
+                "action": "warren.load.create",
+                "check_mode": check,
+                "args": args or {"work_dir": "/w", "deadline": "10"},
+                "async_val": 0,
+            },
         )()
         self.polls = list(polls)
         self.commands = []
         self.limits = []
 
-    def _execute_module(self, task_vars=None, wrap_async=False):
+    def _execute_module(self, module_name=None, module_args=None, task_vars=None, wrap_async=False):
         if wrap_async:
             self.limits.append(self._task.async_val)
             return {"ansible_job_id": "j1.2", "results_file": "/jobs/j1.2", "started": True, "finished": False}

@@ -1,0 +1,95 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Only ansible_compat.py uses Ansible's private API, and nothing patches Ansible."""
+
+from __future__ import annotations
+
+import ast
+import functools
+import re
+from pathlib import Path
+
+import ansible
+import pytest
+
+COLLECTION = Path(__file__).resolve().parents[4]
+# What Ansible's developer guide and its own plugins offer to plugins.
+PUBLIC = re.compile(
+    r"ansible\.(constants|context|errors|module_utils|plugins|release|template|utils\.(color|display))(\.|$)"
+)
+PROTECTED = {
+    *("_task", "_templar", "_loader", "_connection", "_shell", "_display", "_play_context", "_connect"),
+    *("_execute_module", "_low_level_execute_command", "_remote_expand_user", "_make_tmp_path", "_remove_tmp_path"),
+    *("_transfer_file", "_fixup_perms2", "_find_needle", "_read_config_data", "_set_composite_vars"),
+    *("_add_host_to_composed_groups", "_add_host_to_keyed_groups", "_dump_results", "_handle_warnings_and_exception"),
+    *("_cache", "_compose", "_connected"),
+}
+PYTHON = {"_replace", "_asdict", "_fields", "_exit"}
+
+
+@functools.cache
+def private_names_of_ansible():
+    text = "".join(file.read_text(encoding="utf-8") for file in Path(ansible.__file__).parent.rglob("*.py"))
+    return set(re.findall(r"(?:def |\.)(_[A-Za-z]\w*)", text)) - PROTECTED - PYTHON
+
+
+@functools.cache
+def private_methods_of_base_classes():
+    files = Path(ansible.__file__).parent.glob("plugins/*/__init__.py")
+    text = "".join(file.read_text(encoding="utf-8") for file in files)
+    return set(re.findall(r"    def (_[a-z]\w*)", text)) - PROTECTED
+
+
+def violations(source):
+    nodes = list(ast.walk(ast.parse(source)))
+    imports = {
+        alias.asname or alias.name: f"{node.module}.{alias.name}" if isinstance(node, ast.ImportFrom) else alias.name
+        for node in nodes
+        if isinstance(node, ast.Import | ast.ImportFrom)
+        for alias in node.names
+    }
+    imports = {name: path for name, path in imports.items() if path.startswith("ansible.")}
+    found = [path for path in imports.values() if re.search(r"\._[a-z]", path) or not PUBLIC.match(path)]
+    attributes = [node for node in nodes if isinstance(node, ast.Attribute)]
+    defined = {node.name for node in nodes if isinstance(node, ast.FunctionDef)}
+    on_self = {node.attr for node in attributes if ast.unparse(node.value) == "self"}
+    used = {node.attr for node in attributes if ast.unparse(node.value) != "self"}
+    for node in nodes:
+        if isinstance(node, ast.Call) and ast.unparse(node.func) in ("getattr", "setattr", "hasattr"):
+            used.add(getattr(node.args[1], "value", ""))
+    found += (used - defined - on_self) & private_names_of_ansible()
+    if imports:
+        found += (defined | on_self) & private_methods_of_base_classes()
+    for node in attributes:
+        owner = ast.unparse(node.value)
+        if isinstance(node.ctx, ast.Store) and (owner.split(".")[0] in imports or owner.endswith("._display")):
+            found.append(ast.unparse(node))
+    return sorted(found)
+
+
+def test_no_other_file_uses_private_names():
+    files = [*COLLECTION.glob("plugins/**/*.py"), *COLLECTION.parents[3].glob("plugins/**/*.py")]
+    found = {str(file): violations(file.read_text(encoding="utf-8")) for file in files}
+    assert found.pop(str(COLLECTION / "plugins/plugin_utils/actions/ansible_compat.py"))
+    assert {file: names for file, names in found.items() if names} == {}
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        "from ansible._internal import _task",
+        "from ansible.module_utils import _internal",
+        "import ansible.executor.module_common",
+        "from ansible.utils.vars import load_extra_vars",
+        "task._uuid",
+        "from ansible.plugins.action import ActionBase\nself._parse_returned_data()",
+        "getattr(playbook, '_file_name')",
+        "self._display.display = print",
+        "from ansible.plugins.action import ActionBase\nActionBase.run = print",
+        "from ansible.plugins.action import ActionBase\nclass A(ActionBase):\n def _configure_module(self): pass",
+    ],
+)
+def test_private_use_is_found(source):
+    assert violations(source)
