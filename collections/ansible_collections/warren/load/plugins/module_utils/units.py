@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import math
 import re
+from collections.abc import Sequence
 
 # unit -> (dimension, factor to the dimension's base). A MB is 1024 KB, as in `ps` and in Warren's own load test.
 _UNITS: dict[str, tuple[str, float]] = {
@@ -95,6 +96,16 @@ def singular(things: str) -> str:
     return things.removesuffix("es" if things.endswith("sses") else "s")
 
 
+def some(names: Sequence[str], most: int = 5, separator: str = ", ") -> str:
+    """``a, b and 3 more``: the first ``most`` names, and how many are left out."""
+    return separator.join(names[:most]) + (f" and {len(names) - most} more" if len(names) > most else "")
+
+
+def all_of(names: Sequence[str]) -> str:
+    """``a, b and c``."""
+    return names[0] if len(names) == 1 else f"{', '.join(names[:-1])} and {names[-1]}"
+
+
 def many(count: int, thing: str, things: str = "") -> str:
     """``1 service``, ``2 services``; ``things`` is the plural where it has more than an s."""
     return f"{count} {thing if count == 1 else things or f'{thing}s'}"
@@ -107,19 +118,30 @@ def clock(seconds: float) -> str:
     return f"{hours}:{minutes:02d}:{whole % 60:02d}" if hours else f"{minutes}:{whole % 60:02d}"
 
 
-_DURATION = re.compile(r"(?:(\d+)d)?(?:(\d+)h)?(?:(\d+)m(?:in)?)?(?:(\d+)s)?")
-_SECONDS = (86400, 3600, 60, 1)
+_TIME_UNITS = (
+    ("d(?:ays?)?", 86400),
+    ("h(?:ours?|rs?)?", 3600),
+    ("m(?:in(?:ute)?s?)?", 60),
+    ("s(?:ec(?:ond)?s?)?", 1),
+    ("ms", 0.001),
+)
+_DURATION = re.compile("".join(rf"(?:(\d+(?:\.\d+)?|\.\d+) *{unit} *)?" for unit, _seconds in _TIME_UNITS))
 _CLOCK = re.compile(r"(?:(\d+):)?(\d+):([0-5]\d)")  # YAML reads 1:30 in a file as 90 as well
 
 
-def duration_seconds(text: str) -> float:
-    """Seconds from text such as 90, 15m, 1h30m or 1:30. NaN if it is not a duration."""
-    text = text.replace(" ", "")
-    clock, units = _CLOCK.fullmatch(text), _DURATION.fullmatch(text)
-    parts = ("0", *clock.groups()) if clock else units.groups() if units and text else ()
+def duration_seconds(text: str, bare: float = 1) -> float:
+    """Seconds from text such as 90, 15m, 1h30m, 1.5h, 500ms or 1:30. NaN if it is not a duration.
+
+    A number without a unit counts in units of ``bare`` seconds.
+    """
+    text = text.strip().lower()
+    unsigned = text[1:] if text[:1] in ("+", "-") else text
+    clock, units = _CLOCK.fullmatch(unsigned), _DURATION.fullmatch(unsigned)
+    parts = ("0", *clock.groups()) if clock else units.groups() if units and unsigned else ()
     try:
         if not parts:
-            return float(text)
-        return math.fsum(float(part or 0) * unit for part, unit in zip(parts, _SECONDS))
+            return float(text) * bare
+        total = math.fsum(float(part or 0) * seconds for part, (_unit, seconds) in zip(parts, _TIME_UNITS))
     except (ValueError, OverflowError):
         return math.nan
+    return -total if text[0] == "-" else total

@@ -16,6 +16,8 @@ import dataclasses
 import math
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.units import many, some
+
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
@@ -151,11 +153,9 @@ def sentences(found: WriteAudit) -> list[str]:
         if names:
             one = len(names) == 1
             clause = text.format(is_="is" if one else "are", was="was" if one else "were")
-            more = f" and {len(names) - 3} more" if len(names) > 3 else ""
             verb = "were" if clause.startswith(("acknowledged", "refused")) else "are"
             verb = {"were": "was", "are": "is"}[verb] if one else verb
-            subject = "service" if one else "services"
-            lines.append(f"{len(names)} {subject} {verb} {clause} ({what}): {', '.join(names[:3])}{more}.")
+            lines.append(f"{many(len(names), 'service')} {verb} {clause} ({what}): {some(names, 3)}.")
     return lines
 
 

@@ -57,6 +57,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import (
     number,
     quantity,
     singular,
+    some,
 )
 
 from . import per_step
@@ -480,9 +481,9 @@ def _judge_size(judgement: Judgement, others: list[Judgement]) -> None:
     missed = [entry["label"] for entry in others if entry["verdict"] == "fail" or entry["level"] in LEVELS[2:]]
     undecided = [entry["label"] for entry in others if entry["verdict"] in ("inconclusive", "invalid")]
     if missed:
-        note = f"the run did not hold at {size}: {_first_of(missed)}"
+        note = f"the run did not hold at {size}: {some(missed, 1)}"
     elif undecided:
-        note = f"that the run held at {size} is not proven: {_first_of(undecided)}"
+        note = f"that the run held at {size} is not proven: {some(undecided, 1)}"
     elif not any(entry["verdict"] == "pass" for entry in others):
         note = f"nothing else was judged at {size}"
     elif judgement["verdict"] == "fail":
@@ -490,10 +491,6 @@ def _judge_size(judgement: Judgement, others: list[Judgement]) -> None:
     else:
         return
     judgement.update(verdict="not judged", level=None, failing=False, note=note, advice=[])
-
-
-def _first_of(labels: list[str]) -> str:
-    return labels[0] + (f" and {len(labels) - 1} more" if len(labels) > 1 else "")
 
 
 def _measured(found: t.Any, row: Row) -> Measured | str:
@@ -583,9 +580,7 @@ def _summary(verdict: str, judgements: t.Sequence[Judgement], counts: dict[str, 
         return f"pass: {counts['pass']} of {total} objectives passed{rest}"
     if verdict == "not judged":
         return f"not judged: none of {total} objectives could be judged, so the run proves nothing"
-    shown = "; ".join(_failure(entry) for entry in worst[:3]) + (
-        f" and {len(worst) - 3} more" if len(worst) > 3 else ""
-    )
+    shown = some([_failure(entry) for entry in worst], 3, "; ")
     if verdict == "invalid":
         return f"invalid: something other than Warren may have made the difference: {shown}"
     if verdict == "inconclusive":

@@ -103,7 +103,7 @@ def by_ticks(spread: dict[str, Number], count: int) -> dict[str, Number]:
         if one["value"] is not None:
             excess = max(0.0, one["value"] - SCHEDULER_TICK)
             one |= {"low": excess, "high": excess + SCHEDULER_TICK, "effective": count}
-            one["coverage"] = f"{count} tick{'' if count == 1 else 's'} of {SCHEDULER_TICK:g} s"
+            one["coverage"] = f"{many(count, 'tick')} of {SCHEDULER_TICK:g} s"
     return spread
 
 

@@ -15,6 +15,7 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, SILENCING
+from ansible_collections.warren.load.plugins.module_utils.units import all_of
 
 from . import cluster_info
 from .recovery import LOAD_OVER
@@ -104,8 +105,8 @@ def _manager(found: Mapping[str, t.Any], options: Options) -> Choice:
     majority = len(voters) // 2 + 1
     if not alone and silent and left < majority:
         said = (
-            f"Fault {options.kind} of {_and(targets)} leaves {left} of {len(voters)} managers, and {majority} are the "
-            "least that can elect a leader"
+            f"Fault {options.kind} of {all_of(targets)} leaves {left} of {len(voters)} managers, and {majority} are "
+            "the least that can elect a leader"
         )
         if fatal:
             refusals.append(
@@ -116,12 +117,12 @@ def _manager(found: Mapping[str, t.Any], options: Options) -> Choice:
             notes.append(f"{said}: nothing is written until the fault is undone.")
     if fatal and found["dialect"] == Dialect.CONTAINERS.value:
         refusals.append(
-            f"{_and(targets)} cannot come back: from Warren v1.1 on no manager can join a cluster, and none starts on "
-            f"used data; take fault pause (warren_load_fault), or {ANYWAY}."
+            f"{all_of(targets)} cannot come back: from Warren v1.1 on no manager can join a cluster, and none starts "
+            f"on used data; take fault pause (warren_load_fault), or {ANYWAY}."
         )
     elif fatal and not alone:
         notes.append(
-            f"{_and(targets)} cannot start again on its data: it has to join again with an empty directory, and "
+            f"{all_of(targets)} cannot start again on its data: it has to join again with an empty directory, and "
             "its old entry stays a voter unless it keeps its name."
         )
     if options.role == "leader" and silent and found["workers_ready"]:
@@ -149,7 +150,7 @@ def _worker(found: Mapping[str, t.Any], options: Options) -> Choice:
     left = len(held) - len(targets)
     if options.kind in SILENCING and left < WORKERS_LEFT:
         refusals.append(
-            f"Not enough workers are left: fault {options.kind} of {_and(targets)} leaves {left} of {len(held)}, so "
+            f"Not enough workers are left: fault {options.kind} of {all_of(targets)} leaves {left} of {len(held)}, so "
             f"their containers can go nowhere; start more workers (workers), or {ANYWAY}."
         )
     if len(held) > 1 and held[targets[0]] == sum(held.values()) > 0:
@@ -200,12 +201,8 @@ def _under_load(folder: Path) -> None:
         )
 
 
-def _and(names: list[str]) -> str:
-    return names[0] if len(names) == 1 else f"{', '.join(names[:-1])} and {names[-1]}"
-
-
 def _more(options: Options) -> str:
-    return f" besides {_and(options.hit)}" if options.hit else ""
+    return f" besides {all_of(options.hit)}" if options.hit else ""
 
 
 def _followers(count: int) -> str:

@@ -16,7 +16,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.images import unfit
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
-from ansible_collections.warren.load.plugins.module_utils.units import clock
+from ansible_collections.warren.load.plugins.module_utils.units import clock, many, some
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
@@ -103,13 +103,13 @@ def nobody(details: str, hosts: list[dict[str, t.Any]]) -> str:
     away = [host["name"] for host in hosts if host.get("unreachable")]
     if away:
         return (
-            f"{said}, and Ansible cannot log in to {_list(away)} either: start the machine (a Lima VM: limactl start "
+            f"{said}, and Ansible cannot log in to {some(away)} either: start the machine (a Lima VM: limactl start "
             f"{away[0]}), or correct its ansible_host"
         )
     absent = [name for host in hosts for name in host.get("absent", {})]
     if absent:
         return (
-            f"{said}, and no manager process runs for {_list(absent)}: start it (warren cluster init, or playbook "
+            f"{said}, and no manager process runs for {some(absent)}: start it (warren cluster init, or playbook "
             "cluster-up with warren_load_binary; without a Warren at hand, it starts the sandbox)"
         )
     return f"{said}; start the cluster, or correct warren_load_endpoint or the managers' addresses in the inventory"
@@ -119,8 +119,8 @@ def leaderless(found: dict[str, t.Any], waited: float) -> str:
     """Why there is no leader, as a clause."""
     answer = [manager["name"] for manager in found["managers"] if manager["reachable"]]
     return (
-        f"no manager named one within {waited:g} s, and of its {_count(len(found['voters']), 'manager')} "
-        f"{_list(answer) or 'none'} answered"
+        f"no manager named one within {waited:g} s, and of its {many(len(found['voters']), 'manager')} "
+        f"{some(answer) or 'none'} answered"
     )
 
 
@@ -148,7 +148,7 @@ def _missing(ready: list[str], wanted: Wanted) -> str:
     missing = [name for name in wanted.worker_names if name not in ready]
     if not missing or len(missing) == len(wanted.worker_names):
         return ""
-    return f" ({_list(missing)} {'is' if len(missing) == 1 else 'are'} missing)"
+    return f" ({some(missing)} {'is' if len(missing) == 1 else 'are'} missing)"
 
 
 def _members(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
@@ -168,7 +168,7 @@ def _members(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
         elif not manager["reachable"] and not _is_voter(manager, found):
             yield (
                 f"Manager {manager['name']} ({manager['api_address']}) does not answer, and the cluster counts no such "
-                f"manager (it has {_list(found['voters'])}): start it and let it join, take it out of the inventory's "
+                f"manager (it has {some(found['voters'])}): start it and let it join, take it out of the inventory's "
                 "group managers, or set its warren_load_raft_address."
             )
 
@@ -177,7 +177,7 @@ def _services(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
     names = found["services_foreign"]
     if names and not wanted.allow_foreign:
         yield (
-            f"The cluster has {_count(len(names), 'service')} from outside load tests ({_list(names)}), which a load "
+            f"The cluster has {many(len(names), 'service')} from outside load tests ({some(names)}), which a load "
             "test would disturb: set warren_load_allow_foreign to run anyway."
         )
     real = [name for name in found["workers_ready"] if not _is_hollow(name, wanted)]
@@ -218,7 +218,7 @@ def _hosts(wanted: Wanted) -> Iterator[str]:
             limit, files = process["open_files_limit"], FILES + 2 * wanted.workers
             if limit is not None and limit < files:
                 yield (
-                    f"{process['name']} may have {limit} files open, and {_count(wanted.workers, 'worker')} need about "
+                    f"{process['name']} may have {limit} files open, and {many(wanted.workers, 'worker')} need about "
                     f"{files}: start it again with a higher limit (ulimit -n, or LimitNOFILE of its systemd unit)."
                 )
 
@@ -240,11 +240,11 @@ def _left_behind(found: dict[str, t.Any], own: str | None) -> Iterator[str]:
         services = sum(run["services"] for run in runs.values())
         containers = sum(run["containers"] for run in runs.values())
         yield (
-            f"Earlier runs left {_count(services, 'service')} and {_count(containers, 'container record')} "
+            f"Earlier runs left {many(services, 'service')} and {many(containers, 'container record')} "
             f"({', '.join(sorted(runs))}): cleanup.yml removes them."
         )
     if others := found["container_records"] - sum(run["containers"] for run in found["leftovers"].values()):
-        yield f"The cluster has {_count(others, 'container record')} from outside load tests. They are left alone."
+        yield f"The cluster has {many(others, 'container record')} from outside load tests. They are left alone."
 
 
 def _managers_seen(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
@@ -258,7 +258,7 @@ def _managers_seen(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
     ]
     if wanted.listed and outside:
         yield (
-            f"The cluster has {_count(len(outside), 'manager')} more than the inventory ({_list(outside)}), whose "
+            f"The cluster has {many(len(outside), 'manager')} more than the inventory ({some(outside)}), whose "
             "memory is not measured: put them into its group managers."
         )
     for manager in found["managers"]:
@@ -302,10 +302,10 @@ def _hosts_seen(wanted: Wanted) -> Iterator[str]:
                 programs.setdefault(process["program"]["sha256"], []).append(process["name"])
         free, needed = host["memory_available"], TARGET * max(len(managers), 1)
         if free is not None and free < needed:
-            what = f"{_count(len(managers), 'manager')} of the guide's {TARGET} MB" if managers else "sending the load"
+            what = f"{many(len(managers), 'manager')} of the guide's {TARGET} MB" if managers else "sending the load"
             yield f"{host['name']} has {free} MB of memory left, which is little for {what}: it may swap."
     if len(programs) > 1:
-        told = "; ".join(f"{_list(names)}: {digest[:12]}" for digest, names in programs.items())
+        told = "; ".join(f"{some(names)}: {digest[:12]}" for digest, names in programs.items())
         yield f"The managers run {len(programs)} different programs ({told})."
 
 
@@ -330,16 +330,6 @@ def _is_voter(manager: dict[str, t.Any], found: dict[str, t.Any]) -> bool:
 def _is_hollow(name: str, wanted: Wanted) -> bool:
     prefix = wanted.hollow_prefix
     return bool(prefix) and name.startswith(prefix) and name[len(prefix) :].isdigit()
-
-
-def _list(names: list[str]) -> str:
-    """At most NAMED names, and how many there are besides."""
-    more = f" and {len(names) - NAMED} more" if len(names) > NAMED else ""
-    return ", ".join(names[:NAMED]) + more
-
-
-def _count(count: int, thing: str) -> str:
-    return f"{count} {thing}{'' if count == 1 else 's'}"
 
 
 def _line(text: t.Any) -> str:

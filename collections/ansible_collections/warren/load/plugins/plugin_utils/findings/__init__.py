@@ -1,16 +1,20 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The names of the former file findings.py, which is now rules.py in this package."""
+"""The names of the former file findings.py, which this package has replaced."""
 
 from __future__ import annotations
 
 import importlib.util
 import typing as t
 
+_PARTS = ("evidence", "rules", "call_rules", "container_rules", "fault_rules", "leftover_rules", "resource_rules")
+
 
 def __getattr__(name: str) -> t.Any:
-    # For a submodule, Python imports it after an AttributeError. Loading rules.py for it could be a circular import.
-    if name.startswith("__") or importlib.util.find_spec(f"{__name__}.{name}"):
-        raise AttributeError(name)
-    return getattr(importlib.import_module(f"{__name__}.rules"), name)
+    # For a submodule, Python imports it after an AttributeError. Loading the rules for it could be a circular import.
+    if not name.startswith("__") and not importlib.util.find_spec(f"{__name__}.{name}"):
+        for part in (importlib.import_module(f"{__name__}.{each}") for each in _PARTS):
+            if hasattr(part, name):
+                return getattr(part, name)
+    raise AttributeError(name)

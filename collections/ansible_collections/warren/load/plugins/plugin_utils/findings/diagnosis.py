@@ -13,6 +13,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.node import journald
+from ansible_collections.warren.load.plugins.module_utils.units import many, some
 
 BUSY = 90.0  # percent of a core from which on a manager may be the bottleneck
 DISK_LEFT = 1 << 30  # bytes below which a disk counts as full
@@ -64,8 +65,7 @@ Check = t.Callable[[Picture], t.Iterator[Finding]]
 
 
 def _names(names: t.Iterable[str]) -> str:
-    found = list(dict.fromkeys(names))
-    return ", ".join(found[:FEW]) + (f" and {len(found) - FEW} more" if len(found) > FEW else "")
+    return some(list(dict.fromkeys(names)), FEW)
 
 
 def _alike(check: str, known: t.Mapping[str, str], one: str, several: str, remedy: str) -> t.Iterator[Finding]:
@@ -360,7 +360,7 @@ def _age(line: str, ended: dict[str, float]) -> float | None:
 
 
 def _many(ended: dict[str, float]) -> str:
-    return f"{len(ended)} container{'' if len(ended) == 1 else 's'} of present services"
+    return f"{many(len(ended), 'container')} of present services"
 
 
 def hosts_agree(picture: Picture) -> t.Iterator[Finding]:

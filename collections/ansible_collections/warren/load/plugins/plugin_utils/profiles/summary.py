@@ -19,8 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.files import write_who
 from ansible_collections.warren.load.plugins.module_utils.pprof import flame, reading, remarks, sampling, views
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError, without
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
-from ansible_collections.warren.load.plugins.plugin_utils.report.banner import WIDTH
-from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clean, wrap
+from ansible_collections.warren.load.plugins.plugin_utils.report.columns import Line, clean, wrapped
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import shown
 
 from .profile_lines import BESIDE, cost, fullness, pages_text, summary
@@ -30,7 +29,6 @@ if t.TYPE_CHECKING:
     from pathlib import Path
 
     from ansible_collections.warren.load.plugins.module_utils.pprof.profile import Profile
-    from ansible_collections.warren.load.plugins.plugin_utils.report.banner import Line
 
 LARGEST = untrusted.PROFILE  # deprecated
 
@@ -537,28 +535,24 @@ def table(profiles: Mapping[str, t.Any], folder: str, compared: str = "") -> lis
     """For a terminal: a line for each process, findings, what is missing, and where all of it lies."""
     lines: list[Line] = []
     for process, text in summary(profiles):
-        lines += _wrapped(f"{process}: {text}", "", "  ")
+        lines += wrapped(f"{process}: {text}", "", "  ")
     if compared:
-        lines += [[], *_wrapped(compared, "", "  ")]
+        lines += [[], *wrapped(compared, "", "  ")]
     if profiles["findings"]:
         lines.append([])
     because = ""
     for finding in profiles["findings"]:
         if because not in ("", finding["because"]):
-            lines += _wrapped(because, "  ", style="dim")
+            lines += wrapped(because, "  ", style="dim")
         because = finding["because"]
-        lines += _wrapped(finding["sentence"], "- ")
-    lines += _wrapped(because, "  ", style="dim") if because else []
+        lines += wrapped(finding["sentence"], "- ")
+    lines += wrapped(because, "  ", style="dim") if because else []
     for note in profiles["unavailable"]:
-        lines += _wrapped(note, "! ", style="warning")
+        lines += wrapped(note, "! ", style="warning")
     if profiles["captures"]:
-        lines += [[], *_wrapped(f"{cost(profiles)}.", "")]
+        lines += [[], *wrapped(f"{cost(profiles)}.", "")]
         if profiles["pages"]:
-            lines += _wrapped(f"Flame graphs, for a browser: {pages_text(profiles['pages'])}", "")
+            lines += wrapped(f"Flame graphs, for a browser: {pages_text(profiles['pages'])}", "")
         # A path that is too long is not broken, so that it can be copied.
         lines.append([(f"Everything is in {clean(folder)}", "dim")])
     return lines
-
-
-def _wrapped(text: str, lead: str, below: str | None = None, style: str = "") -> list[Line]:
-    return [[(part, style)] for part in wrap(text, WIDTH, lead, below)]

@@ -12,11 +12,11 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
-from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
-from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import lookup, only_scheduler, value_of
+from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity, some
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup, only_scheduler, value_of
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.profile_lines import cost, pages_text, summary
 
-from .columns import clean, pad, width, wrap
+from .columns import WIDTH, Line, clean, pad, width, wrapped
 from .wording import (
     MARK_SENTENCES,
     SIGNS,
@@ -36,12 +36,8 @@ from .wording import (
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-WIDTH = 78
 MOST_TICKS = 20  # of the scheduler that a table shows
-EDGE = 80
-"""The columns of prose, and those that a table may take."""
-Line = list[tuple[str, str]]
-"""Pieces of one line: text and style ("" for none)."""
+EDGE = 80  # columns that a table may take
 
 STYLES = {
     # The guide's colours: target green, acceptable yellow, critical red. Missed is what its table leaves open.
@@ -74,11 +70,11 @@ def banner(document: dict[str, t.Any], folder: str = "") -> list[Line]:
     rule: Line = [("━" * WIDTH, "title")]
     lines: list[Line] = [rule, [("  Warren Load Test Results", "title")], rule, []]
     for mark in document["run"].get("marks") or []:
-        lines += _wrapped(MARK_SENTENCES.get(mark, mark), "  ", style="mark")
+        lines += wrapped(MARK_SENTENCES.get(mark, mark), "  ", style="mark")
     if document["run"].get("marks"):
         lines.append([])
     if document["run"].get("incomplete"):
-        lines += [*_wrapped(f"INCOMPLETE: {document['run']['incomplete']}.", "  ", style="error"), []]
+        lines += [*wrapped(f"INCOMPLETE: {document['run']['incomplete']}.", "  ", style="error"), []]
     for section in SECTIONS:
         block = list(section(document))
         if block:
@@ -104,12 +100,12 @@ def plan_lines(facts: list[tuple[str, str]], notes: list[str], marks: list[str],
     """The plan: a title, names with texts in two columns, notes below."""
     lines: list[Line] = [[(title, "title")]]
     for mark in marks:
-        lines += _wrapped(MARK_SENTENCES.get(mark, mark), "  ", style="mark")
+        lines += wrapped(MARK_SENTENCES.get(mark, mark), "  ", style="mark")
     broad = max((width(name) for name, _text in facts), default=0) + 2
     for name, text in facts:
-        lines += _wrapped(text, f"  {pad(name + ':', broad)}")
+        lines += wrapped(text, f"  {pad(name + ':', broad)}")
     for note in notes:
-        lines += _wrapped(note, "  - ", style="")
+        lines += wrapped(note, "  - ", style="")
     return lines
 
 
@@ -298,8 +294,7 @@ def _nodes(placed: dict[str, int], most: int = 3) -> str:
     names = sorted(placed, key=lambda name: (-placed[name], name))
     if len(names) == 1:
         return clean(names[0])
-    shown = ", ".join(f"{clean(name)} {placed[name]}" for name in names[:most])
-    return shown + (f" and {len(names) - most} more" if len(names) > most else "")
+    return some([f"{clean(name)} {placed[name]}" for name in names], most)
 
 
 def _throughput(document: dict[str, t.Any]) -> Iterator[Line]:
@@ -309,7 +304,7 @@ def _throughput(document: dict[str, t.Any]) -> Iterator[Line]:
         return
     yield [("API Throughput:", "")]
     for one in (measured["ab"], measured["parallel"], *measured["wider"]):
-        connections = f"{one['connections']} connection{'' if one['connections'] == 1 else 's'}"
+        connections = many(one["connections"], "connection")
         together = "clients" in one
         how = f"{one['clients']} clients x {one['calls_each']}" if together else f"{one['concurrency']} at a time"
         rate = _value(one, "rate")
@@ -389,13 +384,13 @@ def _leaks(document: dict[str, t.Any]) -> Iterator[Line]:
             text += f" ({number(figure['low'])} to {number(figure['high'])})"
         lead = f"  {pad(clean(row['process']), name)}  {_HELD_NAMES[row['what']]:<24}  "
         change = f"{number(row['before'])} → {number(row['after'])}"
-        yield from _wrapped(f"{text}; {change}", lead, style="warning" if row["grew"] else "", indent=4)
+        yield from wrapped(f"{text}; {change}", lead, style="warning" if row["grew"] else "", below="    ")
     profiles = document["measurements"].get("profiles") or {}
     for row in profiles.get("growth") or []:
         figure = row["per_service"]
         text = f"{number(figure['value'])} KB ({number(figure['low'])} to {number(figure['high'])})"
         lead = f"  {pad(clean(row['process']), name)}  "
-        yield from _wrapped(f"heap of {clean(row['function'])}  {text}", lead, style="warning", indent=4)
+        yield from wrapped(f"heap of {clean(row['function'])}  {text}", lead, style="warning", below="    ")
     for row in found.get("goroutine_stacks") or []:
         if row["grew"]:
             figure = row["per_service"]
@@ -403,7 +398,7 @@ def _leaks(document: dict[str, t.Any]) -> Iterator[Line]:
             if figure["low"] is not None and figure["low"] != figure["high"]:
                 text += f" ({number(figure['low'])} to {number(figure['high'])})"
             lead = f"  {pad(clean(row['process']), name)}  "
-            yield from _wrapped(f"goroutines in {clean(row['function'])} {text}", lead, style="warning", indent=4)
+            yield from wrapped(f"goroutines in {clean(row['function'])} {text}", lead, style="warning", below="    ")
 
 
 def _faults(document: dict[str, t.Any]) -> Iterator[Line]:
@@ -564,15 +559,15 @@ def _objectives(document: dict[str, t.Any]) -> Iterator[Line]:
             (mark, "mark"),
         ]
         if worth := worth_text(entry):
-            yield from _wrapped(f"{worth}: {decided_text(entry)}", "    ", style="dim")
+            yield from wrapped(f"{worth}: {decided_text(entry)}", "    ", style="dim")
         if verdict != "pass" and (verdict != "fail" or entry["note"]):
             # What voids one row voids others in the same words: once is enough to read.
             note = "as above" if entry["note"] and entry["note"] in told else entry["note"]
             told.add(entry["note"])
-            yield from _wrapped(f"{verdict}: {note}", "    ", style=verdict)
+            yield from wrapped(f"{verdict}: {note}", "    ", style=verdict)
     for entry in silent:
         text = f"not judged: {entry['note']}"
-        yield from _wrapped(text, f"{SIGNS['not judged']} {pad(clean(entry['label']), label)} ", style="not judged")
+        yield from wrapped(text, f"{SIGNS['not judged']} {pad(clean(entry['label']), label)} ", style="not judged")
 
 
 def _advice(document: dict[str, t.Any]) -> Iterator[Line]:
@@ -585,9 +580,9 @@ def _advice(document: dict[str, t.Any]) -> Iterator[Line]:
         yield [("What to look at:", "")]
     sides = {"below": "above target", "above": "below target", "equal": "off target"}
     for advice, entries in shared.items():
-        yield from _wrapped(f"{', '.join(entry['label'] for entry in entries)} {sides[entries[0]['direction']]}:", "  ")
+        yield from wrapped(f"{', '.join(entry['label'] for entry in entries)} {sides[entries[0]['direction']]}:", "  ")
         for line in advice:
-            yield from _wrapped(line, "    - ")
+            yield from wrapped(line, "    - ")
 
 
 def _findings(document: dict[str, t.Any]) -> Iterator[Line]:
@@ -597,12 +592,12 @@ def _findings(document: dict[str, t.Any]) -> Iterator[Line]:
     because = ""
     for finding in document["findings"]:
         if because not in ("", finding["because"]):
-            yield from _wrapped(because, "    ", style="dim")
+            yield from wrapped(because, "    ", style="dim")
         because = finding["because"]
         sign = _FINDING_SIGNS.get(finding["severity"], "-")
-        yield from _wrapped(finding["sentence"], f"  {sign} ", style=finding["severity"])
+        yield from wrapped(finding["sentence"], f"  {sign} ", style=finding["severity"])
     if because:
-        yield from _wrapped(because, "    ", style="dim")
+        yield from wrapped(because, "    ", style="dim")
 
 
 def _environment(document: dict[str, t.Any]) -> Iterator[Line]:
@@ -615,7 +610,7 @@ def _verdict(document: dict[str, t.Any], folder: str) -> Iterator[Line]:
     judgement = document["judgement"]
     verdict, rest = verdict_parts(document)
     yield [("Verdict: ", ""), (verdict, judgement["verdict"])]
-    yield from _wrapped(rest, "  ")
+    yield from wrapped(rest, "  ")
     if folder:
         # A path that is too long is not broken, so that it can be copied.
         lead = "  Everything is in "
@@ -629,7 +624,7 @@ def _fact(name: str, text: t.Any, style: str = "") -> list[Line]:
     """One fact; a name that begins with blanks is set in by them."""
     inner = name.lstrip()
     lead = " " * (2 + len(name) - len(inner))
-    return _wrapped(f"{inner}: {text}", lead, style=style, indent=len(lead) + 2)
+    return wrapped(f"{inner}: {text}", lead, style=style, below=" " * (len(lead) + 2))
 
 
 def _percentiles(name: str, spread: t.Any, wanted: str = "p50 p95 p99") -> Iterator[Line]:
@@ -643,12 +638,6 @@ def _percentiles(name: str, spread: t.Any, wanted: str = "p50 p95 p99") -> Itera
             parts.append(f"{statistic} {least}{number(value)}{unit}")
     if parts:
         yield from _fact(name, ", ".join(parts))
-
-
-def _wrapped(text: t.Any, lead: str, *, style: str = "", indent: int | None = None) -> list[Line]:
-    """Text as lines of at most WIDTH: the first behind ``lead``, the others below it."""
-    below = None if indent is None else " " * indent
-    return [[(part, style)] for part in wrap(str(text), WIDTH, lead, below)]
 
 
 def _value(tree: t.Any, path: str) -> float | None:

@@ -9,6 +9,10 @@ from __future__ import annotations
 import re
 import unicodedata
 
+WIDTH = 78  # columns of prose
+Line = list[tuple[str, str]]
+"""Pieces of one line: text and style ("" for none)."""
+
 _ESCAPES = re.compile(r"\x1b\[[0-9;?]*[ -/]*[@-~]")
 
 
@@ -61,6 +65,11 @@ def wrap(text: str, columns: int, lead: str = "", below: str | None = None) -> l
             line, used, size = below, width(below), width(rest)
         line, used, filled = line + rest, used + size, True
     return [*lines, line] if filled or not lines else lines
+
+
+def wrapped(text: object, lead: str, below: str | None = None, style: str = "") -> list[Line]:
+    """wrap() to WIDTH, as lines of one style."""
+    return [[(part, style)] for part in wrap(str(text), WIDTH, lead, below)]
 
 
 def _columns(character: str) -> int:

@@ -14,18 +14,16 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import VERDICTS, audit_reasons
 from ansible_collections.warren.load.plugins.module_utils.units import convert, number, quantity
-from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import lookup, value_of
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup, value_of
 
-from .columns import clean, pad, width, wrap
+from .columns import WIDTH, Line, clean, pad, width, wrapped
 from .markdown import escaped
 from .wording import SIGNS, host_text, program_text, value_text
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from .banner import Line
 
-WIDTH = 78
 CHANCE = "One run each: ≈ is a change within what is known of both values; of the others, too, some may be chance."
 LEGEND = ", ".join(f"{SIGNS[verdict]} {verdict}" for verdict in VERDICTS)
 _GONE = "·"  # the objective is not in that run
@@ -111,18 +109,18 @@ def screen_lines(found: Comparison, written: str = "") -> list[Line]:
         lines.append(
             [(f"  {name + ':':<6}{clean(document['run']['id'])}  ", ""), (f"{SIGNS[verdict]} {verdict}", verdict)]
         )
-        lines += _wrapped(program_text(document["environment"]), " " * 8)
+        lines += wrapped(program_text(document["environment"]), " " * 8)
     lines.append([])
     if found.differences:
-        lines += _wrapped(
-            "These runs differ in more than what was tested, so their values cannot be compared:", "", "warning"
+        lines += wrapped(
+            "These runs differ in more than what was tested, so their values cannot be compared:", "", style="warning"
         )
         for sentence in found.differences:
-            lines += _wrapped(sentence, "  - ", "warning")
+            lines += wrapped(sentence, "  - ", style="warning")
         lines.append([])
     lines += [*_table(found.rows), []]
     for sentence in (found.program, *found.remarks, CHANCE):
-        lines += _wrapped(sentence, "")
+        lines += wrapped(sentence, "")
     if written:
         lines.append([(f"As Markdown: {clean(written)}", "dim")])
     return [*lines, rule]
@@ -299,23 +297,13 @@ def _scalar(value: t.Any) -> t.Any:
 
 
 def _table(rows: list[Row]) -> Iterator[Line]:
-    columns = [
-        [row.base for row in rows],
-        [row.new for row in rows],
-        [row.change for row in rows],
-        [row.percent for row in rows],
-    ]
+    cells = [(row.base, row.new, row.change, row.percent) for row in rows]
     heads = ("Base", "New", "Change", "%")
-    wide = [max([width(head), *(width(text) for text in texts)]) for head, texts in zip(heads, columns, strict=True)]
+    wide = [max(map(width, column)) for column in zip(heads, *cells, strict=True)]
     label = max(min(max([9, *(width(row.label) for row in rows)]), WIDTH - 2 - sum(wide) - 2 * len(wide) - 2 - 7), 10)
     head = "".join(f"  {pad(text, size, right=True)}" for text, size in zip(heads, wide, strict=True))
     yield [(f"  {pad('', label)}{head}  Verdict", "dim")]
-    for row in rows:
-        texts = zip((row.base, row.new, row.change, row.percent), wide, strict=True)
-        body = "".join(f"  {pad(text, size, right=True)}" for text, size in texts)
+    for row, texts in zip(rows, cells, strict=True):
+        body = "".join(f"  {pad(text, size, right=True)}" for text, size in zip(texts, wide, strict=True))
         yield [(f"  {pad(row.label, label)}{body}  ", ""), (row.verdicts, row.style)]
     yield [(f"  {LEGEND}", "dim")]
-
-
-def _wrapped(text: str, lead: str, style: str = "") -> list[Line]:
-    return [[(part, style)] for part in wrap(text, WIDTH, lead)]

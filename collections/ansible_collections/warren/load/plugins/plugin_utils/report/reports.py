@@ -14,7 +14,7 @@ from .junit import MISSING, build, document_cases, suite_name, suite_properties
 from .markdown import markdown
 
 if t.TYPE_CHECKING:
-    from .banner import Line
+    from .columns import Line
 
 
 def shown(folder: Path) -> str:

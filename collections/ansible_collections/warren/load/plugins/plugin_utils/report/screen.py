@@ -14,7 +14,7 @@ from ansible.utils.display import Display
 from .banner import STYLES, render
 
 if t.TYPE_CHECKING:
-    from .banner import Line
+    from .columns import Line
 
 
 def show(lines: list[Line]) -> None:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import STEPS
-from ansible_collections.warren.load.plugins.module_utils.units import dimension, number, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import dimension, many, number, quantity, some
 
 MARK_SENTENCES = {
     "simulator": "The managers are simulated: latency and memory are not those of Warren.",
@@ -160,12 +160,12 @@ def environment_facts(document: t.Mapping[str, t.Any]) -> list[tuple[str, str]]:
     managers = environment.get("managers")
     if isinstance(managers, list) and managers:
         names = [str(row.get("name")) if isinstance(row, dict) else str(row) for row in managers]
-        facts.append(("Managers", f"{len(names)} ({_some(names)})"))
+        facts.append(("Managers", f"{len(names)} ({some(names, 4)})"))
     if isinstance(environment.get("workers_ready"), int):
         hollow = environment.get("hollow_workers") or 0
         facts.append(("Workers", f"{environment['workers_ready']} ready" + (f", {hollow} hollow" if hollow else "")))
     facts += [
-        ("Host" if len(names) == 1 else "Hosts", f"{_some(names)}: {kind}") for kind, names in _kinds(environment)
+        ("Host" if len(names) == 1 else "Hosts", f"{some(names, 4)}: {kind}") for kind, names in _kinds(environment)
     ]
     if environment.get("generator"):
         facts.append(("Load sent from", str(environment["generator"])))
@@ -185,7 +185,7 @@ def host_text(host: t.Mapping[str, t.Any]) -> str:
     if host.get("kernel"):
         parts.append(f"kernel {host['kernel']}")
     if host.get("cores") or host.get("cpu_model"):
-        cores = f"{host['cores']} core{'' if host['cores'] == 1 else 's'}" if host.get("cores") else "cores"
+        cores = many(host["cores"], "core") if host.get("cores") else "cores"
         parts.append(cores + (f" of {host['cpu_model']}" if host.get("cpu_model") else ""))
     if isinstance(host.get("memory"), (int, float)):
         parts.append(quantity(host["memory"], "MB"))
@@ -198,11 +198,6 @@ def _kinds(environment: t.Mapping[str, t.Any]) -> list[tuple[str, list[str]]]:
     for host in environment.get("hosts") or []:
         found.setdefault(host_text(host), []).append(str(host.get("name")))
     return list(found.items())
-
-
-def _some(names: list[str], most: int = 4) -> str:
-    more = f" and {len(names) - most} more" if len(names) > most else ""
-    return ", ".join(names[:most]) + more
 
 
 def _dimension(unit: str) -> str:

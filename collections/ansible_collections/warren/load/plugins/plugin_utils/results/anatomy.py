@@ -9,14 +9,14 @@ instead: what it has in common with its neighbours was measured, and of that a t
 """
 
 from __future__ import annotations
-from .rounds import in_rounds
 
 import math
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, SCHEDULER_TICK, WORKER_POLL
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup, value_of
 
-from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import lookup, value_of
+from .rounds import in_rounds
 from .timeline import offsets
 
 Row = dict[str, t.Any]

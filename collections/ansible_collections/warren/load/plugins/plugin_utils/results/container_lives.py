@@ -19,8 +19,8 @@ from itertools import accumulate, pairwise
 from statistics import median
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
-from ansible_collections.warren.load.plugins.module_utils.units import number
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, summary
+from ansible_collections.warren.load.plugins.module_utils.units import number, some
 
 from .timeline import offsets
 
@@ -111,12 +111,12 @@ def measured(
     workers = {*workers, *hosts}
     first = min((duty.since for duty in duties.values()), default=math.inf)
     partial = {host for host in workers if host not in hosts or not _saw_all(hosts[host], first + shift[host])}
-    unwatched = [f"{_names(partial)} not watched throughout"] if partial else []
+    unwatched = [f"{some(sorted(partial), 1)} not watched throughout"] if partial else []
     unreadable = [{**row, "host": host} for host, watch in hosts.items() for row in watch.get("unreadable") or []]
     garbled = {row["host"] for row in unreadable}
     gone = {host for host, watch in hosts.items() if any(end is None for _start, end, _why in watch["silent"])}
-    missed = [*unwatched, *_unreadable_on(garbled), *([f"no events from {_names(gone)} at the end"] if gone else [])]
-    missed += damaged
+    ended = [f"no events from {some(sorted(gone), 1)} at the end"] if gone else []
+    missed = [*unwatched, *_unreadable_on(garbled), *ended, *damaged]
     partial |= garbled | gone
     # Warren's records stand in for the containers whose end no host can have seen.
     certain = {life.id for life in lives if life.end is not None or life.host not in partial}
@@ -151,23 +151,19 @@ def measured(
         told[key] = sum(result[name] for result in cleaned) if cleaned and complete else None
     skipped = workers - {_host(result) for result in removed}
     lists = [{**row, "host": _host(result)} for result in cleaned for row in result.get("unreadable") or []]
-    unchecked = [f"{_names(skipped)} not checked"] if skipped else []
+    unchecked = [f"{some(sorted(skipped), 1)} not checked"] if skipped else []
     told["left"] = _count(told["left"], unchecked + _unreadable_on({row["host"] for row in lists}) + damaged)
     told["unreadable"] = unreadable + lists + journal
     return told
 
 
 def _unreadable_on(hosts: set[str]) -> list[str]:
-    return [f"unreadable records on {_names(hosts)}"] if hosts else []
+    return [f"unreadable records on {some(sorted(hosts), 1)}"] if hosts else []
 
 
 def _saw_all(watch: Told, first: float) -> bool:
     """Whether a host's watch had begun at the time ``first`` of its clock, and lasted to the end."""
     return watch["since"] is not None and watch["since"] <= first and watch["until"] is None
-
-
-def _names(hosts: set[str]) -> str:
-    return min(hosts) + (f" and {len(hosts) - 1} more" if len(hosts) > 1 else "")
 
 
 def _count(value: int | None, gaps: list[str], unit: str = "containers", source: str = "") -> t.Any:

@@ -18,13 +18,14 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.files import write_whole
 from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING_KNOWN, REMOVED, Secrets, is_secret
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import conclude
+from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 
 from .anatomy import anatomy
-from ansible_collections.warren.load.plugins.module_utils.files import write_whole
-from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from .timeline import timeline
 
 SCHEMA = 1
@@ -305,11 +306,10 @@ def _with_cuts(document: dict[str, t.Any], cuts: dict[str, dict[str, t.Any]]) ->
     if not cuts:
         return document
     told = [f"{cut['path']} ({cut['kept']} of {cut['of']} entries kept)" for cut in cuts.values()]
-    more = f" and {len(told) - 5} more" if len(told) > 5 else ""
     finding = {
         "id": "truncated",
         "severity": "warning",
-        "sentence": f"The results were too large for one document, and were cut: {', '.join(told[:5])}{more}.",
+        "sentence": f"The results were too large for one document, and were cut: {some(told)}.",
         "because": "results.json keeps to 1 MB and lists under truncated what was cut; whole series are in samples/.",
     }
     return {**document, "findings": [finding, *document["findings"]], "truncated": list(cuts.values())[:50]}

@@ -5,14 +5,14 @@
 """What the last runs on the same cluster took, for the plan of the next one."""
 
 from __future__ import annotations
-from .rounds import in_rounds
 
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup, value_of
 
-from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import lookup, value_of
 from .document import run_folder, runs_in
+from .rounds import in_rounds
 
 LOOKED_AT = 20  # runs, the newest first
 TAKEN = 3

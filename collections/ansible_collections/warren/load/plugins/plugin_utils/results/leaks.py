@@ -21,8 +21,9 @@ import typing as t
 from itertools import chain, pairwise
 
 from ansible_collections.warren.load.plugins.module_utils.node.footprint import PROFILES
-from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.module_utils.stats.slopes import quantile, slope
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
+from ansible_collections.warren.load.plugins.module_utils.units import many
 
 Row = dict[str, t.Any]
 Points = list[tuple[int, float]]
@@ -177,7 +178,7 @@ def _held(processes: t.Mapping[tuple[str, str], list[tuple[int, Row]]]) -> t.Ite
             course = "grows" if figure["value"] > 0 else ""
         else:
             rise, low, high = _slope(used)
-            figure = _number(rise, thing.unit, services, low, high)
+            figure = dict(number(rise, thing.unit, services, low, high))
             course = _course(used, thing, sum(other is thing for _key, other in points))
         yield {
             "process": key[1],
@@ -275,12 +276,4 @@ def _worst(rows: list[Row]) -> Row | None:
 
 
 def _exact(count: float, services: int, unit: str) -> Row:
-    return _number(count / services, unit, services, count / services, count / services)
-
-
-def _number(value: float, unit: str, n: int, low: float | None, high: float | None) -> Row:
-    return {"value": _rounded(value), "unit": unit, "low": _rounded(low), "high": _rounded(high), "n": n}
-
-
-def _rounded(value: float | None) -> float | None:
-    return None if value is None else float(f"{value:.6g}")
+    return dict(number(count / services, unit, services, count / services, count / services))

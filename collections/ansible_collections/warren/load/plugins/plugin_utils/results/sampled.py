@@ -10,7 +10,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import FILES, IN_MANAGER, LOG
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import PAGE
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import many, some
 
 SLACK = 3.0  # seconds between two samples, or two hosts' clocks, that make no difference
 
@@ -222,8 +222,7 @@ def _growth(rates: list[tuple[str, Row | None]]) -> Row | None:
 
 def _unbounded(what: str, rates: list[tuple[str, Row | None]]) -> str:
     unknown = [name for name, rate in rates if not rate]
-    who = unknown[0] + (f" and {len(unknown) - 1} more" if len(unknown) > 1 else "")
-    return f"Growth of {_words(what)} of {who} is not known: it may be more than that which is told."
+    return f"Growth of {_words(what)} of {some(unknown, 1)} is not known: it may be more than that which is told."
 
 
 def _words(name: str) -> str:

@@ -33,6 +33,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
     supervision,
 )
 from ansible_collections.warren.load.plugins.module_utils.stats import trends
+from ansible_collections.warren.load.plugins.module_utils.units import all_of
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 from . import log_lines, metrics_page, sampling
@@ -186,7 +187,7 @@ def collect(
         told["rows"].append(row)
         for sentence in [*_missing(target, row), *([LOST] if counts is not None and counts.lost else [])]:
             missing.setdefault(sentence, []).append(target.name)
-    told["unavailable"] += [sentence.format(_and(names)) for sentence, names in missing.items()]
+    told["unavailable"] += [sentence.format(all_of(names)) for sentence, names in missing.items()]
     _add_disturbance(told["rows"], series, os.path.join(folder, FILES["metrics"]), window)
     if not ran and own.times:
         told["unavailable"].append(
@@ -661,10 +662,6 @@ def _missing(target: sampling.Target, row: dict[str, Any]) -> list[str]:
         else:
             told.append(f"Goroutines and metrics of {{}} are not known: {target.metrics_url} does not answer.")
     return told
-
-
-def _and(names: list[str]) -> str:
-    return names[0] if len(names) == 1 else f"{', '.join(names[:-1])} and {names[-1]}"
 
 
 def _log_of(target: sampling.Target) -> str | None:

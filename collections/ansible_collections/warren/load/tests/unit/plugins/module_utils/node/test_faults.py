@@ -461,7 +461,7 @@ def test_a_full_disk_keeps_cleanup_from_no_other_fault(place, counted, full_disk
 
 
 def test_what_cannot_be_armed_for_want_of_space_is_no_fault(place, counted, monkeypatch):
-    def refuse(modules):
+    def refuse(path, main):
         raise no_space()
 
     monkeypatch.setattr(standalone, "write", refuse)

@@ -1,0 +1,192 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Findings about creating, placing and running containers."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.api.timers import (
+    SCHEDULER_TICK,
+)
+from ansible_collections.warren.load.plugins.module_utils.units import many, number
+
+from .evidence import MOST_DEATHS, Evidence, Finding, listed, lookup, only_scheduler
+
+
+def creations(evidence: Evidence) -> Iterator[Finding]:
+    services = evidence.count("create.services")
+    failed, ambiguous = evidence.count("create.failed"), evidence.count("create.ambiguous")
+    if failed:
+        causes = listed(evidence.counts("create.causes"))
+        yield Finding("create-failed", "problem", f"{failed} of {services} creates failed{causes}")
+    if ambiguous:
+        yield Finding(
+            "create-ambiguous",
+            "problem",
+            f"The outcome of {many(ambiguous, 'create')} is unknown: no answer came, and the name was not found",
+        )
+    if left_out := evidence.count("create.left_out"):
+        yield Finding("create-left-out", "problem", f"{left_out} of {services} creates were not sent any more")
+    if found := evidence.count("create.found"):
+        yield Finding("create-found", "note", f"{many(found, 'service')} whose create got no answer had been created")
+    if retries := evidence.count("create.retries"):
+        yield Finding(
+            "create-retries", "note", f"{many(retries, 'create')} had to be sent again, to another manager or later"
+        )
+
+
+def running(evidence: Evidence) -> Iterator[Finding]:
+    expected, at_end = evidence.value("await.expected"), evidence.value("await.running")
+    if expected is None or at_end is None or at_end >= expected:
+        return
+    states = {name: count for name, count in evidence.counts("await.states").items() if name != "running"}
+    if missing := evidence.count("await.unscheduled"):
+        states["without a record"] = missing
+    duration = evidence.value("await.duration")
+    after = f" after {number(duration)} s" if duration is not None else ""
+    because = ""
+    if evidence.count("hollow.missed_deadlines"):
+        because = "Workers missed the deadlines of their heartbeats, which are all that tells the managers what runs."
+    elif not evidence.count("await.nodes_ready"):
+        because = "No node was ready, and Warren creates no containers without one."
+    if seen := evidence.rows("await.missing"):
+        because = " ".join([*map(str, seen), *([because] if because.startswith("Workers missed") else [])])
+    yield Finding(
+        "not-running",
+        "problem",
+        f"{int(at_end)} of {int(expected)} containers ran{after}{listed(states, 'the others')}",
+        because,
+    )
+    # Only a worker's log tells why a container does not start.
+    complaints = {row.get("name"): lookup(row, "log.first_error") for row in evidence.processes("workers")}
+    for name, line in [(name, line) for name, line in complaints.items() if line][:MOST_DEATHS]:
+        yield Finding(f"not-running-{name}", "problem", f"{name} logged first: {line}")
+
+
+def containers_died(evidence: Evidence) -> Iterator[Finding]:
+    """What containerd saw, and Warren may not have said."""
+    for row in evidence.rows("containers.deaths")[:MOST_DEATHS]:
+        how = "out of memory" if row["out_of_memory"] else f"with exit code {row['exit_code']}"
+        how = "in a way that nobody saw" if row["exit_code"] is None else how
+        one = row["count"] == 1
+        age = f", {number(row['age'])} s after {'it' if one else 'they'} began" if row["age"] is not None else ""
+        because = f"Warren did not replace {'it' if one else 'them'}."
+        if row["replaced"]:
+            which = "it after" if one else f"{row['replaced']} of them after a median of"
+            because = f"Warren replaced {which} {number(row['replaced_after'])} s."
+        if row["noticed"]:
+            because += f" Its records showed the death after {number(row['noticed_after'])} s."
+        sentence = f"{many(row['count'], 'container')} on {row['host']} ended {how}{age}"
+        yield Finding(f"containers-died-{row['host']}-{row['exit_code']}", "problem", sentence, because)
+    if evidence.get("containers.deaths") is None and (died := evidence.count("containers.died")):
+        yield Finding(
+            "containers-died",
+            "problem",
+            f"Warren's records of {many(died, 'container')} ended before the cleanup, and "
+            f"{evidence.count('containers.came')} new ones came",
+            "Why they ended, only the workers' hosts could tell.",
+        )
+    if unnoticed := evidence.count("containers.unnoticed"):
+        yield Finding(
+            "deaths-unnoticed",
+            "problem",
+            f"Warren reported {many(unnoticed, 'container')} as running that had ended more than 10 s before",
+            "A worker looks at its containers every 5 s, and reports them every 5 s.",
+        )
+
+
+def placement(evidence: Evidence) -> Iterator[Finding]:
+    nodes = evidence.counts("await.placement")
+    total = sum(nodes.values())
+    ready = max(evidence.count("await.nodes_ready"), len(nodes))
+    if total < 2 or ready < 2:
+        return
+    name = max(nodes, key=lambda node: nodes[node])
+    most = nodes[name]
+    because = (
+        "Warren's scheduler gives all replicas that it places in one tick to the node that has the fewest of that "
+        "service, and ties go to the smallest node id."
+    )
+    if most == total:
+        yield Finding(
+            "placement", "warning", f"{total} of {total} containers were placed on one of {ready} nodes", because
+        )
+    elif most >= 2 * total / ready or most > 0.6 * total:
+        sentence = f"{most} of {total} containers were placed on {name}, one of {ready} nodes"
+        yield Finding("placement", "warning", sentence, because)
+    elif len(nodes) < ready:
+        yield Finding("placement", "note", f"{total} containers were placed on {len(nodes)} of {ready} nodes")
+
+
+def scheduling(evidence: Evidence) -> Iterator[Finding]:
+    p99 = evidence.value("await.scheduling_latency.p99")
+    if p99 is None:
+        return
+    if p99 <= SCHEDULER_TICK:
+        sentence = f"Scheduling took {number(p99)} s at p99, which is within one 5 s tick of Warren's scheduler"
+        yield Finding("scheduling", "note", sentence)
+    else:
+        sentence = (
+            f"Scheduling took {number(p99)} s at p99, {number(p99 - SCHEDULER_TICK)} s more than one scheduler tick"
+        )
+        yield Finding("scheduling", "warning", sentence)
+
+
+def burst(evidence: Evidence) -> Iterator[Finding]:
+    """How the scheduler took a burst of creates."""
+    rows = evidence.rows("await.scheduler.rows")
+    if not only_scheduler(evidence.phases) or not rows:
+        return
+    ticks, largest = evidence.count("await.scheduler.ticks"), evidence.count("await.scheduler.largest")
+    placed = evidence.count("await.expected") - evidence.count("await.unscheduled")
+    sentence = f"The scheduler placed {many(placed, 'container')} in {many(ticks, 'tick')}"
+    if ticks > 1:
+        sentence += f", {largest} of them in the largest"
+    yield Finding("burst", "note", sentence)
+    longest = max(float(row["duration"]) for row in rows)
+    if longest > SCHEDULER_TICK:
+        yield Finding(
+            "burst-long-tick",
+            "warning",
+            f"A tick of the scheduler took {number(longest)} s, and one is due every 5 s",
+            "Warren scans every container once for every service, and commits each new record by itself; ticks that "
+            "are due meanwhile are dropped.",
+        )
+
+
+def clocks(evidence: Evidence) -> Iterator[Finding]:
+    if impossible := evidence.count("await.impossible"):
+        yield Finding(
+            "impossible-times",
+            "warning",
+            f"{many(impossible, 'container time')} cannot be right: negative, or longer than the run waited",
+            "A clock was set during the run, or a manager does not stamp its records. The other times can fail an "
+            "objective but not pass it.",
+        )
+
+
+def heartbeats(evidence: Evidence) -> Iterator[Finding]:
+    if missed := evidence.count("hollow.missed_deadlines"):
+        yield Finding(
+            "heartbeats-missed",
+            "problem",
+            f"Hollow workers missed {many(missed, 'heartbeat deadline')}: the managers are overloaded",
+            "A heartbeat commits once for every container on its node and has to end within 5 s.",
+        )
+    if errors := evidence.counts("hollow.errors"):
+        yield Finding(
+            "worker-errors", "warning", f"Hollow workers met {many(sum(errors.values()), 'error')}{listed(errors)}"
+        )
+
+
+def polling(evidence: Evidence) -> Iterator[Finding]:
+    spent, duration = evidence.value("await.poll_time"), evidence.value("await.duration")
+    if evidence.count("await.polls") > 1 and spent is not None and duration and spent > 0.1 * duration:
+        yield Finding(
+            "polling",
+            "warning",
+            f"Looking for running containers took {number(spent)} of {number(duration)} s: it was a load of its own",
+        )

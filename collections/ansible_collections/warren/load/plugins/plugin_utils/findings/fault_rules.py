@@ -1,0 +1,113 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Findings about what a fault did to the cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.units import many, number
+
+from .evidence import Evidence, Finding
+
+
+def writes_kept(evidence: Evidence) -> Iterator[Finding]:
+    for defect, text in (
+        ("lost", "acknowledged, and gone after the fault"),
+        ("doubled", "there more than once after the fault"),
+        ("resurrected", "refused, and there after the fault all the same"),
+        ("unasked", "there after the fault, and never asked for"),
+    ):
+        if count := evidence.count(f"audit_writes.{defect}"):
+            verb = "is" if count == 1 else "are"
+            yield Finding(
+                f"writes-{defect}",
+                "problem",
+                f"{many(count, 'service')} {verb} {text}",
+                "Each create in the journal was looked for on the leader; measurements.audit_writes has names.",
+            )
+
+
+def outages(evidence: Evidence) -> Iterator[Finding]:
+    if evidence.get("probe.writes.recovered") is False:
+        yield Finding("writes-never-again", "problem", "No write was acknowledged any more after the fault")
+    seconds = evidence.value("failover.write_outage")
+    election = evidence.value("failover.election")
+    if seconds:
+        elected = "" if election is None else f"; another leader was there after {election:.2f} s"
+        sentence = f"After the loss of {evidence.get('failover.was')} nothing was written for {seconds:.2f} s{elected}"
+        yield Finding("write-outage", "note", sentence)
+    later = evidence.value("failover.later_outage")
+    if later and later >= 1:
+        sentence = f"Later nothing was written for {later:.2f} s again, which the fault itself does not explain"
+        yield Finding("later-outage", "warning", sentence)
+    if evidence.count("failover.wrong_target"):
+        yield Finding(
+            "wrong-target",
+            "problem",
+            f"The leadership had just moved when {evidence.get('failover.was')} was hit: no leader was lost",
+        )
+
+
+def moved(evidence: Evidence) -> Iterator[Finding]:
+    """A leadership that nobody took away, and went all the same."""
+    terms = evidence.rows("probe.terms")
+    was, rows = evidence.get("failover.was"), evidence.rows("faults.faults")
+    hit = min((one["start"] for one in rows if one.get("target") == was), default=0.0)
+    before = [term for term in terms if not was or term["start"] <= hit]
+    parts = {"before the fault": before, "after another one led": terms[len(before) :]}  # between them the fault's move
+    if not before or before[-1]["leader"] != was:
+        parts = {"though the fault did not hit the leader": terms}
+    for words, part in parts.items():
+        leaders = [str(term["leader"]) for term in part]
+        if len(leaders) > 1:
+            yield Finding(
+                "leader-moved",
+                "warning",
+                f"The leadership moved by itself, from {' to '.join(leaders[:5])}, {words}",
+                "A stall of 250 ms of the leader's CPU or disk is enough. Workers stay with the manager that led "
+                "before: what became of them says nothing about the fault.",
+            )
+
+
+def lost(evidence: Evidence) -> Iterator[Finding]:
+    """What a fault did to workers and their containers."""
+    down, workers = evidence.count("loss.down"), evidence.count("loss.workers")
+    detection, restored = evidence.value("loss.detection"), evidence.value("loss.restored")
+    hit = evidence.rows("loss.targets")
+    names = " and ".join(map(str, hit))
+    if down and not evidence.count("loss.ready_end"):
+        replaced = evidence.count("loss.replaced")
+        again = f", and {replaced} were placed again on workers that went down as well" if replaced else ""
+        yield Finding(
+            "workers-lost",
+            "problem",
+            f"After the loss of {names} all {many(workers, 'worker')} went down, the first after "
+            f"{number(detection or 0)} s, and none came back: {many(evidence.count('loss.missing'), 'container')} ran "
+            f"nowhere in the end{again}",
+            "A worker of Warren knows one manager for its life. When that one does not lead any more, its heartbeats "
+            "are refused, and it never turns to another one.",
+        )
+    elif down:
+        one = len(hit) < 2
+        again = f", and all {'its' if one else 'their'} replicas ran elsewhere " if restored is not None else ""
+        again += f"after {number(restored)} s" if restored is not None else ""
+        when = f"was taken for down {number(detection or 0)} s after the fault"
+        if not one:
+            when = (
+                f"were hit, and {down} taken for down, at the latest {number(detection or 0)} s after the fault of each"
+            )
+            again += " from the first fault on" if again else ""
+        yield Finding("workers-down", "note", f"{names} {when}{again}")
+        if missing := evidence.count("loss.missing"):
+            sentence = f"{many(missing, 'container')} did not run again ({evidence.get('loss.why') or 'in time'})"
+            yield Finding("containers-missing", "problem", sentence)
+    if placed := evidence.count("loss.placed_on_lost"):
+        yield Finding(
+            "placed-on-lost",
+            "note",
+            f"{many(placed, 'container')} were placed on a worker that was gone already",
+            "Warren counts a worker as ready until 30 s after its last heartbeat.",
+        )

@@ -1,0 +1,155 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Findings about what churn, deleted services and the cleanup leave behind."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.units import many, number
+
+from .evidence import MOST_DEATHS, Evidence, Finding
+
+_LEAKED = {
+    "heap": "more on its heap for each service that came and went",
+    "goroutines": "more for each service that came and went",
+    "open_files": "more open for each service that came and went",
+    "database": "more in its database for each service that came and went",
+    "containers": "running for each service that was deleted",
+    "containers_known": "in containerd for each service that was deleted",
+}
+_WHY_DATABASE = "The records of containers of deleted services stay there."
+
+
+def held(evidence: Evidence) -> Iterator[Finding]:
+    """What became of a load that was held."""
+    if short := evidence.count("hold.short_looks"):
+        least = evidence.value("hold.running_least")
+        sentence = f"At {short} of {many(evidence.count('hold.looks'), 'look')} not all containers of the load ran"
+        yield Finding("load-short", "problem", f"{sentence}, {number(least or 0)} % of them at worst")
+    churn = evidence.get("hold.churn")
+    if not isinstance(churn, dict):
+        return
+    left, deleted = churn["records_left"], churn["deleted"]
+    if left:
+        rest = f"; the run removed {churn['records_purged']}" if churn["purge"] else ", where they stayed"
+        yield Finding(
+            "churn-records",
+            "warning",
+            f"{many(deleted, 'service')} that {'was' if deleted == 1 else 'were'} replaced left "
+            f"{many(left, 'container record')} behind{rest}",
+            "DeleteService removes only the service, and no call removes a container record.",
+        )
+    if churn["late"]:
+        sentence = f"{churn['late']} of {many(churn['cycles'], 'churn')} took longer than the interval between them"
+        yield Finding("churn-late", "note", f"{sentence}: give a longer warren_load_churn_interval")
+    if churn["slow"]:
+        sentence = f"The containers of {many(churn['slow'], 'replaced service')} did not run within 60 s"
+        yield Finding("churn-slow", "warning", sentence)
+
+
+def leaked(evidence: Evidence) -> Iterator[Finding]:
+    """What a cluster keeps of services that were deleted."""
+    churned, each = evidence.count("leaks.churned"), evidence.value("leaks.container_records")
+    if not churned:
+        return
+    if each:
+        running = evidence.count("leaks.still_running")
+        still = f", and {running} of them are still to run" if running else ""
+        yield Finding(
+            "leaked-records",
+            "problem",
+            f"Warren leaks container records: {churned} services were deleted and {round(each * churned)} records of "
+            f"theirs stayed, {number(each)} for each{still}",
+            "DeleteService removes only the service. Nothing removes the records, or stops their containers.",
+        )
+    elif each == 0:
+        yield Finding("no-leaked-records", "note", f"{churned} deleted services left no container record behind")
+    for row in evidence.rows("leaks.held"):
+        if row["grew"] and row["what"] in _LEAKED:
+            figure = row["per_service"]
+            span = f" ({number(figure['low'])} to {number(figure['high'])})" if figure["low"] != figure["high"] else ""
+            sentence = f"{row['process']} keeps {number(figure['value'])} {row['unit']}{span} {_LEAKED[row['what']]}"
+            because = _WHY_DATABASE if row["what"] == "database" and each else ""
+            yield Finding(f"leaked-{row['what'].replace('_', '-')}", "warning", sentence, because)
+        elif row.get("fills") and row["what"] in _LEAKED:
+            sentence = f"The {row['what'].replace('_', ' ')} of {row['process']} fill up, which is no leak"
+            if row["what"] in ("heap", "database"):
+                sentence = sentence.replace("fill up", "fills up")
+            yield Finding("fills-up", "note", sentence, "It grew less and less from round to round.")
+    for sentence in evidence.rows("leaks.unavailable"):
+        yield Finding("leaks-unavailable", "warning", str(sentence))
+
+
+def containers_left(evidence: Evidence) -> Iterator[Finding]:
+    """What Warren leaves on the hosts, and who cannot say."""
+    running, stopped = evidence.count("containers.left_running"), evidence.count("containers.left_stopped")
+    if running or stopped:
+        removed = running + stopped - evidence.count("containers.left")
+        yield Finding(
+            "left-on-hosts",
+            "warning",
+            f"Warren left {many(running + stopped, 'container')} of the run on the hosts: {running} ran, {stopped} had "
+            f"ended; {removed} {'was' if removed == 1 else 'were'} removed",
+            "It forgets the containers of a worker that was started again, and never deletes one that ended by itself.",
+        )
+    for row in evidence.rows("containers.silent"):
+        lasted = "to the end" if row["seconds"] is None else f"for {number(row['seconds'])} s"
+        yield Finding(
+            f"containerd-silent-{row['host']}",
+            "problem",
+            f"containerd on {row['host']} did not answer {lasted}: {row['reason']}",
+            "Warren's worker goes on without it, and reports its containers as before.",
+        )
+    if cold := evidence.get("containers.cold"):
+        yield Finding(
+            "image-cold",
+            "note",
+            f"The image was not on {', '.join(cold[:MOST_DEATHS])} before the load",
+            "Warren pulled it for every container at once. The next run starts its containers faster.",
+        )
+
+
+def leftovers(evidence: Evidence) -> Iterator[Finding]:
+    if evidence.keep:
+        services = evidence.count("create.created") + evidence.count("create.found")
+        stayed = many(services - evidence.count("cleanup.services_vanished"), "service")
+        if evidence.get("settle"):  # which deleted them again
+            records = many(evidence.count("settle.records_left"), "container record")
+            stayed = f"{many(evidence.count('settle.services_left'), 'service')} and {records} of deleted ones"
+        yield Finding("kept", "note", f"{stayed} stayed on the cluster as asked (keep)")
+        return
+    purged, left = evidence.count("cleanup.containers_purged"), evidence.count("cleanup.containers_left")
+    if services := evidence.count("cleanup.services_left"):
+        yield Finding("services-left", "problem", f"{many(services, 'service')} of the run could not be deleted")
+    stuck = evidence.count("cleanup.stuck")
+    if stuck:
+        yield Finding(
+            "records-stuck",
+            "problem",
+            f"{many(stuck, 'container record')} of the run cannot be removed, because their node is gone: Warren leaks "
+            "them",
+            "DeleteService removes only the service, and no call removes a container record.",
+        )
+    if left > stuck:
+        yield Finding(
+            "records-left",
+            "problem",
+            f"{many(left - stuck, 'container record')} of the run {'was' if left - stuck == 1 else 'were'} left when "
+            "the cleanup ended before it was done",
+            "This says nothing about Warren: the playbook cleanup removes them.",
+        )
+    orphans = evidence.count("cleanup.orphans_found")
+    if orphans and not evidence.get("leaks"):
+        sentence = f"Cleanup found {many(orphans, 'container record')} whose service had been deleted before"
+        yield Finding("orphans", "note", sentence)
+    if purged:
+        duration = evidence.value("cleanup.duration")
+        within = f" in {number(duration)} s" if duration is not None else ""
+        yield Finding(
+            "records-purged",
+            "note",
+            f"DeleteService left {many(purged + left, 'container record')} behind; the run removed {purged}{within}",
+        )

@@ -1,0 +1,129 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Findings from the samples, logs and profiles of processes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
+from ansible_collections.warren.load.plugins.module_utils.units import many, number
+
+from .evidence import Evidence, Finding, lookup, value_of
+
+# MB/min from which growth of memory is worth a warning: the limits of the objectives that ask for it.
+BOUNDED, PLATEAU = 4.0, 1.0
+
+
+def crashes(evidence: Evidence) -> Iterator[Finding]:
+    hit = {one.get("target") for one in evidence.rows("faults.faults") if one.get("kind") in FATAL}
+    for row in evidence.processes():
+        if row.get("name") in hit:
+            continue  # that was us
+        if row.get("restarts"):
+            times = "once" if row["restarts"] == 1 else f"{row['restarts']} times"
+            yield Finding("process-restarted", "problem", f"{row.get('name')} ended and was started again, {times}")
+        if row.get("ended"):
+            yield Finding("process-ended", "problem", f"{row.get('name')} ended while the run went on")
+
+
+def logs(evidence: Evidence) -> Iterator[Finding]:
+    reason = "Scheduler and reconciler run on every manager of Warren, and what they write on a follower is refused."
+    kinds = (("error", "warning", ""), ("warning", "note", ""), ("refused", "note", reason))
+    for level, severity, because in kinds:
+        counts = [(int(value_of(lookup(row, f"log.{level}")) or 0), row) for row in evidence.processes()]
+        told = sorted((each for each in counts if each[0]), key=lambda each: -each[0])
+        if not told:
+            continue
+        most, row = told[0]
+        lines = many(sum(count for count, _row in told), "refused write" if level == "refused" else level)
+        who = f"{row.get('name')} logged {lines}; the first"
+        if len(told) > 1:
+            who = f"{len(told)} processes logged {lines}, the most of them ({most}) {row.get('name')}; its first"
+        yield Finding(f"log-{level}", severity, f"{who}: {lookup(row, f'log.first_{level}')}", because)
+    if read := [row for row in evidence.processes() if str(lookup(row, "log.place")).startswith("journalctl ")]:
+        first = f"For {read[0].get('name')}, see {lookup(read[0], 'log.place')}"
+        yield Finding("log-journal", "note", f"The sampler read {many(len(read), 'log')} from the journal. {first}")
+
+
+def memory(evidence: Evidence) -> Iterator[Finding]:
+    reasons: dict[str, str] = {}
+    for row in evidence.processes("managers", "workers"):
+        growth = row.get("growth")
+        if not isinstance(growth, dict):
+            continue
+        rate, low, high = (value_of(lookup(growth, path)) for path in ("rate", "rate.low", "rate.high"))
+        if rate is None:
+            reasons.setdefault(str(growth.get("why")), str(row.get("name")))
+        elif low is not None and high is not None and low > 0.1:
+            yield Finding(
+                "memory-grows",
+                "warning" if low >= (PLATEAU if "hold" in evidence.measurements else BOUNDED) else "note",
+                f"The memory of {row.get('name')} grew by {number(rate)} MB a minute ({number(low)} to {number(high)}) "
+                "while the load was steady",
+                "Memory that a file backs is not counted.",
+            )
+    # Where the load is not held, no objective asks for it.
+    asked = bool({"latency", "hold"} & evidence.measurements.keys())
+    if asked and evidence.get("resources.memory_growth") is None:
+        for reason, name in list(reasons.items())[:1]:
+            sentence = f"Whether the memory of {name} keeps growing is not known: {reason}"
+            because = "A longer warren_load_latency_seconds lengthens the steady load; soak.yml holds one for that."
+            if evidence.get("hold"):
+                because = "A longer warren_load_hold lengthens the steady load."
+            yield Finding("memory-unknown", "note", sentence, because)
+
+
+def measuring(evidence: Evidence) -> Iterator[Finding]:
+    """A peak of memory that our own measuring brought about."""
+    phase, most = evidence.get("resources.peaks.manager.phase"), evidence.value("resources.manager_rss_max")
+    if phase not in ("latency", "throughput") or "manager-memory" not in evidence.missed or most is None:
+        return
+    rate = evidence.value("latency.rate_planned")
+    asked = f", at {number(rate)} calls a second of {evidence.get('latency.method')}" if rate else ""
+    yield Finding(
+        "measuring-was-the-load",
+        "warning",
+        f"The managers' peak of {number(most)} MB came while phase {phase} measured{asked}: the measuring was the load",
+        "A lower warren_load_latency_rate tells what the services alone take.",
+    )
+
+
+def sampling(evidence: Evidence) -> Iterator[Finding]:
+    """What samplers cost. A slow host takes more of its time for the same work, whoever does it."""
+    costly: dict[str, float] = {}
+    slowness: list[float] = []
+    for row in evidence.rows("resources.sampler"):
+        share = value_of(row.get("cpu_share")) or 0.0
+        slow = max(1.0, value_of(row.get("slowness")) or 1.0)
+        if share > slow:
+            costly[str(row.get("host"))] = share
+            slowness.append(slow)
+    if not costly:
+        return
+    host = max(costly, key=lambda name: costly[name])
+    who = f"The sampler on {host} used" if len(costly) == 1 else f"The samplers on {len(costly)} hosts used up to"
+    where = "" if len(costly) == 1 else f" (on {host})"
+    because = ""
+    if max(slowness) >= 2:
+        because = f"That is much even for hosts that are up to {number(max(slowness))} times slower than ordinary ones."
+    sentence = f"{who} {number(costly[host])} % of a core{where}: a load in itself"
+    yield Finding("sampler-cost", "warning", sentence, because)
+
+
+def resources(evidence: Evidence) -> Iterator[Finding]:
+    for sentence in evidence.rows("resources.unavailable"):
+        yield Finding("resources-unavailable", "warning", str(sentence))
+
+
+def profiles(evidence: Evidence) -> Iterator[Finding]:
+    """What the functions of Warren hold, see profiles.py."""
+    for found in evidence.rows("profiles.findings"):
+        yield Finding(found["id"], "note", found["sentence"], found["because"])
+    missing = evidence.rows("profiles.unavailable")
+    for sentence in missing[:3]:
+        yield Finding("profile-missing", "warning", sentence)
+    if len(missing) > 3:
+        yield Finding("profile-missing", "warning", f"{len(missing) - 3} profiles more are missing, see results.json")
