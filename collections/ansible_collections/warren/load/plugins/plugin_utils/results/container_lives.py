@@ -115,8 +115,8 @@ def measured(
     unreadable = [{**row, "host": host} for host, watch in hosts.items() for row in watch.get("unreadable") or []]
     garbled = {row["host"] for row in unreadable}
     gone = {host for host, watch in hosts.items() if any(end is None for _start, end, _why in watch["silent"])}
-    ended = [f"no events from {some(sorted(gone), 1)} at the end"] if gone else []
-    missed = [*unwatched, *_unreadable_on(garbled), *ended, *damaged]
+    no_events = [f"no events from {some(sorted(gone), 1)} at the end"] if gone else []
+    missed = [*unwatched, *_unreadable_on(garbled), *no_events, *damaged]
     partial |= garbled | gone
     # Warren's records stand in for the containers whose end no host can have seen.
     certain = {life.id for life in lives if life.end is not None or life.host not in partial}
