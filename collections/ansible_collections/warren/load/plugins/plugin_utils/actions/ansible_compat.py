@@ -16,6 +16,7 @@ from collections.abc import Iterable, Iterator
 
 from ansible.errors import AnsibleError
 from ansible.inventory.manager import IGNORED
+from ansible.parsing.vault import EncryptedString as EncryptedString  # noqa: PLC0414, a !vault value
 from ansible.playbook.play import Play
 from ansible.plugins.action import ActionBase
 from ansible.template import Templar

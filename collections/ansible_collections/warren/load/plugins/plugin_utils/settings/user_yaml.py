@@ -16,9 +16,9 @@ from collections.abc import Callable, Iterable
 
 import yaml
 from ansible.errors import AnsibleError
-from ansible.parsing.vault import EncryptedString
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.plugin_utils.actions.ansible_compat import EncryptedString
 
 VAULT = "$ANSIBLE_VAULT"
 LIMIT = untrusted.MEGABYTE
