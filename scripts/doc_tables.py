@@ -18,6 +18,7 @@ ROOT = Path(__file__).resolve().parent.parent
 sys.path.insert(0, str(ROOT / "collections"))
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import limit_text
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
 
 COLLECTION = ROOT / "collections/ansible_collections/warren/load"
 ROLES = COLLECTION / "roles"
@@ -43,38 +44,17 @@ def default(option: dict[str, t.Any]) -> str:
     return f"`{str(value).lower() if isinstance(value, bool) else value}`"
 
 
-SECTIONS = {
-    "warren_load_cluster": "Cluster and program",
-    "warren_load_provider": "Creating hosts",
-    "warren_load_managers": "Size of the load",
-    "warren_load_image": "Containers",
-    "warren_load_dialect": "Connection and folders",
-    "warren_load_fail_at": "Objectives",
-    "warren_load_create_concurrency": "Create, await and cleanup",
-    "warren_load_latency_calls": "Latency",
-    "warren_load_follow_unlisted": "Permissions",
-    "warren_load_profile": "Profiles",
-    "warren_load_hold": "Soak and leak detection",
-    "warren_load_fault": "Faults",
-    "warren_load_keep": "Start and end of a run",
-    "warren_load_costs": "Simulator and hollow workers",
-    "warren_load_api_address": "For single hosts, in the inventory",
-}
-"""Headings of docs/settings.md, by the first setting below each."""
-
-
 def settings() -> str:
     """A row for each public variable, in the order of the role's argument_specs.yml."""
     specs = yaml.safe_load((ROLES / "cluster/meta/argument_specs.yml").read_text(encoding="utf-8"))
-    sections: list[tuple[str, list[list[str]]]] = []
+    sections: dict[str, list[list[str]]] = {}
     for name, option in specs["argument_specs"]["main"]["options"].items():
-        if name in SECTIONS:
-            sections.append((SECTIONS[name], []))
+        section = SETTINGS[name.removeprefix(PREFIX)].section
         said = option["description"]
         sentences = said if isinstance(said, list) else [said]
-        sections[-1][1].append([f"`{name}`", default(option), " ".join(map(plain, sentences))])
+        sections.setdefault(section, []).append([f"`{name}`", default(option), " ".join(map(plain, sentences))])
     head = ["variable", "default", "meaning"]
-    return "\n\n".join(f"## {title}\n\n{table(head, rows)}" for title, rows in sections)
+    return "\n\n".join(f"## {title}\n\n{table(head, rows)}" for title, rows in sections.items())
 
 
 def limit(row: dict[str, t.Any], level: str) -> str:

@@ -21,7 +21,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.hosts.limactl import (
     find_limactl,
     home_of,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import Public, controller_state_dir
+from ansible_collections.warren.load.plugins.plugin_utils.settings.folders import controller_state_dir
+from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
 
 class ActionModule(ControllerAction):

@@ -44,7 +44,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import state_fold
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import host_facts
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.host_keys import known_hosts_file, ssh_arguments
 from ansible_collections.warren.load.plugins.plugin_utils.settings import former_state
-from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import controller_state_dir
+from ansible_collections.warren.load.plugins.plugin_utils.settings.folders import controller_state_dir
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
 
@@ -55,7 +55,7 @@ class LookupModule(LookupBase):
         sources = [str(source) for source in variables.get("ansible_inventory_sources") or []]
         state_dir, mark = controller_state_dir(public, os.environ), host_facts.derive(public, sources)["mark"]
         path = known_hosts_file(state_dir, mark)
-        if state_dir == state_folder.OF_ROOT and not public.text("warren_load_state_dir"):
+        if state_dir == state_folder.OF_ROOT and not public.get("state_dir"):
             path = former_state.kept_file(known_hosts_file(os.path.expanduser(former_state.OF_ROOT), mark), path)
         try:
             state_folder.make(os.path.dirname(path), marked=False)
@@ -66,5 +66,5 @@ class LookupModule(LookupBase):
                 f"The keys of SSH hosts cannot be kept in {os.path.dirname(path)} ({error.strerror}): "
                 "set warren_load_state_dir to a place that can be written to."
             ) from error
-        found = {"file": path, "arguments": ssh_arguments(path, str(public.given("warren_load_host_id") or ""))}
+        found = {"file": path, "arguments": ssh_arguments(path, str(public.given("host_id") or ""))}
         return [found[term] for term in terms or ["arguments"]]

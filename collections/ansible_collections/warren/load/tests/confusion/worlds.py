@@ -35,7 +35,9 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from ansible_collections.warren.load.plugins.plugin_utils.results.leaks import leaks
 from ansible_collections.warren.load.plugins.plugin_utils.results.sampled import merged
-from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import SCALES, Public, latency_plan
+from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import latency_plan
+from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES
+from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
 OBJECTIVES = Path(__file__).parents[2] / "roles/load/files/objectives.yml"
 RUN_ID = "20260101-000000-0000"

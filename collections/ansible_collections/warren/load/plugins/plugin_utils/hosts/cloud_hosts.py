@@ -30,11 +30,9 @@ from .hetzner import Hetzner
 from .provider import ASLEEP, ROLES, STAMP, TAG, Findings, Provider, moment
 
 if t.TYPE_CHECKING:
-    from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import Public
+    from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
 NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?")
-DISK_GB = 20
-EXPIRES_AFTER_H = 8
 BATCH = 20  # instances per launch request, which AWS grants or refuses as a whole
 CREATION_ORDER = ("manager", "generator", "worker")  # after a partial failure, only workers are missing
 NETWORK = "10.77.0.0/16"
@@ -83,18 +81,18 @@ def derive(public: Public, around: Around) -> dict[str, t.Any]:
     cloud = CLOUDS.get(hosts["provider"], CLOUDS["aws"])
     errors = public.errors
     name, place = _from_inventory(public, cloud, around)
-    everywhere = public.flag("warren_load_all_regions")
+    everywhere = public.get("all_regions")
     missing = list(_missing(cloud, around))
     access_errors = [*missing, *dict.fromkeys(errors)]
     types = _types(public, cloud)
     counts = {role: len(hosts[f"{role}s"]) for role in ("manager", "worker")}
-    counts["generator"] = public.whole("warren_load_generator_hosts", 1, smallest=0)
-    hours = public.whole("warren_load_expires_after", EXPIRES_AFTER_H)
-    owner = label(public.text("warren_load_owner", around.owner))
-    spot = public.flag("warren_load_spot")
+    counts["generator"] = public.get("generator_hosts")
+    hours = public.get("expires_after")
+    owner = label(public.get("owner", around.owner))
+    spot = public.get("spot")
     if spot and not cloud.has_spot:
         errors.append(f"warren_load_spot is set, but {cloud.title} has no spot instances: leave it out.")
-    key = os.path.expanduser(public.text("warren_load_ssh_public_key") or _own_key(around))
+    key = os.path.expanduser(public.get("ssh_public_key") or _own_key(around))
     key = os.path.abspath(key) if key else ""
     if not key or not around.is_file(key):
         what = (
@@ -110,17 +108,17 @@ def derive(public: Public, around: Around) -> dict[str, t.Any]:
         "title": cloud.title,
         "name": name,
         "place": place,
-        "zone": public.text("warren_load_zone"),
+        "zone": public.get("zone"),
         "owner": owner,
         "counts": counts,
         "types": types,
-        "image": public.text("warren_load_machine_image") or cloud.image,
-        "disk_gb": public.whole("warren_load_machine_disk", DISK_GB, smallest=8),
+        "image": public.get("machine_image") or cloud.image,
+        "disk_gb": public.get("machine_disk"),
         "spot": spot,
         "everywhere": everywhere,
         "ssh_from": _networks(public),
         "ssh_public_key": key,
-        "hours": hours,
+        "hours": int(hours) if hours == int(hours) else hours,
         "expires": expires.strftime(STAMP),
         "tags": {f"{TAG}-run": name, f"{TAG}-owner": owner, f"{TAG}-expires": expires.strftime(STAMP)},
         "resource": f"{TAG}-{name}",
@@ -161,11 +159,11 @@ def _from_inventory(public: Public, cloud: Provider, around: Around) -> tuple[st
     if not path:
         public.errors.append(
             f"The inventory has no file that ends in {cloud.file}, which says where hosts are made and what they are "
-            f"called: use -i inventories/{public.text('warren_load_provider')}, or a copy of it."
+            f"called: use -i inventories/{public.get('provider')}, or a copy of it."
         )
         return "", ""
     content = around.read(path)
-    name = public.text("warren_load_cluster") or cloud.run_name(content)
+    name = public.get("cluster") or cloud.run_name(content)
     if not NAME.fullmatch(name):
         public.errors.append(
             f"The hosts' name is {name!r} ({TAG}-run in {path}, or warren_load_cluster): it takes up to 40 small "
@@ -186,7 +184,7 @@ def _files(source: str, ending: str, around: Around) -> t.Iterator[str]:
 
 
 def _types(public: Public, cloud: Provider) -> dict[str, str]:
-    given = public.given("warren_load_machine_types")
+    given = public.given("machine_types")
     if given is None:
         return dict(cloud.types)
     if isinstance(given, str) and given.strip():
@@ -200,7 +198,7 @@ def _types(public: Public, cloud: Provider) -> dict[str, str]:
 
 
 def _prices(public: Public) -> dict[str, float]:
-    given = public.given("warren_load_machine_prices") or {}
+    given = public.given("machine_prices") or {}
     try:
         return {str(kind): float(price) for kind, price in given.items()}
     except (AttributeError, TypeError, ValueError):
@@ -213,9 +211,9 @@ def _prices(public: Public) -> dict[str, float]:
 
 def _networks(public: Public) -> list[str]:
     found = []
-    for word in public.words("warren_load_ssh_from"):
+    for word in public.get("ssh_from"):
         try:
-            network = ipaddress.ip_network(word.strip(), strict=False)
+            network = ipaddress.ip_network(word, strict=False)
         except ValueError:
             public.errors.append(
                 f"warren_load_ssh_from is {word!r}: give the address or network that you log in from, such as "
@@ -323,8 +321,8 @@ def _plan_lines(
     yield f"  {'cost':<11} {cost(facts, missing)}"
     end = moment(facts["expires"])
     if end is not None:
-        hours = round((end - now).total_seconds() / 3600)
-        yield f"  {'until':<11} {end:%Y-%m-%d %H:%M} UTC, in {hours} h: {cloud.at_expiry}"
+        hours = round((end - now).total_seconds() / 3600, 1)
+        yield f"  {'until':<11} {end:%Y-%m-%d %H:%M} UTC, in {hours:g} h: {cloud.at_expiry}"
 
 
 def _span(names: t.Sequence[str]) -> str:

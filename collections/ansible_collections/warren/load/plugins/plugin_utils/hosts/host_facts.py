@@ -11,13 +11,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import CHOICES, SIMULATOR
+from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SIMULATOR
 
 if t.TYPE_CHECKING:
-    from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import Public
+    from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
 PROVIDERS = ("lima", "netns", "aws", "hetzner")
-DEFAULTS = {"manager": 3, "worker": 2}
 
 
 def derive(public: Public, sources: t.Sequence[str]) -> dict[str, t.Any]:
@@ -25,7 +24,7 @@ def derive(public: Public, sources: t.Sequence[str]) -> dict[str, t.Any]:
 
     ``sources``: the inventories that Ansible was given, as absolute paths.
     """
-    provider = public.text("warren_load_provider")
+    provider = public.get("provider")
     if provider not in PROVIDERS:
         ones = [f"inventories/{name}" for name in PROVIDERS]
         what = f"warren_load_provider is {provider!r}" if provider else "This inventory has no warren_load_provider"
@@ -33,22 +32,17 @@ def derive(public: Public, sources: t.Sequence[str]) -> dict[str, t.Any]:
             f"{what}, so there is no telling how to make its hosts: use -i {', -i '.join(ones[:-1])} or -i {ones[-1]}, "
             f"or set warren_load_provider to one of {', '.join(PROVIDERS)}."
         )
-    counts = {role: public.whole(f"warren_load_{role}_hosts", DEFAULTS[role], smallest=0) for role in DEFAULTS}
-    if counts["manager"] < 1:
-        public.errors.append(
-            "warren_load_manager_hosts is 0, and a cluster has a manager: ask for -e managers=1, 3 or 5."
-        )
-    kind = public.choice("warren_load_worker_kind", CHOICES["warren_load_worker_kind"], "real")
+    kind = public.get("worker_kind")
     return {
         "provider": provider,
-        "managers": [f"manager-{number}" for number in range(1, counts["manager"] + 1)],
-        "workers": [f"worker-{number}" for number in range(1, counts["worker"] + 1)],
+        "managers": [f"manager-{number}" for number in range(1, public.get("manager_hosts") + 1)],
+        "workers": [f"worker-{number}" for number in range(1, public.get("worker_hosts") + 1)],
         # Whose a host is: that of the cluster with this name, else of the inventory in this place.
-        "mark": public.text("warren_load_cluster") or (sources[0] if sources else ""),
-        "latency": public.number("warren_load_netns_latency"),
-        "loss": public.percent("warren_load_netns_loss"),
-        "answer_deadline": public.duration("warren_load_answer_deadline", 300),
-        "containers": kind == "real" and public.text("warren_load_binary") != SIMULATOR,
-        "confirm": public.flag("warren_load_confirm"),
+        "mark": public.get("cluster") or (sources[0] if sources else ""),
+        "latency": public.get("netns_latency"),
+        "loss": public.get("netns_loss"),
+        "answer_deadline": public.get("answer_deadline"),
+        "containers": kind == "real" and public.get("binary") != SIMULATOR,
+        "confirm": public.get("confirm"),
         "errors": list(dict.fromkeys(public.errors)),
     }

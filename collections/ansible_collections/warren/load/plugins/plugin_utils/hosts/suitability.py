@@ -16,13 +16,13 @@ from ansible_collections.warren.load.plugins.module_utils.node.programs import A
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import PLACE, is_url
 from ansible_collections.warren.load.plugins.plugin_utils.settings import services_file
-from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import CHOICES, SCALES, SIMULATOR
+from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES, SIMULATOR
 
 from .expiry import MARGIN, hours_needed
 from .provider import ROLES, Facts, Findings, MachineType, Provider, Row
 
 if t.TYPE_CHECKING:
-    from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import Public
+    from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
 # Every build reports its version as "dev", and a Linux binary may not run on the controller. Its RPC names tell.
 RPC_NAMES = {"containers": b"WarrenAPI/ListContainers", "tasks": b"WarrenAPI/ListTasks"}
@@ -33,31 +33,31 @@ USABLE_SHARE, SYSTEM_MB = 0.9, 300
 
 def intended_use(public: Public, read_services: t.Callable[[str], str]) -> dict[str, t.Any]:
     """What the settings say about the cluster and load to come. ``containers`` is 0 if they name no load."""
-    binary = public.text("warren_load_binary")
-    kind = public.choice("warren_load_worker_kind", CHOICES["warren_load_worker_kind"], "real")
+    binary = public.get("binary")
+    kind = public.get("worker_kind")
     return {
         "binary": "" if binary == SIMULATOR else binary,
-        "dialect": public.choice("warren_load_dialect", CHOICES["warren_load_dialect"], "auto"),
-        "managers": public.whole("warren_load_managers", 0),
+        "dialect": public.get("dialect"),
+        "managers": public.get("managers", 0),
         "real_workers": kind == "real",
         "containers": _containers(public, read_services),
-        "container_memory": public.number("warren_load_container_memory"),
-        "seconds": max(public.duration("warren_load_hold", 0), public.duration("warren_load_settle", 0)),
+        "container_memory": public.get("container_memory"),
+        "seconds": max(public.get("hold", 0), public.get("settle", 0)),
     }
 
 
 def _containers(public: Public, read_services: t.Callable[[str], str]) -> int:
-    if all(public.given(f"warren_load_{name}") is None for name in ("scale", "services", "replicas", "services_file")):
+    if all(public.given(name) is None for name in ("scale", "services", "replicas", "services_file")):
         return 0
-    scale = SCALES[public.choice("warren_load_scale", SCALES, "small")]
-    replicas = public.whole("warren_load_replicas", scale["replicas"])
+    scale = SCALES[public.get("scale")]
+    replicas = public.get("replicas", scale["replicas"])
     kinds = [Kind("any", replicas)]
-    if path := os.path.expanduser(public.text("warren_load_services_file")):
+    if path := os.path.expanduser(public.get("services_file")):
         try:
             kinds = services_file.parse(read_services(path), path, "any", replicas, whole_names=False)
         except services_file.ServicesFileError as error:
             public.errors.append(str(error))
-    shares = Workload(kinds).shares(public.whole("warren_load_services", scale["services"]))
+    shares = Workload(kinds).shares(public.get("services", scale["services"]))
     return sum(count * kind.replicas for kind, count in zip(kinds, shares, strict=True))
 
 
@@ -77,8 +77,8 @@ def check(provider: Provider, facts: Facts, mine: t.Sequence[Row], missing: t.Ma
         _check_memory(use, set(types["worker"]), known, found)
     if provider.terminates and use["seconds"] + MARGIN > facts["hours"] * 3600:
         found.errors.append(
-            f"The hosts would terminate after {facts['hours']} h, before a run of {use['seconds'] / 3600:.3g} h can "
-            f"finish: set warren_load_expires_after to {hours_needed(use['seconds'])} or more."
+            f"The hosts would terminate after {facts['hours']:.3g} h, before a run of {use['seconds'] / 3600:.3g} h "
+            f"can finish: set warren_load_expires_after to {hours_needed(use['seconds'])} or more."
         )
     return found
 

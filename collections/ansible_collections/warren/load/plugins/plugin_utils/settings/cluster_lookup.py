@@ -15,6 +15,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION, caller_folder, results_home
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts, former_state, services_file
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SHORT_NAMES
+from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import Surroundings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
 # What an inventory says of a host and no task changes. Asking Ansible for a host's variables takes 2 ms, and every host
@@ -124,7 +126,7 @@ def derive(
     """The lookup's dictionary. ``changes``: settings without their prefix that win over all variables."""
     host = variables.get("inventory_hostname", "localhost")  # for the hosts of a play there is none
     host_vars = variables.get("hostvars") or {}  # a syntax check has none
-    around = cluster_facts.Surroundings(
+    around = Surroundings(
         host=host,
         local=templar.template(variables.get("ansible_connection", "")) == "local"
         or host not in variables["groups"]["all"],
@@ -147,14 +149,14 @@ def derive(
     public.errors += errors
     found = cluster_facts.derive(public, around)
     for name, (value, place) in defaults.items():
-        wrong = f"warren_load_{name} is " if public.given(f"warren_load_{name}") == value else None
+        wrong = f"warren_load_{name} is " if public.given(name) == value else None
         found["errors"] = [f"{place}: {one}" if wrong and one.startswith(wrong) else one for one in found["errors"]]
     return found
 
 
 def typed(variables: t.Any, templar: t.Any, loader: t.Any) -> set[str]:
     """The settings on the command line, without their prefix."""
-    names = (cluster_facts.SHORT_NAMES.get(name, name) for name in load_extra_vars(loader))
+    names = (SHORT_NAMES.get(name, name) for name in load_extra_vars(loader))
     return {name.removeprefix("warren_load_") for name in names if name.startswith("warren_load_")}
 
 
@@ -162,7 +164,7 @@ def scenario(variables: t.Any, templar: t.Any, loader: t.Any) -> files.Scenario:
     """The playbook's scenario: variable load_scenario names a built-in one, or is empty. Raises ScenarioError."""
     if name := templar.template(variables.get("load_scenario", files.DEFAULT)):
         return files.built_in(str(name))
-    given = public_variables(templar, loader, variables).text("warren_load_scenario_file")
+    given = public_variables(templar, loader, variables).get("scenario_file")
     if not given:
         raise files.ScenarioError("This playbook needs a scenario: name its file with -e scenario_file=mine.yml.")
     if given in files.built_in_names():

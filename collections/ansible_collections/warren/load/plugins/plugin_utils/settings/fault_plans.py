@@ -22,6 +22,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, SILENCING
 from ansible_collections.warren.load.plugins.module_utils.faults.watchdog import LONGEST
 
+from .values import Public
+
 AFTER = {"leader": 30.0, "follower": 30.0, "worker": 60.0}  # seconds from the first create, as the guide has them
 MARGIN = 20.0  # seconds for which creates go on after the fault
 SILENT = 90.0  # seconds for which a worker is paused or cut off, so that what Warren does about it is seen
@@ -33,20 +35,8 @@ OF_THE_HOST = ("cut", "packet_loss", "clock_step", "memory_pressure")  # faults 
 ANYWAY = "set warren_load_fault_anyway to true to do it all the same"
 
 
-class Settings(t.Protocol):
-    """The part of cluster_facts.Public that is used here."""
-
-    errors: list[str]
-
-    def text(self, name: str, default: str = "") -> str: ...
-    def flag(self, name: str, default: bool = False) -> bool: ...
-    def whole(self, name: str, default: int, smallest: int = 1) -> int: ...
-    def number(self, name: str) -> float: ...
-    def percent(self, name: str) -> float: ...
-
-
 def fault_plan(
-    public: Settings, role: str, there: int, services: int, create_rate: float, endpoint: str
+    public: Public, role: str, there: int, services: int, create_rate: float, endpoint: str
 ) -> dict[str, t.Any]:
     """``{role, kind, after, seconds, count, noticed, together, anyway, ask, last, span, create_rate, probe_rate}``.
 
@@ -55,13 +45,13 @@ def fault_plan(
     for down; ``ask``: the options of M(fault) that only some kinds have; ``last``: when the last fault is over, and
     ``span`` when the creates are, in s after the first one. Wrong settings become sentences in ``public.errors``.
     """
-    kind = public.text("warren_load_fault", "kill")
-    seconds, count = public.number("warren_load_fault_seconds"), public.whole("warren_load_fault_count", 1)
-    factor = public.number("warren_load_clock_factor")
-    if role == "worker" and kind in SILENCING and kind not in FATAL and not public.text("warren_load_fault_seconds"):
+    kind = public.get("fault")
+    seconds, count = public.get("fault_seconds"), public.get("fault_count")
+    factor = public.get("clock_factor")
+    if role == "worker" and kind in SILENCING and kind not in FATAL and public.given("fault_seconds") is None:
         seconds = SILENT / factor
-    after = public.number("warren_load_fault_after") or AFTER[role]
-    anyway = public.flag("warren_load_fault_anyway")
+    after = public.get("fault_after") or AFTER[role]
+    anyway = public.get("fault_anyway")
     # A killed process is gone at once; the next one's turn comes as if it had been paused.
     last = after + (count - 1 if kind in FATAL else count) * seconds
     span = services / create_rate if create_rate else last + MARGIN
@@ -94,20 +84,20 @@ def fault_plan(
         "seconds": seconds,
         "count": count,
         "noticed": kind in FATAL or seconds * factor >= NODE_DOWN_WITHIN,
-        "together": public.flag("warren_load_fault_together"),
+        "together": public.get("fault_together"),
         "anyway": anyway,
         "ask": {
-            "interface": public.text("warren_load_fault_interface"),
-            "loss": public.percent("warren_load_fault_loss"),
-            "offset": public.number("warren_load_fault_offset"),
-            "memory": public.whole("warren_load_fault_memory", 0, smallest=0),
-            "bytes_per_second": public.whole("warren_load_fault_disk_rate", 0, smallest=0),
-            "iops": public.whole("warren_load_fault_disk_iops", 0, smallest=0),
+            "interface": public.get("fault_interface"),
+            "loss": public.get("fault_loss"),
+            "offset": public.get("fault_offset"),
+            "memory": public.get("fault_memory"),
+            "bytes_per_second": public.get("fault_disk_rate"),
+            "iops": public.get("fault_disk_iops"),
         },
         "last": last,
         "span": span,
         "create_rate": services / span,
-        "probe_rate": public.number("warren_load_probe_rate"),
+        "probe_rate": public.get("probe_rate"),
     }
 
 

@@ -7,16 +7,14 @@
 from __future__ import annotations
 
 import functools
-import os
-import re
 import typing as t
 
 from ansible import constants
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.ansible_compat import load_extra_vars
-from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
 
-from .cluster_facts import SHORT_NAMES, Public
+from .declarations import PREFIX, SETTINGS, SHORT_NAMES
+from .values import Public
 
 LATENCY_PLAN = {f"warren_load_latency_{name}" for name in ("calls", "rate", "seconds")}  # two give the third
 PYTHON = "ansible_python_interpreter"
@@ -30,8 +28,7 @@ UNFIT = (
 @functools.cache
 def known() -> frozenset[str]:
     """Their names: those that role cluster documents."""
-    with open(os.path.join(COLLECTION, "roles/cluster/meta/argument_specs.yml"), encoding="utf-8") as stream:
-        return frozenset(re.findall(r"^ +(warren_load_\w+):", stream.read(), re.MULTILINE))
+    return frozenset(PREFIX + name for name in SETTINGS)
 
 
 def public_variables(

@@ -1,82 +1,69 @@
 ---
-# The public settings of the collection, for all its roles and playbooks. docs/settings.md is made from this file by `make format`.
+# Declares every setting. plugins/plugin_utils/settings/declarations.py reads this file, and `make format` writes docs/settings.md from it.
+# Ansible allows no keys of our own here, so a description ends with the values that the setting takes, in one of these forms. Without one it is text.
+#   Boolean.   Integer, 1 or more.   Number, 0 to 100.   Duration in seconds, 1 or more.   One of V(a), V(b).   List, or separated by commas.
+# "Short name C(x)." may follow. Types are raw or str because an empty value means the default. The comments between the options are the sections.
 argument_specs:
   main:
     short_description: Check the settings
     description:
-      - Fails with one sentence if a setting makes no sense. The other roles read the same settings.
-      - On the command line some settings also have a short name.
+      - Fails if a setting is invalid, and warns if one has no effect. The other roles read the same settings.
+      - A duration is written as V(90s), V(15m), V(1h30m), V(1.5h) or V(500ms). A bare number has the unit that the setting names.
+      - Short names work only with C(-e).
     options:
+      # Cluster and program
       warren_load_cluster:
         description: Name of the cluster in messages and directories. By default V(sandbox), or derived from the address.
         type: str
       warren_load_sandbox:
-        description: Whether the managers run on this machine, on loopback, where playbooks may start and stop them.
+        description: Whether the managers run on this machine, on loopback, where playbooks may start and stop them. Boolean.
         type: bool
       warren_load_endpoint:
         description: API address, C(host:port), of one manager of a running cluster. The run neither starts nor stops anything there.
         type: str
       warren_load_binary:
-        description:
-          - >-
-            The Warren program for managers and real workers: a file on the controller or a URL. C({arch}) in it stands for the architecture of each host,
-            V(amd64) or V(arm64). See role P(warren.load.binary#role).
-          - Without it the sandbox runs the simulator. V(simulator) also runs the simulator in network namespaces.
+        description: >-
+          The Warren program for managers and real workers: a file on the controller or a URL. C({arch}) in it stands for the architecture of each host,
+          V(amd64) or V(arm64). See role P(warren.load.binary#role). Without it the sandbox runs the simulator. V(simulator) also runs the simulator in network
+          namespaces.
         type: str
       warren_load_binary_sha256:
-        description:
-          - SHA-256 of C(warren_load_binary), required for a URL. If the URL contains C({arch}), a dictionary with one for each architecture.
+        description: SHA-256 of C(warren_load_binary), required for a URL. If the URL contains C({arch}), a dictionary with one for each architecture.
         type: raw
       warren_load_worker_kind:
-        description:
-          - What runs on hosts in the group C(workers). V(real) runs C(warren_load_binary), which needs containerd and runc. V(hollow) registers with the name
-            and address of the host and runs no containers. It can be set for each host.
-          - With the simulator all workers are hollow.
+        description: >-
+          What runs on hosts in the group C(workers). V(real) runs C(warren_load_binary), which needs containerd and runc. V(hollow) registers with the name and
+          address of the host and runs no containers. It can be set for each host. With the simulator all workers are hollow. One of V(real), V(hollow).
         type: str
         default: real
       warren_load_install_runtime:
         description: >-
-          Whether to install the distribution's C(containerd) and C(runc) packages on real workers that lack them. The default is true on hosts that
-          C(hosts_up) created, and false on all others. The packages stay after C(cluster_down).
+          Whether to install the distribution's C(containerd) and C(runc) packages on real workers that lack them. The default is true on hosts that C(hosts_up)
+          created, and false on all others. The packages stay after C(cluster_down). Boolean.
         type: raw
       warren_load_missing_workers:
         description: >-
           Percentage of the hosts in the group C(workers) that may be unreachable or down. The run names them and continues without them. If more are missing,
-          C(cluster_up) fails and load tests are refused.
+          C(cluster_up) fails and load tests are refused. Number, 0 to 100.
         type: float
         default: 10
       warren_load_wipe:
         description: >-
           Whether C(cluster_down) also deletes data and logs, and C(cluster_up) deletes those of an earlier cluster. Warren cannot start again on a used data
-          directory. Short name C(wipe).
+          directory. Boolean. Short name C(wipe).
         type: raw
         default: false
+      warren_load_managers:
+        description: >-
+          Number of managers, V(1), V(3) or V(5). In the sandbox by default that of the running cluster, or else of the scale. Elsewhere by default all managers
+          of the inventory. Integer, 1 or more.
+        type: raw
+      warren_load_workers:
+        description: Number of hollow workers. By default that of the scale in the sandbox, and none elsewhere. Integer, 0 or more.
+        type: raw
       warren_load_provider:
         description: Where C(hosts_up) creates hosts, V(lima), V(netns), V(aws) or V(hetzner). The inventory of the provider sets it.
         type: str
-      warren_load_manager_hosts:
-        description: Number of hosts for managers that C(hosts_up) creates. Short name C(managers).
-        type: raw
-        default: 3
-      warren_load_worker_hosts:
-        description: Number of hosts for workers that C(hosts_up) creates. Short name C(workers).
-        type: raw
-        default: 2
-      warren_load_wheels:
-        description: A folder of wheels with the libraries that send the load, for a controller without a package index. See role C(generator).
-        type: path
-      warren_load_netns_range:
-        description: >-
-          Private network for hosts in network namespaces. This machine must not use it otherwise, and gets its last address. By default 10.213.0.0/16.
-        type: str
-      warren_load_netns_latency:
-        description: Delay in milliseconds of everything that a host in a network namespace sends. Needs netem in the kernel.
-        type: raw
-        default: 0
-      warren_load_netns_loss:
-        description: Percentage of packets that each host in a network namespace loses. Needs netem in the kernel.
-        type: raw
-        default: 0
       warren_load_netns_name:
         description: Name of the network of hosts. The inventory file sets it.
         type: str
@@ -85,8 +72,32 @@ argument_specs:
         description: Folder for the records and files of hosts in network namespaces. The inventory file sets it.
         type: str
         default: /var/lib/warren-load-netns
+      warren_load_wheels:
+        description: A folder of wheels with the libraries that send the load, for a controller without a package index. See role C(generator).
+        type: path
+      # Creating hosts
+      warren_load_manager_hosts:
+        description: Number of hosts for managers that C(hosts_up) creates. Integer, 1 or more. Short name C(managers).
+        type: raw
+        default: 3
+      warren_load_worker_hosts:
+        description: Number of hosts for workers that C(hosts_up) creates. Integer, 0 or more. Short name C(workers).
+        type: raw
+        default: 2
+      warren_load_netns_range:
+        description: >-
+          Private network for hosts in network namespaces. This machine must not use it otherwise, and gets its last address. By default 10.213.0.0/16.
+        type: str
+      warren_load_netns_latency:
+        description: Delay of everything that a host in a network namespace sends. Needs netem in the kernel. Duration in milliseconds, 0 or more.
+        type: raw
+        default: 0
+      warren_load_netns_loss:
+        description: Percentage of packets that each host in a network namespace loses. Needs netem in the kernel. Number, 0 to 100.
+        type: raw
+        default: 0
       warren_load_generator_hosts:
-        description: Number of hosts for load generators that C(hosts_up) creates in a cloud. Short name C(generators).
+        description: Number of hosts for load generators that C(hosts_up) creates in a cloud. Integer, 0 or more. Short name C(generators).
         type: raw
         default: 1
       warren_load_machine_types:
@@ -98,59 +109,55 @@ argument_specs:
         description: Image of cloud hosts, on AWS its id. By default the newest Debian 12.
         type: str
       warren_load_machine_disk:
-        description: Disk size of AWS hosts in GB.
+        description: Disk size of AWS hosts in GB. Integer, 8 or more.
         type: raw
         default: 20
       warren_load_machine_prices:
         description: Price of an hour for each machine type, where the built-in estimate is missing or wrong.
         type: dict
       warren_load_spot:
-        description: Whether to use AWS spot instances. They cost less, and AWS can take them away during a run.
+        description: Whether to use AWS spot instances. They cost less, and AWS can take them away during a run. Boolean.
         type: raw
         default: false
       warren_load_expires_after:
-        description: Hours after which cloud hosts expire. On AWS they then terminate themselves. On Hetzner C(hosts_list) marks them as expired.
+        description: >-
+          Time after which cloud hosts expire. On AWS they then terminate themselves. On Hetzner C(hosts_list) marks them as expired. Duration in hours, 0.25 or
+          more.
         type: raw
         default: 8
       warren_load_owner:
         description: Owner tag of cloud hosts. By default user and machine name. Hosts of one inventory name belong to one owner.
         type: str
       warren_load_answer_deadline:
-        description: Seconds to wait until new hosts answer by SSH.
+        description: How long to wait until new hosts answer by SSH. Duration in seconds, 1 or more.
         type: raw
         default: 300
       warren_load_zone:
         description: Availability zone of new AWS hosts. By default that of the existing hosts, or the first that offers the machine types.
         type: str
       warren_load_all_regions:
-        description: Whether C(hosts_list) searches all regions of the AWS account, and not only that of the inventory.
+        description: Whether C(hosts_list) searches all regions of the AWS account, and not only that of the inventory. Boolean.
         type: raw
         default: false
       warren_load_ssh_from:
-        description: Addresses or networks that may reach cloud hosts by SSH. By default your public address.
+        description: Addresses or networks that may reach cloud hosts by SSH. By default your public address. List, or separated by commas.
         type: raw
       warren_load_ssh_public_key:
         description: Public SSH key for cloud hosts. By default the first one in C(~/.ssh).
         type: str
-      warren_load_managers:
-        description: >-
-          Number of managers, V(1), V(3) or V(5). In the sandbox by default that of the running cluster, or else of the scale. Elsewhere by default all
-          managers of the inventory.
-        type: raw
-      warren_load_workers:
-        description: Number of hollow workers. By default that of the scale in the sandbox, and none elsewhere.
-        type: raw
+      # Size of the load
       warren_load_scale:
-        description:
-          - Size of the load. V(small) creates 50 services with 1 manager and 2 workers, V(medium) 200 with 3 and 5, and V(large) 1000 with 3 and 10, each of
-            3 containers. V(massive) creates 1000 services of 10 containers with 3 managers and 100 workers. V(custom) uses C(warren_load_services) and
-            C(warren_load_replicas) with 3 and 10.
+        description: >-
+          Size of the load. V(small) creates 50 services with 1 manager and 2 workers, V(medium) 200 with 3 and 5, and V(large) 1000 with 3 and 10, each of 3
+          containers. V(massive) creates 1000 services of 10 containers with 3 managers and 100 workers. V(custom) uses C(warren_load_services) and
+          C(warren_load_replicas) with 3 and 10. One of V(small), V(medium), V(large), V(massive), V(custom). Short name C(scale).
         type: str
+        default: small
       warren_load_services:
-        description: Number of services to create. By default that of the scale.
+        description: Number of services to create. By default that of the scale. Integer, 1 or more. Short name C(services).
         type: raw
       warren_load_replicas:
-        description: Number of containers for each service. By default that of the scale.
+        description: Number of containers for each service. By default that of the scale. Integer, 1 or more. Short name C(replicas).
         type: raw
       warren_load_scenario_file:
         description: The scenario that playbook C(scenario) runs, as the path of a YAML file or the name of a built-in one. Short name C(scenario_file).
@@ -158,9 +165,11 @@ argument_specs:
       warren_load_services_file:
         description:
           - A YAML file on the controller that describes your own services, as a list of kinds that take turns.
-          - Each kind may have C(image), C(replicas), C(env), C(command) and C(weight). A kind of weight V(2) gets twice as many services as one of weight
-            V(1). C(warren_load_image) and C(warren_load_replicas) fill in what is left out. See C(examples/services.yml) in the repository.
+          - Each kind may have C(image), C(replicas), C(env), C(command) and C(weight). A kind of weight V(2) gets twice as many services as one of weight V(1).
+            C(warren_load_image) and C(warren_load_replicas) fill in what is left out. See C(examples/services.yml) in the repository. Short name
+            C(services_file).
         type: str
+      # Containers
       warren_load_image:
         description: Image of the services, with its registry.
         type: str
@@ -168,7 +177,7 @@ argument_specs:
       warren_load_container_memory:
         description: >-
           Memory in MB that each container of a real worker needs, with its shim. A run is refused if a worker has too little memory for the containers that
-          Warren would place there. V(0) switches this check off.
+          Warren would place there. V(0) switches this check off. Number, 0 or more.
         type: float
         default: 8
       warren_load_image_archive:
@@ -176,14 +185,15 @@ argument_specs:
           An archive of images on the controller (C(docker save), C(podman save), C(ctr images export)). Real workers pull them by names such as
           C(127.0.0.1:5000/nginx:alpine). For an archive with one image O(warren_load_image) can be left out.
         type: str
+      # Connection and folders
       warren_load_dialect:
         description: >-
-          Names of the RPCs, V(tasks) before Warren v1.1 and V(containers) since then. V(auto) asks the servers. The sandbox by default uses V(containers)
-          with one manager at scale small, and V(tasks) otherwise.
+          Names of the RPCs, V(tasks) before Warren v1.1 and V(containers) since then. V(auto) asks the servers. The sandbox by default uses V(containers) with
+          one manager at scale small, and V(tasks) otherwise. One of V(auto), V(tasks), V(containers).
         type: str
         default: auto
       warren_load_tls:
-        description: Whether the API uses TLS, V(auto), V(plaintext) or V(tls).
+        description: Whether the API uses TLS. One of V(auto), V(plaintext), V(tls).
         type: str
         default: auto
       warren_load_ca_file:
@@ -200,7 +210,7 @@ argument_specs:
         description: The key of the client certificate.
         type: str
       warren_load_port_base:
-        description: First port of the sandbox. Node I(i) uses the ten ports from here plus 10 I(i).
+        description: First port of the sandbox. Node I(i) uses the ten ports from here plus 10 I(i). Integer, 1024 to 65486.
         type: raw
         default: 17000
       warren_load_state_dir:
@@ -212,106 +222,109 @@ argument_specs:
       warren_load_results_dir:
         description: Folder for results. By default C(results) beside the C(playbooks) of the repository, or else in the current directory.
         type: str
+      # Objectives
       warren_load_fail_at:
-        description:
-          - Mildest level that fails the run, V(acceptable), V(missed) or V(critical).
-          - An objective without a critical limit fails at V(missed) in any case.
+        description: >-
+          Mildest level that fails the run. An objective without a critical limit fails at V(missed) in any case. One of V(acceptable), V(missed), V(critical).
         type: str
         default: missed
       warren_load_objectives_file:
-        description:
-          - A file that changes, adds or switches off objectives by their id. The README of role C(load) has an example.
+        description: A file that changes, adds or switches off objectives by their id. The README of role C(load) has an example.
         type: str
+      # Create, await and cleanup
       warren_load_create_concurrency:
-        description: Number of create calls that may be outstanding at a time.
+        description: Number of create calls that may be outstanding at a time. Integer, 1 or more.
         type: raw
         default: 1
       warren_load_create_rate:
-        description: Planned create calls per second. V(0) creates as fast as C(warren_load_create_concurrency) allows.
+        description: Planned create calls per second. V(0) creates as fast as C(warren_load_create_concurrency) allows. Number, 0 or more.
         type: raw
         default: 0
       warren_load_create_deadline:
-        description: Timeout of the create phase in seconds. By default 120, plus 2 for each service or the time that the planned rate takes.
+        description: >-
+          Timeout of the create phase. By default 120 s, plus 2 s for each service or the time that the planned rate takes. Duration in seconds, 1 or more.
         type: raw
       warren_load_await_deadline:
-        description: Seconds to wait until all containers run. By default 300, or a tenth of the number of containers if that is more.
+        description: How long to wait until all containers run. By default 300 s, or 0.1 s for each container if that is more. Duration in seconds, 1 or more.
         type: raw
       warren_load_cleanup_deadline:
-        description: Seconds without progress after which cleanup stops and reports what is left. By default 120 plus a fifth of the number of containers.
+        description: >-
+          Time without progress after which cleanup stops and reports what is left. By default 120 s plus 0.2 s for each container. Duration in seconds, 1 or
+          more.
         type: raw
+      # Latency
       warren_load_latency_calls:
-        description: Number of calls that measure latency. By default 1000 at scale V(small) and 3000 otherwise.
+        description: Number of calls that measure latency. By default 1000 at scale V(small) and 3000 otherwise. Integer, 1 or more.
         type: raw
       warren_load_latency_seconds:
-        description:
-          - How long to measure latency, such as V(60) or V(2m). By default 60 s at scale V(small) and 120 s otherwise, divided by
-            C(warren_load_clock_factor). That is at least four cycles of every timer in Warren.
-          - A shorter measurement can miss periodic stalls, so its p99 can fail but not pass.
+        description: >-
+          How long to measure latency. By default 60 s at scale V(small) and 120 s otherwise, divided by C(warren_load_clock_factor). That is at least four
+          cycles of every timer in Warren. A shorter measurement can miss periodic stalls, so its p99 can fail but not pass. Duration in seconds, 1 or more.
         type: raw
       warren_load_latency_rate:
-        description:
-          - Planned calls per second, instead of C(warren_load_latency_calls) or C(warren_load_latency_seconds). By default the rate that follows from these
-            two. For the arrivals V(ramp) and V(steps) it is the highest rate.
-          - C(api_throughput) finds the rate itself.
+        description: >-
+          Planned calls per second, instead of C(warren_load_latency_calls) or C(warren_load_latency_seconds). By default the rate that follows from these two.
+          For the arrivals V(ramp) and V(steps) it is the highest rate. C(api_throughput) finds the rate itself. Number, 0.001 or more.
         type: raw
       warren_load_latency_arrivals:
-        description:
-          - When calls are sent. V(poisson) is random, like independent users. V(constant) has equal gaps.
-          - V(ramp) raises the rate steadily and V(steps) in five equal steps, up to C(warren_load_latency_rate). The report then shows the latency at each
-            rate. It is not judged, because the limits are for one rate.
+        description: >-
+          When calls are sent. V(poisson) is random, like independent users. V(constant) has equal gaps. V(ramp) raises the rate steadily and V(steps) in five
+          equal steps, up to C(warren_load_latency_rate). The report then shows the latency at each rate. It is not judged, because the limits are for one rate.
+          One of V(poisson), V(constant), V(ramp), V(steps).
         type: raw
         default: poisson
       warren_load_latency_warm_up:
-        description:
-          - How long to send calls before the measurement starts, such as V(10) or V(1m). V(0) disables the warm-up.
-          - By default 2 s, but at most a twentieth of the measurement.
+        description: >-
+          How long to send calls before the measurement starts. V(0) disables the warm-up. By default 2 s, but at most a twentieth of the measurement. Duration
+          in seconds, 0 or more.
         type: raw
       warren_load_latency_methods:
         description:
-          - RPCs to call, a list or separated by commas, by their names in dialect V(containers). Weights set the mix, as in
-            V(ListServices:8,GetService:1,UpdateService:1).
+          - RPCs to call, by their names in dialect V(containers). Weights set the mix, as in V(ListServices:8,GetService:1,UpdateService:1).
           - Reads are V(GetClusterInfo), V(GetService), V(ListContainers), V(ListNodes), V(ListSecrets), V(ListServices) and V(ListVolumes).
-          - Writes are V(UpdateService), which sets the replicas of a service to their present number, and V(DeleteSecret), with an id that does not exist.
-            Each costs one Raft commit and changes nothing.
+          - Writes are V(UpdateService), which sets the replicas of a service to their present number, and V(DeleteSecret), with an id that does not exist. Each
+            costs one Raft commit and changes nothing. List, or separated by commas.
         type: raw
         default: ListServices
       warren_load_latency_concurrency:
-        description:
-          - Number of callers that measure latency in a closed loop. V(0) sends calls at planned times.
-          - A closed loop hides stalls of the server, so its latency is reported but not judged.
+        description: >-
+          Number of callers that measure latency in a closed loop. V(0) sends calls at planned times. A closed loop hides stalls of the server, so its latency
+          is reported but not judged. Integer, 0 or more.
         type: raw
         default: 0
       warren_load_give_up:
-        description: Whether to stop measuring latency once a fifth of the calls have failed, because the verdict is certain then.
+        description: Whether to stop measuring latency once a fifth of the calls have failed, because the verdict is certain then. Boolean.
         type: raw
         default: true
       warren_load_seed:
-        description: Random seed for the times of the calls. By default a new one for each run. The results contain it.
+        description: Random seed for the times of the calls. By default a new one for each run. The results contain it. Integer, 0 or more.
         type: raw
+      # Permissions
       warren_load_follow_unlisted:
-        description:
-          - Whether to send the load to a leader that is not in the inventory, or not at C(warren_load_endpoint).
-          - Its certificate is trusted on first use only before the load starts.
+        description: >-
+          Whether to send the load to a leader that is not in the inventory, or not at C(warren_load_endpoint). Its certificate is trusted on first use only
+          before the load starts. Boolean.
         type: raw
         default: false
       warren_load_allow_foreign:
-        description: Whether to test a cluster that has services from outside this collection.
+        description: Whether to test a cluster that has services from outside this collection. Boolean.
         type: raw
         default: false
+      # Profiles
       warren_load_profile:
-        description:
-          - Whether to take profiles of every manager and worker before, during and after the load. Short name C(profile).
-          - The simulator has none.
+        description: >-
+          Whether to take profiles of every manager and worker before, during and after the load. The simulator has none. Boolean. Short name C(profile).
         type: raw
         default: false
       warren_load_profile_seconds:
-        description: Length of CPU profiles in seconds. A run profiles the managers from the start of the load, C(capture_profiles) all processes.
+        description: >-
+          Length of CPU profiles. A run profiles the managers from the start of the load, C(capture_profiles) all processes. Duration in seconds, 1 or more.
         type: raw
         default: 30
       warren_load_profile_interval:
         description: >-
-          Seconds between heap and goroutine profiles during a load. The first three come after 4, 8 and 16 s, and the interval doubles after every ten. V(0)
-          takes none during the load.
+          Time between heap and goroutine profiles during a load. The first three come after 4, 8 and 16 s, and the interval doubles after every ten. V(0) takes
+          none during the load. Duration in seconds, 0 or more.
         type: raw
         default: 30
       warren_load_memory_profile_rate:
@@ -319,104 +332,106 @@ argument_specs:
           - Start managers and workers so that heap profiles sample one object in this many bytes. V(0) keeps the default of Go, 512 KB.
           - V(4096) finds leaks from 100 kB on, instead of 10 MB, and costs about 10 % more CPU. Use it to look for leaks, not to measure latency. V(65536)
             finds leaks from 1.3 MB on, at no measurable cost.
-          - C(leak_detection) uses V(4096) for a sandbox that it starts. A running cluster keeps its rate.
+          - C(leak_detection) uses V(4096) for a sandbox that it starts. A running cluster keeps its rate. Integer, 0 or more.
         type: raw
         default: 0
+      # Soak and leak detection
       warren_load_hold:
-        description: How long C(soak) holds the load, in seconds or as V(15m), V(1h30m) or V(2d). Short name C(hold).
+        description: How long C(soak) holds the load. Duration in seconds, 1 or more. Short name C(hold).
         type: raw
         default: 3600
       warren_load_churn:
-        description: Percentage of services that C(soak) replaces every C(warren_load_churn_interval), the oldest first. Short name C(churn).
+        description: Percentage of services that C(soak) replaces every C(warren_load_churn_interval), the oldest first. Number, 0 to 100. Short name C(churn).
         type: raw
         default: 0
       warren_load_churn_interval:
-        description: Time from the start of one churn to the next, in the format of C(warren_load_hold).
+        description: Time from the start of one churn to the next. Duration in seconds, 1 or more.
         type: raw
         default: 60
       warren_load_churn_purge:
         description: >-
           Whether churn also removes the container records that Warren keeps for deleted services. Otherwise they add up, and workers keep running their
-          containers.
+          containers. Boolean.
         type: raw
         default: true
       warren_load_settle:
         description: >-
-          How long C(leak_detection) waits between deleting services and counting what is left, in total for all rounds, in the format of C(warren_load_hold).
-          Short name C(settle).
+          How long C(leak_detection) waits between deleting services and counting what is left, in total for all rounds. Duration in seconds, 1 or more. Short
+          name C(settle).
         type: raw
         default: 1800
       warren_load_rounds:
         description: >-
           How often C(leak_detection) creates and deletes its services. An interval needs two rounds. Six rounds find a leak that adds five times the normal
-          variation of the heap in each round. Short name C(rounds).
+          variation of the heap in each round. Integer, 1 or more. Short name C(rounds).
         type: raw
         default: 6
+      # Faults
       warren_load_fault:
-        description:
-          - Fault that C(leader_loss) and C(worker_loss) inject. V(kill), V(pause) and V(cut) (off the network) need no other setting. V(packet_loss),
-            V(slow_disk), V(clock_step) and V(memory_pressure) each need one of the settings below.
+        description: >-
+          Fault that C(leader_loss) and C(worker_loss) inject. V(cut) takes the node off the network. The last four kinds each need one of the settings below.
+          One of V(kill), V(pause), V(cut), V(packet_loss), V(slow_disk), V(clock_step), V(memory_pressure).
         type: str
         default: kill
       warren_load_fault_target:
-        description:
-          - Node to hit, the V(leader), a V(follower), or the V(worker) with the most containers. It is chosen when the fault is due. By default V(leader) for
-            C(leader_loss) and V(worker) for C(worker_loss).
-          - With C(cluster_up) it gives the sandbox at least 3 managers, and with V(worker) one process for each worker.
+        description: >-
+          Node to hit, the V(leader), a V(follower), or the V(worker) with the most containers. It is chosen when the fault is due. By default V(leader) for
+          C(leader_loss) and V(worker) for C(worker_loss). With C(cluster_up) it gives the sandbox at least 3 managers, and with V(worker) one process for each
+          worker. One of V(leader), V(follower), V(worker).
         type: str
       warren_load_fault_after:
-        description: Seconds from the first create to the fault. By default 30 for a manager and 60 for a worker.
+        description: Time from the first create to the fault. By default 30 s for a manager and 60 s for a worker. Duration in seconds, 0 or more.
         type: raw
       warren_load_fault_seconds:
-        description:
-          - Duration of a fault in seconds. A killed process stays down until the end of the run. By default 20, and 90 if a worker is paused or cut off,
-            because Warren takes 30 to 40 s to notice.
-          - Several targets are hit in sequence, one per duration.
+        description: >-
+          How long a fault lasts. A killed process stays down until the end of the run. By default 20 s, and 90 s if a worker is paused or cut off, because
+          Warren takes 30 to 40 s to notice. Several targets are hit in sequence, one per duration. Duration in seconds, 0.1 or more.
         type: raw
         default: 20
       warren_load_fault_count:
-        description: Number of followers or workers to hit, one after another. Workers with the most containers come first.
+        description: Number of followers or workers to hit, one after another. Workers with the most containers come first. Integer, 1 or more.
         type: raw
         default: 1
       warren_load_fault_together:
-        description: Whether a host may get a fault while another one is active there.
+        description: Whether a host may get a fault while another one is active there. Boolean.
         type: raw
         default: false
       warren_load_fault_anyway:
-        description:
-          - Whether to inject faults that are refused otherwise, because the cluster cannot recover (such as killing the only manager), or because they affect
-            the whole machine (V(clock_step) and V(memory_pressure) where hosts share its clock and memory).
+        description: >-
+          Whether to inject faults that are refused otherwise, because the cluster cannot recover (such as killing the only manager), or because they affect the
+          whole machine (V(clock_step) and V(memory_pressure) where hosts share its clock and memory). Boolean.
         type: raw
         default: false
       warren_load_fault_loss:
-        description: Percentage of packets that the host loses with fault V(packet_loss).
+        description: Percentage of packets that the host loses with fault V(packet_loss). Number, 0 to 100.
         type: raw
         default: 0
       warren_load_fault_interface:
         description: Network interface for fault V(packet_loss). By default that of the default route, or else the only one.
         type: str
       warren_load_fault_offset:
-        description: Seconds by which fault V(clock_step) changes the clock.
+        description: Time by which fault V(clock_step) changes the clock. Duration in seconds, -1000000 or more.
         type: raw
         default: 0
       warren_load_fault_memory:
-        description: Memory in MB that fault V(memory_pressure) takes.
+        description: Memory in MB that fault V(memory_pressure) takes. Integer, 0 or more.
         type: raw
         default: 0
       warren_load_fault_disk_rate:
-        description: Bytes per second that fault V(slow_disk) allows for reads, and for writes. V(0) sets no limit.
+        description: Bytes per second that fault V(slow_disk) allows for reads, and for writes. V(0) sets no limit. Integer, 0 or more.
         type: raw
         default: 0
       warren_load_fault_disk_iops:
-        description: Reads per second, and writes per second, that fault V(slow_disk) allows. V(0) sets no limit.
+        description: Reads per second, and writes per second, that fault V(slow_disk) allows. V(0) sets no limit. Integer, 0 or more.
         type: raw
         default: 0
       warren_load_probe_rate:
-        description: Probes of each kind (write, read, who leads) per manager and second during a fault run. At least 10.
+        description: Probes of each kind (write, read, who leads) per manager and second during a fault run. Number, 10 or more.
         type: raw
         default: 20
+      # Start and end of a run
       warren_load_keep:
-        description: Whether to keep the services after the run. Short name C(keep).
+        description: Whether to keep the services after the run. Boolean. Short name C(keep).
         type: raw
         default: false
       warren_load_resume:
@@ -425,47 +440,52 @@ argument_specs:
           works if all containers ran, and cleanup had not started. Short name C(resume).
         type: str
       warren_load_confirm:
-        description: Whether to skip confirmation prompts, such as before removing hosts or stopping a cluster in use. Short name C(confirm).
+        description: Whether to skip confirmation prompts, such as before removing hosts or stopping a cluster in use. Boolean. Short name C(confirm).
         type: raw
         default: false
       warren_load_image_pull:
         description: >-
           Who pulls the image on real workers. V(by-warren) leaves it to Warren, which pulls it for every container at once, so the first run on a host takes
-          longer. V(before) pulls it once, before the measurement; if a host cannot have it, the run ends before anything is created.
+          longer. V(before) pulls it once, before the measurement; if a host cannot have it, the run ends before anything is created. One of V(by-warren),
+          V(before).
         type: str
         default: by-warren
       warren_load_left_containers:
         description: >-
-          What to do with containers of the run that Warren leaves on the hosts of workers. V(remove) removes them after cleanup. V(keep) only counts them,
-          and playbook C(cleanup) removes them later.
+          What to do with containers of the run that Warren leaves on the hosts of workers. V(remove) removes them after cleanup. V(keep) only counts them, and
+          playbook C(cleanup) removes them later. One of V(remove), V(keep).
         type: str
         default: remove
       warren_load_orphans:
         description: >-
-          What playbook C(cleanup) does with containers that neither Warren nor the journal of a run knows. V(keep) lists them, V(remove) also removes them.
-          Short name C(orphans).
+          What playbook C(cleanup) does with containers that neither Warren nor the journal of a run knows. V(keep) lists them, V(remove) also removes them. One
+          of V(keep), V(remove). Short name C(orphans).
         type: str
         default: keep
+      # Simulator and hollow workers
       warren_load_costs:
-        description: Speed of the simulator. V(ideal) is as fast as possible, V(measured) as slow as the real Warren.
+        description: Speed of the simulator. V(ideal) is as fast as possible, V(measured) as slow as the real Warren. One of V(ideal), V(measured).
         type: str
         default: ideal
       warren_load_clock_factor:
-        description: Speed-up factor for the timers of the simulator and of hollow workers.
+        description: Speed-up factor for the timers of the simulator and of hollow workers. Number, 0.001 or more.
         type: raw
         default: 1
       warren_load_repairs:
         description: >-
-          Known Warren bugs that the simulator does not reproduce, a list or separated by commas. V(orphans) stops the containers of deleted services,
-          V(placement) spreads replicas, and V(register-crash) survives a malformed registration.
+          Known Warren bugs that the simulator does not reproduce. V(orphans) stops the containers of deleted services, V(placement) spreads replicas, and
+          V(register-crash) survives a malformed registration. List, or separated by commas.
         type: raw
       warren_load_defects:
-        description: Defects that the simulator shows, such as V(slow-list=300). The README of the simulator lists them.
+        description: Defects that the simulator shows, such as V(slow-list=300). The README of the simulator lists them. List, or separated by commas.
         type: raw
       warren_load_heartbeats:
-        description: What hollow workers report in each heartbeat. V(full) reports all containers, as real workers do, and V(changes) only changes.
+        description: >-
+          What hollow workers report in each heartbeat. V(full) reports all containers, as real workers do, and V(changes) only changes. One of V(full),
+          V(changes).
         type: str
         default: full
+      # For single hosts, in the inventory
       warren_load_api_address:
         description: API address of this manager. By default the address of the host with port 8080, in the sandbox the first port of the node.
         type: str

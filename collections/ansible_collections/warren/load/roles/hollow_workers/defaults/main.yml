@@ -16,12 +16,7 @@ hollow_workers_fleet_ways: >-
 # Of a sandbox in which one worker can fail alone, each its own.
 hollow_workers_apart_argv: >-
   {{ [hollow_workers_cluster.python, hollow_workers_cluster.simulator, 'hollow-workers', 'start', '--node-id', item] + hollow_workers_fleet_ways }}
-hollow_workers_ways: >-
-  {{ ['--manager', hollow_workers_leader.api_address, '--dialect', hollow_workers_cluster.dialect,
-      '--heartbeats', hollow_workers_cluster.heartbeats, '--clock-factor', hollow_workers_cluster.clock_factor | string,
-      '--server-name', hollow_workers_cluster.connection.tls_name]
-     + (['--managers', hollow_workers_cluster.raft_map] if hollow_workers_cluster.raft_map else [])
-     + (['--plaintext'] if hollow_workers_cluster.tls == 'plaintext' else []) }}
+hollow_workers_ways: "{{ ['--manager', hollow_workers_leader.api_address] + hollow_workers_cluster['_flags'].hollow }}"
 hollow_workers_identity: >-
   {{ hollow_workers_cluster.found.founded | default((hollow_workers_first_manager.manager_founded | default({})).pid
      | default((hollow_workers_first_manager.manager_joined | default({})).pid | default(''))) }}

@@ -64,11 +64,7 @@ manager_token_flags: >-
   {{ ['--token', (manager_token.stdout | default('', true) | regex_findall('[0-9a-f]{64}') + ['unknown']) | first] if manager_cluster.binary
      else ['--token-file', manager_common_dir ~ '/join-token'] }}
 manager_simulator_flags: >-
-  {{ (['--manager-only'] if manager_cluster.dialect == 'containers' else [])
-     + ['--dialect', manager_cluster.dialect, '--http-addr', manager_cluster.me.http_address,
-      '--clock-factor', manager_cluster.clock_factor | string, '--costs', manager_cluster.costs]
-     + ['--raft-key-file', manager_common_dir ~ '/raft.key']
-     + (['--defect'] | product(manager_cluster.defects) | flatten) + (['--repair'] | product(manager_cluster.repairs) | flatten) }}
+  {{ manager_cluster['_flags'].manager + ['--http-addr', manager_cluster.me.http_address, '--raft-key-file', manager_common_dir ~ '/raft.key'] }}
 manager_labels:
   role: manager
   managers: "{{ manager_cluster.manager_hosts | length }}"

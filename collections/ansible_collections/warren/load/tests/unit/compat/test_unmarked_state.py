@@ -26,6 +26,8 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
 )
 from ansible_collections.warren.load.plugins.module_utils.ownership import lock
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts, former_state
+from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import Surroundings
+from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
 RUN = "20261123-120102-4f1a"
 
@@ -223,7 +225,7 @@ def test_each_host_uses_the_folder_that_it_has(host, settings, folder):
         "new": {"ansible_user": "root", "cluster_login": {"former_clusters": ["other"]}},
         **{name: {"ansible_connection": "warren.load.netns"} for name in ("old-netns", "new-netns")},
     }
-    around = cluster_facts.Surroundings(
+    around = Surroundings(
         host=host,
         local=host == "localhost",
         groups={"all": list(host_vars), "managers": list(host_vars)},
@@ -235,5 +237,5 @@ def test_each_host_uses_the_folder_that_it_has(host, settings, folder):
         is_folder=lambda path: path == "/netns/n/hosts/old-netns/var/tmp/warren-load",
     )
     network = {"warren_load_netns_directory": "/netns", "warren_load_netns_name": "n"}
-    public = cluster_facts.Public({"warren_load_cluster": "c", "warren_load_sandbox": False, **network, **settings})
+    public = Public({"warren_load_cluster": "c", "warren_load_sandbox": False, **network, **settings})
     assert cluster_facts.derive(public, around)["dir"] == folder

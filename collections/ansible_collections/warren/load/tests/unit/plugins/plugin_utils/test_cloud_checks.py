@@ -17,8 +17,9 @@ import yaml
 
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import aws, cloud_hosts, expiry
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts
-from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import Public
+from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import Surroundings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import known
+from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 from ansible_collections.warren.load.tests.support import documented
 from ansible_collections.warren.load.tests.support.clouds import fake_warren
 
@@ -210,7 +211,7 @@ def test_the_commands_of_the_guides_are_valid_for_warren_1_6(guide, provider, tm
             groups = {f"{role}s": [f"{role}-{number}" for number in range(count)] for role, count in counts.items()}
             hosts = [host for group in groups.values() for host in group]
             own = {"warren_load_node_address": "10.77.0.2", "binary_program": {"dialect": "containers"}}
-            around = cluster_facts.Surroundings(
+            around = Surroundings(
                 "localhost", True, groups | {"all": hosts}, dict.fromkeys(hosts, own), {"HOME": "/home/me"}, "python3"
             )
             if playbook.startswith("load-"):

@@ -14,7 +14,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import cloud_hosts, failures, hetzner
-from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import SHORT_NAMES, Public
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SHORT_NAMES
+from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
 ROOT = Path(__file__).resolve().parents[8]
 NOW = dt.datetime(2026, 11, 23, 12, 0, tzinfo=dt.UTC)
@@ -91,9 +92,9 @@ def test_the_shipped_inventories_say_what_is_made(provider: str, place: str, typ
         ("aws", {"warren_load_ssh_public_key": "/no.pub"}, "warren_load_ssh_public_key is '/no.pub', which is no file"),
         ("aws", {"warren_load_machine_types": {"boss": "x"}}, "warren_load_machine_types is {'boss': 'x'}: give one"),
         ("aws", {"warren_load_machine_prices": "cheap"}, "warren_load_machine_prices is 'cheap': give what an hour"),
-        ("aws", {"warren_load_expires_after": 0}, "warren_load_expires_after is '0': it must be a whole number, 1 or"),
+        ("aws", {"warren_load_expires_after": 0}, "warren_load_expires_after is '0': give a time from 0.25 hours"),
         ("aws", {"generators": "no"}, "warren_load_generator_hosts is 'no': it must be a whole number, 0 or more."),
-        ("aws", {"managers": 0}, "warren_load_manager_hosts is 0, and a cluster has a manager"),
+        ("aws", {"managers": 0}, "warren_load_manager_hosts is '0': it must be a whole number, 1 or more"),
         ("aws", {"environment": {}}, "There is no SSH key in ~/.ssh: give the public half"),
         ("hetzner", {"environment": {"HOME": "/home/me"}}, "There are no credentials for Hetzner: set HCLOUD_TOKEN"),
         (

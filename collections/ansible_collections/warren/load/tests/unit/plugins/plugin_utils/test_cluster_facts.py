@@ -13,14 +13,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import (
-    SCALES,
-    SHORT_NAMES,
-    Public,
-    Surroundings,
-    derive,
-)
+from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import derive
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_lookup import FOUND_ONCE, SETTLED
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SHORT_NAMES
+from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import Surroundings
+from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES
+from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
 MANAGERS = [f"manager-{number}" for number in range(1, 6)]
 
@@ -286,8 +284,8 @@ def test_a_wrong_value_is_one_sentence_that_names_it(name: str, value: Any) -> N
 
 
 def test_a_number_that_is_too_large_is_told_so() -> None:
-    assert facts({"warren_load_profile_seconds": "1e9"})["errors"] == [
-        "warren_load_profile_seconds is '1e9': it must be a number, less than 1000000000."
+    assert facts({"warren_load_create_rate": "1e9"})["errors"] == [
+        "warren_load_create_rate is '1e9': it must be a number, less than 1000000000."
     ]
 
 
@@ -569,10 +567,10 @@ def test_a_variable_of_somebody_else_is_none_of_ours() -> None:
 
 def test_what_the_command_line_says_wins() -> None:
     values = {"warren_load_services": 100, "services": 5}
-    assert Public(values).given("warren_load_services") == 100
-    assert Public({"services": ["nginx"], "wipe": True}).given("warren_load_services") is None  # somebody else's
-    assert Public(values, KNOWN, ("services",)).given("warren_load_services") == 5
-    assert Public(values, KNOWN, ("services", "warren_load_services")).given("warren_load_services") == 100
+    assert Public(values).given("services") == 100
+    assert Public({"services": ["nginx"], "wipe": True}).given("services") is None  # somebody else's
+    assert Public(values, KNOWN, ("services",)).given("services") == 5
+    assert Public(values, KNOWN, ("services", "warren_load_services")).given("services") == 100
 
 
 def test_real_workers_need_a_whole_image_name() -> None:
@@ -799,7 +797,7 @@ def test_how_long_a_load_is_held(given_: Any, seconds: float) -> None:
     assert found["hold"] == seconds
 
 
-@pytest.mark.parametrize("given_", ["0", "0s", "soon", "-5", "15 minutes", "inf", "99999d", "9" * 5000 + "d"])
+@pytest.mark.parametrize("given_", ["0", "0s", "soon", "-5", "15 moons", "inf", "99999d", "9" * 5000 + "d"])
 def test_a_time_that_is_none(given_: str) -> None:
     (sentence,) = facts({"warren_load_hold": given_})["errors"]
     assert sentence.startswith("warren_load_hold is ")

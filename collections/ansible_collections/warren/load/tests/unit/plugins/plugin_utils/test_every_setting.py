@@ -7,36 +7,30 @@
 from __future__ import annotations
 
 import datetime as dt
+import re
+from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 
+from ansible_collections.warren.load.plugins.module_utils.engine import arrivals
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import KINDS
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import cloud_hosts, host_facts
-from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts
-from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import Public
+from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts, declarations
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS
+from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import Surroundings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import known
+from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES
+from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
 
-def names(text: str) -> list[str]:
-    return text.split()
+def names(*kinds: str) -> list[str]:
+    return [name for name, setting in SETTINGS.items() if setting.kind in kinds]
 
 
-WHOLE = names("""services replicas managers workers manager_hosts worker_hosts generator_hosts machine_disk
-expires_after rounds seed port_base create_concurrency latency_calls latency_concurrency memory_profile_rate
-fault_count fault_memory fault_disk_rate fault_disk_iops""")
-FRACTIONS = names("""create_rate create_deadline await_deadline cleanup_deadline clock_factor container_memory
-missing_workers profile_seconds profile_interval churn latency_rate fault_after fault_seconds fault_loss fault_offset
-probe_rate netns_latency netns_loss""")
-TIMES = names("hold churn_interval settle latency_seconds latency_warm_up answer_deadline")
-FLAGS = names("""sandbox wipe spot all_regions give_up follow_unlisted allow_foreign profile churn_purge
-fault_together fault_anyway keep confirm install_runtime""")
-OTHERS = names("""cluster endpoint binary binary_sha256 worker_kind provider wheels netns_range netns_name
-netns_directory machine_types machine_image machine_prices owner zone ssh_from ssh_public_key scale image
-image_archive dialect tls ca_file tls_name client_cert_file client_key_file state_dir results_dir fail_at
-objectives_file latency_methods latency_arrivals
-services_file scenario_file resume left_containers fault fault_target fault_interface image_pull orphans costs repairs
-defects heartbeats api_address raft_address http_address log_file node_address host_id""")
-
+WHOLE, FRACTIONS, TIMES, FLAGS = names("Integer"), names("Number"), names("Duration"), names("Boolean")
 FITTING = {
     "port_base": 20000,
     "managers": 5,
@@ -52,7 +46,7 @@ def derived(name: str, value: Any) -> dict[str, Any]:
     """All that the settings decide, where ``name`` has that value; ``errors`` are the sentences about it."""
     given = {f"warren_load_{name}": value}
     managers = [f"manager-{number}" for number in range(1, 6)]
-    around = cluster_facts.Surroundings(
+    around = Surroundings(
         host="localhost",
         local=True,
         groups={"managers": managers, "workers": ["worker-1"] * 10, "generators": ["localhost"]},
@@ -72,9 +66,56 @@ def derived(name: str, value: Any) -> dict[str, Any]:
     return {"errors": sorted(errors), "found": found}
 
 
-def test_every_setting_is_here() -> None:
-    named = [*WHOLE, *FRACTIONS, *TIMES, *FLAGS, *OTHERS]
-    assert sorted(f"warren_load_{name}" for name in named) == sorted(known())
+def test_every_description_ends_in_a_form_that_is_understood() -> None:
+    """A mistyped form would silently make the setting text."""
+    spec = yaml.safe_load(Path(COLLECTION, "roles/cluster/meta/argument_specs.yml").read_text(encoding="utf-8"))
+    options = spec["argument_specs"]["main"]["options"]
+    assert set(options) == known()
+    for name, setting in SETTINGS.items():
+        option = options[f"warren_load_{name}"]
+        rest = declarations.FORM.sub("", "".join(option["description"]))
+        assert not re.search(r"Boolean|Integer|Number,|Duration in|One of|List,|Short name", rest), name
+        assert setting.kind != "Duration" or setting.unit in declarations.UNITS
+        if setting.kind == "Text" and option["type"] not in ("str", "path"):
+            assert name in ("binary_sha256", "machine_types", "machine_prices"), f"{name} needs a form"
+        if setting.default is not None and setting.kind != "List":
+            assert setting.parse(setting.default) == setting.default
+
+
+def test_choices_are_those_that_the_code_knows() -> None:
+    for name, choices in (("scale", SCALES), ("fault", KINDS), ("latency_arrivals", arrivals.KINDS)):
+        assert SETTINGS[name].choices == tuple(choices)
+
+
+def test_a_declared_setting_reaches_the_lookup_without_code() -> None:
+    (setting,) = declarations.read("""
+argument_specs:
+  main:
+    options:
+      # Latency
+      warren_load_pause:
+        description: Pause between calls. Duration in milliseconds, 1 to 5000. Short name C(pause).
+        default: 10
+""").values()
+    assert (setting.section, setting.short, setting.default, setting.parse("1.5s")) == ("Latency", "pause", 10, 1500)
+    with pytest.raises(ValueError, match="from 1 millisecond to 5000 milliseconds"):
+        setting.parse("6s")
+    assert set(SETTINGS) - declarations.HOST_CREATION - declarations.PER_HOST <= set(derived("hold", 5)["found"][0])
+
+
+@pytest.mark.parametrize("name", TIMES)
+def test_a_duration(name: str) -> None:
+    setting = SETTINGS[name]
+    unit = declarations.UNITS[setting.unit]
+    assert setting.parse(90) == pytest.approx(90)
+    for written in ("5400s", "90m", "1h30m", "1h 30min", "1.5h", "1.5 Hours", "5400000ms", "1:30:00"):
+        assert derived(name, written) == derived(name, 5400 / unit), written
+    for wrong in ("1h30", "30m1h", "1 5", "h", "1,5h", "-"):
+        assert len(derived(name, wrong)["errors"]) == 1, wrong
+
+
+def test_a_clock_can_be_set_back() -> None:
+    assert SETTINGS["fault_offset"].parse("-5m") == -300
 
 
 @pytest.mark.parametrize("name", [*WHOLE, *FRACTIONS, *TIMES])

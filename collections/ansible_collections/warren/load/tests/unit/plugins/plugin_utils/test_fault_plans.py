@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import Public
 from ansible_collections.warren.load.plugins.plugin_utils.settings.fault_plans import (
     candidates,
     fault_plan,
@@ -15,6 +14,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.fault_plans i
     unfair,
     what,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
 
 def planned(role="leader", there=3, services=50, rate=0.0, endpoint="", **values):

@@ -9,7 +9,8 @@ from typing import Any
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.host_facts import derive
-from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import SHORT_NAMES, Public
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SHORT_NAMES
+from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
 
 def hosts(**values: Any) -> dict[str, Any]:
@@ -39,8 +40,8 @@ def test_the_mark_is_the_clusters_name_else_the_inventorys_place() -> None:
     [
         ({"warren_load_provider": ""}, "This inventory has no warren_load_provider, so there is no telling how"),
         ({"warren_load_provider": "azure"}, "warren_load_provider is 'azure', so there is no telling how to make"),
-        ({"managers": 0}, "warren_load_manager_hosts is 0, and a cluster has a manager"),
-        ({"warren_load_netns_latency": "slow"}, "warren_load_netns_latency is 'slow': it must be a number, 0 or more."),
+        ({"managers": 0}, "warren_load_manager_hosts is '0': it must be a whole number, 1 or more"),
+        ({"warren_load_netns_latency": "slow"}, "warren_load_netns_latency is 'slow': give a time from 0 to 30 years"),
         ({"workers": "many"}, "warren_load_worker_hosts is 'many': it must be a whole number, 0 or more."),
     ],
 )

@@ -1,0 +1,71 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The addresses of the managers. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.node import ports
+
+from .inventory import Surroundings
+from .values import Public, shown
+
+PORTS = 10  # of each node of the sandbox
+ADDRESS = re.compile(r"(\[[^\s/\[\]]+\]|[^\s:/\[\]]+):[0-9]+")
+ADDRESS_FORM = "host:port, with a port from 1 to 65535"
+OF_MANAGERS = ("api_address", "raft_address", "http_address")
+
+
+def read_endpoint(public: Public) -> str:
+    """The address of a cluster that is reached without an inventory, if there is one."""
+    endpoint = public.get("endpoint")
+    if endpoint and not _is_address(endpoint):
+        public.refuse("endpoint", endpoint, f"give the API address of one manager, {ADDRESS_FORM}")
+    return endpoint
+
+
+def of_manager(public: Public, around: Surroundings, host: str, port: int | None, real: bool) -> dict[str, t.Any]:
+    """A manager's addresses: its own variables, else loopback ports from ``port`` on (the sandbox), else Warren's."""
+    ip = _node_address(around, host)
+    ip = f"[{ip}]" if ":" in ip and not ip.startswith("[") else ip
+    defaults = [f"{ip}:8080", f"{ip}:7946", "127.0.0.1:9090"]
+    if port is not None:  # the third is hard-wired in the real program
+        defaults = [f"127.0.0.1:{number}" for number in (port, port + 1, 9090 if real else port + 2)]
+    found = {"name": host}
+    for name, default in zip(OF_MANAGERS, defaults, strict=True):
+        given = around.of(host).get(f"warren_load_{name}")
+        if given and not _is_address(str(given)):
+            public.errors.append(f"warren_load_{name} of {host} is {shown(given)!r}: give {ADDRESS_FORM}.")
+        found[name] = str(given or default)
+    return found
+
+
+def names_for_addresses(around: Surroundings, hosts: list[str]) -> t.Iterator[str]:
+    """A sentence for each manager that would listen on a name: its certificate and its leader status need an IP."""
+    for host in hosts:
+        given = str(around.of(host).get("warren_load_raft_address") or "")
+        raft = given or _node_address(around, host)
+        if not _is_ip(raft.rpartition(":")[0] if given else raft):
+            yield (
+                f"{host} would listen on {raft}, and Warren needs an address there, not a name: set "
+                "warren_load_node_address for it to the address that the other nodes reach it at."
+            )
+
+
+def _node_address(around: Surroundings, host: str) -> str:
+    return str(around.of(host).get("warren_load_node_address") or around.of(host).get("ansible_host") or host)
+
+
+def _is_address(text: str) -> bool:
+    return bool(ADDRESS.fullmatch(text)) and ports.well_formed(text)
+
+
+def _is_ip(text: str) -> bool:
+    try:
+        return not ipaddress.ip_address(text.strip("[]")).is_unspecified
+    except ValueError:
+        return False

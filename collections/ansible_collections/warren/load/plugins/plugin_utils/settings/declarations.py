@@ -1,0 +1,134 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The settings, as roles/cluster/meta/argument_specs.yml declares them. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import math
+import re
+import typing as t
+from dataclasses import dataclass
+from pathlib import Path
+
+import yaml
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ansible_collections.warren.load.plugins.module_utils.units import duration_seconds
+from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
+
+PREFIX = "warren_load_"
+MOST = 1e9  # no number reaches it
+UNITS = {"milliseconds": 0.001, "seconds": 1.0, "hours": 3600.0}
+# How a description ends. The head of the file explains the forms.
+FORM = re.compile(
+    r"(?: (?P<kind>Boolean|Integer|Number|Duration|List|One of)(?: in (?P<unit>\w+))?"
+    r"(?:, (?P<minimum>\S+) (?:or more|to (?P<maximum>\S+))| (?P<choices>V\([^.]+\))|, or separated by commas)?\.)?"
+    r"(?: Short name C\((?P<short>\w+)\)\.)?$"
+)
+
+
+@dataclass(frozen=True)
+class Setting:
+    """One setting. Its name has no prefix."""
+
+    name: str
+    section: str
+    kind: str
+    default: t.Any
+    short: str
+    choices: tuple[str, ...]
+    unit: str  # of a duration: what a bare number means, and what parse() returns
+    minimum: float
+    maximum: float
+
+    def parse(self, value: t.Any) -> t.Any:
+        """The value in the setting's type. Raises ValueError with the remedy."""
+        text = as_text(value)
+        if self.kind == "List":
+            return [as_text(word).strip() for word in (value if isinstance(value, list) else text.split(","))]
+        if self.kind == "Boolean":
+            try:
+                return boolean(text)
+            except TypeError:
+                raise ValueError("say true or false") from None
+        if self.kind == "Duration":
+            return self._duration(text)
+        if self.kind in ("Integer", "Number"):
+            return self._number(text)
+        if self.choices and text not in self.choices:
+            raise ValueError(f"choose one of {', '.join(self.choices)}")
+        return text
+
+    def _duration(self, text: str) -> float:
+        unit = UNITS[self.unit]
+        seconds = duration_seconds(text, unit)
+        if self.minimum * unit <= seconds < MOST and seconds <= self.maximum * unit:
+            return seconds / unit
+        least = self._time(self.minimum) if self.minimum else "0"
+        most = self._time(self.maximum) if self.maximum < MOST else "30 years"
+        bare = "90" if self.unit == "seconds" else f"90 ({self.unit})"
+        raise ValueError(f"give a time from {least} to {most}, such as {bare}, 15m or 1h30m")
+
+    def _time(self, value: float) -> str:
+        return f"{value:.10g} {self.unit.removesuffix('s') if value == 1 else self.unit}"
+
+    def _number(self, text: str) -> float:
+        whole = self.kind == "Integer"
+        try:
+            number = float(text)
+        except ValueError:
+            number = math.nan
+        if self.minimum <= number <= self.maximum and number < MOST and (number.is_integer() or not whole):
+            return int(number) if whole else number
+        allowed = f"less than {MOST:.0f}" if number >= MOST else f"{self.minimum:g} or more"
+        if self.maximum < MOST:
+            allowed = f"{self.minimum:g} to {self.maximum:g}"
+        raise ValueError(f"it must be {'a whole number' if whole else 'a number'}, {allowed}")
+
+
+def as_text(value: t.Any) -> str:
+    """What was typed. Python writes no number of more than 4300 digits in decimals."""
+    try:
+        return str(value)
+    except ValueError:
+        return hex(value)
+
+
+def _setting(name: str, section: str, option: dict[str, t.Any]) -> Setting:
+    description = option["description"]
+    form = t.cast("re.Match[str]", FORM.search(description if isinstance(description, str) else description[-1]))
+    kind = form["kind"] or "Text"
+    return Setting(
+        name=name,
+        section=section,
+        kind=kind,
+        default=option.get("default"),
+        short=form["short"] or "",
+        choices=tuple(re.findall(r"V\((.+?)\)", form["choices"] or "")),
+        unit=form["unit"] or "",
+        minimum=float(form["minimum"] or 0),
+        maximum=float(form["maximum"] or MOST),
+    )
+
+
+def read(text: str) -> dict[str, Setting]:
+    """The settings of an argument spec, in its order."""
+    options = yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))["argument_specs"]["main"]["options"]
+    found, section = {}, ""
+    for heading, name in re.findall(rf"^ {{6}}(?:# (.+)|{PREFIX}(\w+):)", text, re.MULTILINE):
+        section = heading or section
+        if name:
+            found[name] = _setting(name, section, options[PREFIX + name])
+    return found
+
+
+def in_sections(*titles: str) -> frozenset[str]:
+    """The names of the settings in these sections."""
+    return frozenset(name for name, setting in SETTINGS.items() if setting.section in titles)
+
+
+SETTINGS = read(Path(COLLECTION, "roles/cluster/meta/argument_specs.yml").read_text(encoding="utf-8"))
+SHORT_NAMES = {setting.short: PREFIX + name for name, setting in SETTINGS.items() if setting.short}
+HOST_CREATION = in_sections("Creating hosts")
+PER_HOST = in_sections("For single hosts, in the inventory")

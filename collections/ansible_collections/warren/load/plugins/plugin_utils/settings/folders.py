@@ -1,0 +1,97 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Where state folders and the user's files are. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import os
+import re
+import typing as t
+from dataclasses import replace
+
+from ansible_collections.warren.load.plugins.module_utils.node import state_folder
+from ansible_collections.warren.load.plugins.plugin_utils.results.places import caller_folder
+
+from . import former_state
+from .inventory import NAMESPACES, Surroundings, is_here, machine_id
+from .values import Public
+
+OF_STATE_DIR = re.compile(r"host|libraries|packed|programs|known_hosts|lima-.*")  # what lies there besides clusters
+
+
+def controller_state_dir(public: Public, environment: t.Mapping[str, str]) -> str:
+    """Where the machine that runs the playbooks keeps its files."""
+    around = Surroundings(
+        "localhost", True, {}, {}, environment, "", root=state_folder.is_root(), folder=caller_folder()
+    )
+    return state_dir(public, around)
+
+
+def cluster_dir_on(public: Public, around: Surroundings, cluster: str, host: str) -> str:
+    """The cluster's folder on another host: state folders differ between hosts."""
+    return cluster_dir(public, replace(around, host=host, local=is_here(around, host)), cluster)
+
+
+def cluster_dir(public: Public, around: Surroundings, cluster: str) -> str:
+    """The cluster's folder on ``around.host``. One in a former default state folder is used until it is removed."""
+    current = f"{state_dir(public, around)}/{cluster}"
+    if public.get("state_dir"):
+        return current
+    if around.local:
+        former = absolute(around, f"{former_state.OF_ROOT}/{cluster}")
+        moved = current == f"{state_folder.OF_ROOT}/{cluster}"
+        return former if moved and around.stays(former, current) else current
+    own = around.of(around.host)
+    if own.get("ansible_connection") == NAMESPACES:
+        network = f"{public.get('netns_directory')}/{public.get('netns_name')}"
+        stays = around.is_folder(f"{network}/hosts/{around.host}{former_state.OF_HOSTS}")
+    else:
+        stays = cluster in (own.get("cluster_login") or {}).get("former_clusters", ())
+    return f"{former_state.OF_HOSTS}/{cluster}" if stays else current
+
+
+def state_dir(public: Public, around: Surroundings) -> str:
+    given = public.get("state_dir")
+    own = around.of(around.host)
+    if given and not around.local:
+        if given.partition("/")[0] == "~" and own.get("ansible_connection") != NAMESPACES:
+            given = str((own.get("cluster_login") or {}).get("home") or "/root") + given[1:]  # root is not asked
+        # Hosts may share it: network namespaces and those with NFS do.
+        # No colon: it would end the folder's name in a path for Python.
+        return f"{absolute(around, given)}/{machine_id(own, around.host).replace(':', '-')}"
+    if given:
+        return absolute(around, given)
+    if not around.local and own.get("ansible_connection") == NAMESPACES:
+        return state_folder.OF_NAMESPACES
+    if not around.local and own.get("ansible_user") == "root":
+        return state_folder.OF_ROOT
+    if not around.local:
+        return str((own.get("cluster_login") or {}).get("state_dir") or state_folder.OF_ROOT)
+    state = around.environment.get("XDG_STATE_HOME")
+    if not state and around.root:
+        return state_folder.OF_ROOT
+    return absolute(around, f"{state or '~/.local/state'}/warren-load")
+
+
+def path_setting(public: Public, around: Surroundings | None, name: str) -> str:
+    """A setting as an absolute path; unchanged if it is a path on another machine (``around`` is None)."""
+    given = public.get(name)
+    return absolute(around, given) if given and around else given
+
+
+def absolute(around: Surroundings, path: str) -> str:
+    """The path as the person meant it who started the playbook."""
+    home = around.environment.get("HOME")
+    path = home + path[1:] if home and (path == "~" or path.startswith("~/")) else os.path.expanduser(path)
+    return os.path.normpath(os.path.join(around.folder, path))
+
+
+def wrong_names(cluster: str, network: str, around: Surroundings) -> t.Iterator[str]:
+    """A sentence for each name that is to become a folder's, and cannot."""
+    if OF_STATE_DIR.fullmatch(cluster):
+        yield f"warren_load_cluster is {cluster!r}, which the state folder has for something else: give another name."
+    named = [("warren_load_netns_name", network)] if network else []
+    hosts = dict.fromkeys(name for group in ("managers", "workers") for name in around.groups.get(group, []))
+    named += [("warren_load_cluster", cluster), *(("The name of a host of the inventory", host) for host in hosts)]
+    yield from filter(None, (state_folder.name_error(variable, name) for variable, name in named))

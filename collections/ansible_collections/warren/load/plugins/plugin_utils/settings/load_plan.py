@@ -1,0 +1,135 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The load that the settings ask for: services, calls, churn and deadlines. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import json
+import math
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.images import unfit
+from ansible_collections.warren.load.plugins.module_utils.api.timers import window
+from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import lasting, mean_share
+from ansible_collections.warren.load.plugins.module_utils.phases.methods import DEFAULT, parse_mix
+from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.estimates import replaced
+
+from . import services_file
+from .folders import path_setting
+from .topology import Cluster
+from .values import Public
+
+FEW_CALLS, MANY_CALLS = 1000, 3000  # that latency is measured with; many make p99 sharp
+BEFOREHAND = 2.0  # seconds at most, both of calls that warm up and of those that calibrate
+ARCHIVED = "127.0.0.1:5000/archived:latest"  # the registry of role containerd serves one image under any name
+LATENCY_PLAN = ("latency_calls", "latency_rate", "latency_seconds")  # two give the third
+
+
+def workload(cluster: Cluster) -> dict[str, t.Any]:
+    """How many services and containers to create, and of which kinds."""
+    public = cluster.public
+    if public.get("scale") == "custom" and public.given("services") is None and public.given("replicas") is None:
+        public.errors.append(
+            "warren_load_scale is custom, which has no size of its own: give warren_load_services, "
+            "warren_load_replicas or both, such as -e services=500 -e replicas=5."
+        )
+    services, kinds = public.get("services", cluster.scale["services"]), _kinds(cluster)
+    used = [(kind, count) for kind, count in zip(kinds, Workload(kinds).shares(services), strict=True) if count]
+    containers = sum(count * kind.replicas for kind, count in used)
+    images = list(dict.fromkeys(kind.image for kind, _count in used))
+    found = {
+        "services": services,
+        "replicas": math.ceil(containers / services),  # for estimates, the mean of kinds that differ
+        "containers": containers,
+        "image": ", ".join(images),
+        "images": images,
+    }
+    if not public.get("services_file"):
+        return found | {"kinds": "", "kinds_shown": [], "kinds_secrets": []}
+    return found | {
+        "kinds": json.dumps([vars(kind) for kind in kinds]),
+        "kinds_shown": [
+            {"services": count, "image": kind.image, "replicas": kind.replicas, "own": bool(kind.env or kind.command)}
+            for kind, count in used
+        ],
+        "kinds_secrets": services_file.secrets(kinds),
+    }
+
+
+def _kinds(cluster: Cluster) -> list[Kind]:
+    """The kinds of the user's services file, or else one kind."""
+    public, around = cluster.public, cluster.around
+    image = public.get("image", ARCHIVED if public.get("image_archive") else None)
+    if cluster.workers and (wrong := unfit(image)):
+        public.errors.append(wrong)
+    replicas, path = public.get("replicas", cluster.scale["replicas"]), path_setting(public, around, "services_file")
+    if not path:
+        return [Kind(image, replicas)]
+    try:
+        # In the sandbox nobody pulls the images.
+        return services_file.parse(around.services_file(path), path, image, replicas, whole_names=not cluster.sandbox)
+    except services_file.ServicesFileError as error:
+        public.errors.append(str(error))
+        return [Kind("", replicas)]  # which no module creates, should the file have gone since it was checked
+
+
+def deadlines(public: Public, services: int, containers: int, rate: float) -> dict[str, float]:
+    """The defaults are generous: a deadline keeps a run from hanging, and judges nothing."""
+    return {
+        "create_deadline": public.get("create_deadline", 120.0 + max(2.0, 1 / rate if rate else 0.0) * services),
+        "await_deadline": public.get("await_deadline", max(300.0, containers / 10)),
+        "cleanup_deadline": public.get("cleanup_deadline", 120.0 + containers / 5),
+    }
+
+
+def hold_plan(public: Public, services: int) -> dict[str, t.Any]:
+    """How many services churn replaces while the load is held, and how often heaps are profiled then."""
+    hold, churn, interval = public.get("hold"), public.get("churn"), public.get("churn_interval")
+    if churn and interval >= hold:
+        public.errors.append(
+            f"warren_load_churn would first replace services after {interval:g} s (warren_load_churn_interval), "
+            f"and the load is held for {hold:g} s (warren_load_hold), so that none would be: give a shorter "
+            "warren_load_churn_interval, or hold the load for longer."
+        )
+    return {
+        "replaced": replaced(services, churn, hold, interval),
+        # Ten heaps tell a leak from a cache that fills.
+        "hold_profile_interval": public.get("profile_interval", max(30.0, hold / 12)),
+    }
+
+
+def latency_plan(public: Public, scale: str, clock_factor: float) -> dict[str, t.Any]:
+    """Number, rate and duration of the calls that measure latency, and the duration of the warm-up."""
+    if all(public.given(name) is not None for name in LATENCY_PLAN):
+        names = ", ".join(f"warren_load_{name}" for name in LATENCY_PLAN)
+        public.errors.append(f"{names}: two of them say what the third is, so leave one out.")
+    needed, arrivals = window(scale, clock_factor), public.get("latency_arrivals")
+    share = mean_share(arrivals)  # where the rate rises, it is the highest
+    calls = public.get("latency_calls", FEW_CALLS if scale == "small" else MANY_CALLS)
+    seconds = public.get("latency_seconds", needed)
+    rate = public.get("latency_rate", calls / seconds / share)
+    if public.given("latency_rate") is not None and public.given("latency_calls") is None:
+        calls = max(1, round(rate * share * seconds))
+    seconds = lasting(arrivals, rate, calls)
+    beforehand = min(BEFOREHAND, seconds / 20)
+    return {
+        "latency_arrivals": arrivals,
+        "latency_calls": calls,
+        "latency_rate": rate,
+        "latency_seconds": seconds,
+        "latency_window": needed,
+        "latency_calibration": beforehand,
+        "latency_warm_up": public.get("latency_warm_up", beforehand),
+    }
+
+
+def methods(public: Public) -> list[str]:
+    """The methods to measure, each with its parts of the calls."""
+    try:
+        mix = parse_mix(public.get("latency_methods") or [DEFAULT])
+    except ValueError as error:
+        public.errors.append(f"warren_load_latency_methods: {error}.")
+        mix = {DEFAULT: 1}
+    return [f"{name}:{parts}" for name, parts in mix.items()]

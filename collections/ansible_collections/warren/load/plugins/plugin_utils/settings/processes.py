@@ -1,0 +1,137 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which processes of a cluster are sampled and profiled, and how each is found. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import os
+import re
+import typing as t
+
+from .inventory import NAMESPACES, is_here, machine_id
+from .topology import Cluster
+
+NEAR = re.compile(r"(127\.|localhost:|\[::1\])")  # the machine that asks
+
+
+def samplers(cluster: Cluster) -> list[dict[str, t.Any]]:
+    """One sampler for each machine: ``{host, dir, processes}``, as module `sampler` takes them.
+
+    Hosts of one machine (the sandbox's, or names of one address) share one; the generator's own processes come last.
+    """
+    around = cluster.around
+    machines: dict[str, dict[str, t.Any]] = {}
+
+    def variables(host: str) -> t.Mapping[str, t.Any]:
+        return around.host_vars.get(host, {}) if host in around.groups.get("all", around.host_vars) else {}
+
+    def machine(host: str) -> dict[str, t.Any]:
+        key = "local" if is_here(around, host) else machine_id(variables(host), host)
+        if key not in machines:
+            base = cluster.dir_on(host)
+            machines[key] = {"host": host, "base": base, "dir": f"{base}/runs/sampler", "processes": []}
+        elif host == cluster.generator:
+            machines[key]["host"] = host
+        return machines[key]
+
+    def add(host: str, name: str, kind: str, **ways: t.Any) -> None:
+        found = machine(host)
+        log = variables(name).get("warren_load_log_file") or f"{found['base']}/{name}/log"
+        row = {"name": name, "kind": kind, "pid_file": f"{found['base']}/{name}/pid.json", "log_file": log, **ways}
+        found["processes"].append({key: value for key, value in row.items() if value})
+
+    for manager in cluster.managers:
+        api = manager["api_address"]
+        if cluster.endpoint:
+            near = NEAR.match(api)
+            page = f"http://{'127.0.0.1' if near else api.rpartition(':')[0]}:9090/metrics"
+            ways = _manager_match(api) if near else {}
+            nothing = {"pid_file": None, "log_file": None}
+            add(cluster.generator, manager["name"], "manager", metrics_url=page, **nothing, **ways)
+        else:
+            page = f"http://{manager['http_address']}/metrics"
+            add(manager["name"], manager["name"], "manager", metrics_url=page, **_manager_match(api))
+    for host in cluster.workers:
+        pprof = "http://127.0.0.1:6060/debug/pprof/goroutine?debug=1"
+        if host in cluster.hollow_hosts:  # whose memory is not Warren's
+            add(host, cluster.worker(host), "other")
+        else:
+            add(host, cluster.worker(host), "worker", pprof_url=pprof, **_worker_match(cluster))
+    for name in cluster.fleet:
+        add(cluster.generator, name, "other")
+    machine(cluster.generator)  # the engine's
+    return [{key: found[key] for key in ("host", "dir", "processes")} for found in machines.values()]
+
+
+def profilers(samplers: list[dict[str, t.Any]]) -> list[dict[str, t.Any]]:
+    """Of each machine the processes that may serve profiles, as module `profile` takes them."""
+    found = []
+    for sampler in samplers:
+        processes = [
+            {key: value for key, value in row.items() if key != "log_file"}
+            for row in sampler["processes"]
+            if row["kind"] in ("manager", "worker") and ("metrics_url" in row or "pprof_url" in row)
+        ]
+        if processes:
+            folder = f"{os.path.dirname(sampler['dir'])}/profiles"
+            managers = any(row["kind"] == "manager" for row in processes)
+            found.append({"host": sampler["host"], "dir": folder, "processes": processes, "managers": managers})
+    return found
+
+
+def shares_host(cluster: Cluster, samplers: list[dict[str, t.Any]]) -> bool:
+    """Whether the load is sent from a manager's machine: the sandbox's, the same host, or its namespaces."""
+    if cluster.endpoint:
+        return bool(NEAR.match(cluster.endpoint))
+    own = next(row for row in samplers if row["host"] == cluster.generator)
+    inside = any(cluster.around.of(host).get("ansible_connection") == NAMESPACES for host in cluster.hosts)
+    beside = any(row["kind"] == "manager" for row in own["processes"])
+    return beside or (inside and is_here(cluster.around, cluster.generator))
+
+
+def node_processes(cluster: Cluster, host: str) -> list[dict[str, t.Any]]:
+    """What ``host`` is asked about, as module `host_info` takes it; in a sandbox the generator speaks for all."""
+    here = cluster.sandbox or bool(cluster.endpoint)
+    rows: list[dict[str, t.Any]] = [
+        {"name": row["name"], "kind": "manager", **_manager_match(row["api_address"])}
+        for row in cluster.managers
+        if here or row["name"] == host
+    ]
+    if host in cluster.hollow_hosts:
+        rows.append({"name": cluster.worker(host), "kind": "other"})
+    elif host in cluster.workers:
+        rows.append({"name": cluster.worker(host), "kind": "worker", **_worker_match(cluster)})
+    if host == cluster.generator:
+        rows += [{"name": name, "kind": "other"} for name in cluster.fleet]
+    return [{**row, "pid_file": f"{cluster.dir}/{row['name']}/pid.json"} for row in rows]
+
+
+def _manager_match(api_address: str) -> dict[str, str]:
+    """How node/identity.py recognises the manager whose API is reached at that address."""
+    given = rf".* --api-addr[= ]{_listening_at(api_address)}(?!\S)"
+    default = NEAR.match(api_address) and api_address.endswith(":8080")
+    ways = rf"({given}|(?!.* --api-addr\b))" if default else given
+    return {
+        "match": rf"^(\S*python\S* (-S )?)?\S*warren\S* (cluster init|manager join)\b{ways}",
+        "listens": api_address,
+    }
+
+
+def _worker_match(cluster: Cluster) -> dict[str, str]:
+    """How node/identity.py recognises a worker that knows one of the cluster's managers."""
+    addresses = [row["api_address"] for row in cluster.managers]
+    given = rf".* --manager[= ]({'|'.join(dict.fromkeys(map(_listening_at, addresses)))})(?!\S)"
+    default = not addresses or any(address.endswith(":8080") for address in addresses)
+    return {"match": rf"^\S*warren\S* worker start\b{rf'({given}|(?!.* --manager[= ]))' if default else given}"}
+
+
+def _listening_at(address: str) -> str:
+    """A pattern for what a program may have been told that is reached at ``address``.
+
+    Elsewhere than on loopback the address may be another one than the host's own, but the port is the same.
+    """
+    host, _colon, port = address.rpartition(":")
+    if NEAR.match(address):
+        return rf"({re.escape(host)}|localhost|0\.0\.0\.0|\[::\]|):{port}"
+    return rf"(?!127\.|localhost|\[::1\])\S*:{port}"

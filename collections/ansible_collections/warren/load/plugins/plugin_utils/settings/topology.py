@@ -1,0 +1,203 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which cluster the settings and the inventory mean, and which nodes it has. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import os
+import re
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.node import state_folder
+from ansible_collections.warren.load.plugins.module_utils.untrusted import address
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import PLACE, is_url
+
+from . import addresses, folders
+from .inventory import Surroundings
+from .values import Public
+
+# The guide's clusters. `dialect` is that of the sandbox: containers where the guide has one manager, since Warren
+# cannot join more there.
+SCALES: dict[str, dict[str, t.Any]] = {
+    "small": {"services": 50, "replicas": 3, "managers": 1, "workers": 2, "dialect": "containers"},
+    "medium": {"services": 200, "replicas": 3, "managers": 3, "workers": 5, "dialect": "tasks"},
+    "large": {"services": 1000, "replicas": 3, "managers": 3, "workers": 10, "dialect": "tasks"},
+    "massive": {"services": 1000, "replicas": 10, "managers": 3, "workers": 100, "dialect": "tasks"},
+    "custom": {"services": 50, "replicas": 3, "managers": 3, "workers": 10, "dialect": "tasks"},
+}
+SIMULATOR = "simulator"  # in place of a program's path
+WORDS = re.compile(r"[^A-Za-z0-9.-]+")
+
+
+class Cluster:
+    """A cluster as one host sees it. Nodes are as asked for, else as the sandbox runs, else as the scale says."""
+
+    def __init__(self, public: Public, around: Surroundings) -> None:
+        self.public, self.around = public, around
+        self.endpoint = addresses.read_endpoint(public)
+        self.sandbox: bool = public.get("sandbox") and not self.endpoint
+        self.ours = self.sandbox or bool(public.get("binary") and not self.endpoint)  # to start and stop
+        self.binary: str = "" if public.get("binary") == SIMULATOR else public.get("binary")
+        self.simulated = self.ours and not self.binary
+        self.generator = (around.groups.get("generators") or ["localhost"])[0]
+        self.inventory = [] if self.endpoint else list(around.groups.get("managers", []))
+        self.workers = [] if self.endpoint or self.sandbox else list(around.groups.get("workers", []))
+        self.name = self._name()
+        self.dir = folders.cluster_dir(public, around, self.name)
+        self.running = self._running()
+        self.found = self._labels()
+        self.scale = SCALES[public.get("scale")]
+        if public.get("fault_target") and self.sandbox:  # the leader needs a successor
+            self.scale = {**self.scale, "managers": max(3, self.scale["managers"]), "dialect": "tasks"}
+        self.hosts = self.inventory[: self._manager_count()]
+        self.dialect = self._dialect()
+        self.tls: str = public.get("tls")
+        if self.tls == "auto" and self.ours:
+            self.tls = {"containers": "tls", "tasks": "plaintext"}.get(self.dialect, "auto")
+        highest = 65536 - addresses.PORTS * max(5, len(self.hosts))
+        self.port_base = int(public.get("port_base", self.found.get("port_base"), maximum=highest))
+        self.managers = self._managers()
+        self.hollow = int(
+            public.get("workers", self.found.get("workers", self.scale["workers"]) if self.sandbox else 0)
+        )
+        self.apart = self._workers_apart()
+        self.fleet = self.apart or (["hollow-workers"] if self.hollow else [])  # the processes of the hollow workers
+        self.kinds = {host: self._worker_kind(host) for host in self.workers if self.ours}
+        self.hollow_hosts = [host for host, kind in self.kinds.items() if kind == "hollow"]
+        public.errors += [*self._cannot_start(), *self._differences()]
+
+    def worker(self, host: str) -> str:
+        """What the worker of a host, and its folder, are called: a host may be manager and worker."""
+        return f"{host}-worker" if host in self.hosts else host
+
+    def dir_on(self, host: str) -> str:
+        """The cluster's folder on a host."""
+        return folders.cluster_dir_on(self.public, self.around, self.name, host)
+
+    def _name(self) -> str:
+        network = self.public.get("netns_name", "") if self.public.get("provider") == "netns" else ""
+        name = "sandbox" if self.sandbox else WORDS.sub("_", self.endpoint or next(iter(self.inventory), "")) or "none"
+        if network and not (self.endpoint or self.sandbox):
+            name = f"netns-{network}"  # every network has a manager-1
+        name = self.public.get("cluster", name)
+        wrong = list(folders.wrong_names(name, network, self.around))
+        self.public.errors += wrong
+        return "none" if wrong else name  # nothing is looked for under a wrong name
+
+    def _running(self) -> list[dict[str, t.Any]]:
+        """The nodes of the sandbox that run."""
+        try:
+            if self.around.local and (refused := self.around.unsafe(self.dir)):
+                self.public.errors.append(refused)
+            elif self.sandbox:
+                return self.around.running(self.dir)
+        except state_folder.StateFolderError as error:
+            self.public.errors.append(str(error))
+        return []
+
+    def _labels(self) -> dict[str, t.Any]:
+        """What the running sandbox was started with."""
+        labels = [node["labels"] for node in self.running]
+        manager: dict[str, t.Any] = next((one for one in labels if one.get("role") == "manager"), {})
+        fleet: dict[str, t.Any] = next((one for one in labels if "workers" in one), {})
+        return manager | {name: fleet[name] for name in ("workers", "workers_apart") if name in fleet}
+
+    def _manager_count(self) -> int:
+        there = len(self.inventory)
+        if not self.ours:
+            return there
+        default = int(self.found.get("managers", self.scale["managers"])) if self.sandbox else there
+        count = self.public.get("managers", max(1, default))
+        if count > there > 0:
+            self.public.errors.append(
+                f"warren_load_managers is {count}, but the inventory has {there} managers: ask for 1, 3 or 5."
+            )
+        return count
+
+    def _dialect(self) -> str:
+        dialect = self.public.get("dialect")
+        if dialect != "auto" or not self.ours:
+            return dialect
+        if self.binary:
+            program = self.around.of(self.hosts[0]).get("binary_program") if self.hosts else None
+            return self.found.get("dialect", (program or {}).get("dialect", "auto"))
+        return self.found.get("dialect", "tasks" if len(self.hosts) > 1 else self.scale["dialect"])
+
+    def _managers(self) -> list[dict[str, t.Any]]:
+        if self.endpoint:
+            return [{"name": self.endpoint, "api_address": self.endpoint, "raft_address": None, "http_address": None}]
+        ports = (self.port_base + addresses.PORTS * index if self.sandbox else None for index in range(len(self.hosts)))
+        return [
+            addresses.of_manager(self.public, self.around, host, port, bool(self.binary))
+            for host, port in zip(self.hosts, ports, strict=True)
+        ]
+
+    def _workers_apart(self) -> list[str]:
+        """The hollow workers of a sandbox in which each has its own process, so that it can fail alone."""
+        wanted = self.sandbox and self.public.get("fault_target") == "worker"
+        apart = self.found.get("workers_apart") == "yes" if "workers" in self.found else wanted
+        if wanted and not apart:
+            self.public.errors.append(
+                "One process is all workers of the sandbox that runs, so none of them can fail alone: take it down "
+                "first (playbook cluster-down), or bring it up with warren_load_fault_target=worker."
+            )
+        return [f"worker-{number + 1}" for number in range(self.hollow)] if apart else []
+
+    def _worker_kind(self, host: str) -> str:
+        if self.simulated:
+            return "hollow"
+        return str(self.around.of(host).get("warren_load_worker_kind") or self.public.get("worker_kind"))
+
+    def _cannot_start(self) -> t.Iterator[str]:
+        if not self.managers and self.public.get("provider"):
+            yield (
+                "None of this inventory's managers is there: playbook hosts-up makes its hosts, and hosts-list "
+                "lists them."
+            )
+        elif not self.managers:
+            yield (
+                "There is no cluster to test: give the API address of a manager with "
+                "-e warren_load_endpoint=host:port, or an inventory with hosts in the group managers."
+            )
+        if not self.ours:
+            return
+        binary = self.binary
+        if binary and not (is_url(binary) or PLACE in binary or self.around.is_file(os.path.expanduser(binary))):
+            yield (
+                f"warren_load_binary is {address(binary)!r}, which is no file here: give the path of a Warren program, "
+                f"or {'leave it out' if self.sandbox else f'say {SIMULATOR}'} to use the simulator."
+            )
+        if not self.sandbox:
+            yield from addresses.names_for_addresses(self.around, self.hosts)
+        if self.simulated and not self.sandbox and not all(map(self.around.shares_kernel, self.hosts)):
+            yield (
+                "warren_load_binary is simulator, and the simulator runs in the sandbox and in network namespaces: "
+                "give the path of a Warren program for other hosts."
+            )
+        if self.dialect == "containers" and len(self.hosts) > 1:
+            yield (
+                f"A cluster of {len(self.hosts)} managers cannot be started in dialect containers: there "
+                "`manager join` never succeeds and can cost the first manager its quorum. Ask for "
+                "warren_load_managers=1, or for a Warren before v1.1 (dialect tasks)."
+            )
+
+    def _differences(self) -> t.Iterator[str]:
+        """A setting given for this playbook must be what the running sandbox was started with."""
+        for label in ("managers", "dialect", "binary", "port_base", "costs", "clock_factor", "defects", "repairs"):
+            given, runs = self.public.given(label), self.found.get(label)
+            if given is not None and label in ("defects", "repairs"):
+                given = ",".join(self.public.get(label))
+            if given not in (None, "auto") and runs is not None and _same(given) != _same(runs):
+                yield (
+                    f"warren_load_{label} is {given!s}, but the sandbox that runs was started with {runs or 'none'!s}: "
+                    "take it down first (playbook cluster-down), or leave the setting out."
+                )
+
+
+def _same(value: t.Any) -> str:
+    """Numbers compare by value, 1 with 1.0."""
+    try:
+        return f"{float(value):g}"
+    except (TypeError, ValueError):
+        return str(value)

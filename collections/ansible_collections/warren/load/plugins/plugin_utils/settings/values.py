@@ -1,0 +1,79 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The values of the settings, parsed as they are declared. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import difflib
+import typing as t
+
+from .declarations import PREFIX, SETTINGS, SHORT_NAMES, as_text
+
+EMPTY = (None, "", "None")
+SHOWN = 100  # characters of a value
+UNSET = {"Boolean": bool, "List": list, "Text": str, "One of": str}  # without a default; a number is None then
+
+
+class Public:
+    """The settings among some variables. A wrong value adds a sentence to `errors` and counts as not given.
+
+    Methods take names without the prefix. With ``known``, other names with the prefix are errors. ``said`` are the
+    variables of the command line.
+    """
+
+    def __init__(
+        self, values: t.Mapping[str, t.Any], known: t.Collection[str] = (), said: t.Collection[str] = ()
+    ) -> None:
+        self._values = {name: value for name, value in values.items() if value not in EMPTY}
+        # Somebody else's group variables may be called services or profile, so short names count only with -e.
+        for short, name in SHORT_NAMES.items():
+            if short in said and short in self._values and not (name in said and name in self._values):
+                self._values[name] = self._values[short]
+        self.errors: list[str] = list(_misspelt(values, known, said)) if known else []
+
+    def given(self, name: str) -> t.Any:
+        """The value as it was written, or None if it is missing or empty."""
+        return self._values.get(PREFIX + name)
+
+    def get(self, name: str, default: t.Any = None, **limits: t.Any) -> t.Any:
+        """The value in its declared type. ``default`` and ``limits`` replace declared ones that depend on the case."""
+        setting, value = SETTINGS[name], self.given(name)
+        if value is not None:
+            try:
+                return (dataclasses.replace(setting, **limits) if limits else setting).parse(value)
+            except ValueError as error:
+                self.refuse(name, value, str(error))
+        default = setting.default if default is None else default
+        if default is None:
+            return UNSET[setting.kind]() if setting.kind in UNSET else None
+        return setting.parse(default) if setting.kind == "List" else default
+
+    def refuse(self, name: str, value: t.Any, remedy: str) -> None:
+        """Add the sentence that says what a setting is, and what it must be."""
+        self.errors.append(f"{PREFIX}{name} is {shown(value)!r}: {remedy}.")
+
+
+def shown(value: t.Any) -> str:
+    """A value for a message."""
+    text = as_text(value)
+    return text if len(text) <= SHOWN else f"{text[:SHOWN]}…"
+
+
+def closest(name: str, names: t.Iterable[str], cutoff: float) -> str:
+    """The most similar of the names, or an empty string if none is similar enough."""
+    return next(iter(difflib.get_close_matches(name, names, 1, cutoff)), "")
+
+
+def _misspelt(values: t.Iterable[str], known: t.Collection[str], said: t.Iterable[str]) -> t.Iterator[str]:
+    """A sentence for each unknown variable with our prefix, and for what is nearly a short name."""
+    for name in sorted(name for name in values if name.startswith(PREFIX) and name not in known):
+        near = closest(name.removeprefix(PREFIX).lower(), SETTINGS, 0.7)  # the prefix would make any two alike
+        hint = (
+            f"did you mean {PREFIX}{near}?" if near else "`ansible-doc -t role warren.load.cluster` lists all of them."
+        )
+        yield f"There is no variable {name}: {hint}"
+    for name in sorted(name for name in said if not name.startswith(PREFIX) and name not in SHORT_NAMES):
+        if near := closest(name, SHORT_NAMES, 0.8):
+            yield f"There is no variable {name}: did you mean {near}?"
