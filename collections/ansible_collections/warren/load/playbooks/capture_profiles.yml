@@ -1,6 +1,7 @@
 ---
 - name: Check the settings
   ansible.builtin.import_playbook: settings.yml
+  vars: {settings_playbook: capture-profiles}
 
 - name: Prepare the profiles
   hosts: generators[0]

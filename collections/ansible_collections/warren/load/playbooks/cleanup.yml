@@ -1,6 +1,7 @@
 ---
 - name: Check the settings
   ansible.builtin.import_playbook: settings.yml
+  vars: {settings_playbook: cleanup}
 
 - name: Check that no run is in progress
   hosts: generators[0]

@@ -1,6 +1,7 @@
 ---
 - name: Check the settings
   ansible.builtin.import_playbook: settings.yml
+  vars: {settings_playbook: cluster-down}
 
 - name: Protect a load test in progress
   hosts: generators[0]

@@ -1,6 +1,7 @@
 ---
 - name: Check the settings
   ansible.builtin.import_playbook: settings.yml
+  vars: {settings_playbook: cluster-status}
 
 - name: Inspect the hosts
   hosts: "{{ (groups['managers'] | default([]) + groups['workers'] | default([]) + (groups['generators'] | default([]))[:1]) | unique }}"

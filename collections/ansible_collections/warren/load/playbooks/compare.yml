@@ -14,6 +14,9 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     ansible_become: false
   tasks:
+    - name: Check the settings
+      warren.load._check_settings: {playbook: compare}
+
     - name: Show two runs side by side
       warren.load.compare:
         base: "{{ base | default('previous', true) }}"

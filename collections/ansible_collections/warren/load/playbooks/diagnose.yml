@@ -1,6 +1,7 @@
 ---
 - name: Check the settings
   ansible.builtin.import_playbook: settings.yml
+  vars: {settings_playbook: diagnose}
 
 - name: Prepare the diagnosis
   hosts: generators[0]

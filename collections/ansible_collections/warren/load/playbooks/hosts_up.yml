@@ -12,6 +12,7 @@
   vars:
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     ansible_become: false
+    settings_playbook: hosts-up
   tasks:
     - name: Check the settings
       ansible.builtin.import_role:

@@ -14,6 +14,9 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     ansible_become: false
   tasks:
+    - name: Check the settings
+      warren.load._check_settings: {playbook: profile-view}
+
     - name: Show the profile
       warren.load.profile_view:
         file: "{{ file | default('') }}"

@@ -14,6 +14,9 @@
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     ansible_become: false
   tasks:
+    - name: Check the settings
+      warren.load._check_settings: {playbook: report}
+
     - name: Write the reports
       warren.load.render:
         run: "{{ run | default('latest', true) }}"

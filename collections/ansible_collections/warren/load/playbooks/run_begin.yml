@@ -34,6 +34,7 @@
 
 - name: Check the settings
   ansible.builtin.import_playbook: settings.yml
+  vars: {settings_playbook: run}
 
 - name: Prepare the run
   hosts: generators[0]

@@ -86,7 +86,8 @@ def test_wrong_settings(sandbox: Sandbox) -> None:
         "warren_load_tls": "yes please",
         "warren_load_fault": "explode",
     }
-    *told, fault = refused(sandbox, "leader-loss", **wrong)
+    told = refused(sandbox, "leader-loss", **wrong)
+    fault = told.pop(4)
     assert told == [
         "There is no variable warren_load_servcies: did you mean warren_load_services?",
         "There is no variable service: did you mean services?",

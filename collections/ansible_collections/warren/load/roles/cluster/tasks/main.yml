@@ -1,7 +1,5 @@
 ---
 - name: Check the settings
-  warren.load._fail:
-    msg: "{{ cluster_settings.errors | join('\n') }}"
-  vars:
-    cluster_settings: "{{ lookup('warren.load.cluster') }}"
-  when: cluster_settings.errors | length > 0
+  warren.load._check_settings:
+    playbook: "{{ settings_playbook | default('') }}"
+    errors: "{{ lookup('warren.load.cluster').errors }}"

@@ -10,9 +10,8 @@ argument_specs:
         type: str
         default: ""
       hollow_workers_ready_timeout:
-        description: Seconds until all of them must have registered.
-        type: int
-        default: 60
+        description: Timeout for all of them to register, in seconds or such as V(2m). By default 60 s plus 1 s for each.
+        type: raw
   host:
     short_description: Start a hollow worker on this host
     description:

@@ -15,6 +15,6 @@
     # A worker that ran before a load test keeps running after it.
     kept_labels: [run]
     ready_pattern: Hollow workers are running
-    ready_timeout: "{{ hollow_workers_ready_timeout }}"
+    ready_timeout: "{{ hollow_workers_ready_timeout | warren.load._seconds('hollow_workers_ready_timeout') }}"
   register: hollow_workers_start
   loop: "{{ hollow_workers_cluster.workers_apart }}"

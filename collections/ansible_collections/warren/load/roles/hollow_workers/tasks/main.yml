@@ -34,7 +34,7 @@
     kept_labels: [run]
     wipe: ["{{ hollow_workers_dir }}/stats.json"]
     ready_pattern: Hollow workers are running
-    ready_timeout: "{{ hollow_workers_ready_timeout }}"
+    ready_timeout: "{{ hollow_workers_ready_timeout | warren.load._seconds('hollow_workers_ready_timeout') }}"
   register: hollow_workers_start
   when:
     - hollow_workers_cluster.hollow_workers | int > 0

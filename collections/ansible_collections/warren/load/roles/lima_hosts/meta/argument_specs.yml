@@ -63,8 +63,8 @@ argument_specs:
         type: int
         default: 5
       lima_hosts_start_timeout:
-        description: Seconds that the start of one VM may take.
-        type: int
+        description: Timeout for the start of one VM, in seconds or such as V(10m).
+        type: raw
         default: 600
       lima_hosts_emulation:
         description: Whether to go on where VMs would be emulated, some 20 times slower.

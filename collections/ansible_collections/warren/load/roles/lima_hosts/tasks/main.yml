@@ -14,7 +14,7 @@
     vms: "{{ lookup('ansible.builtin.template', 'vms.yaml.j2') | from_yaml }}"
     limactl: "{{ lima_hosts_limactl }}"
     state_dir: "{{ warren_load_state_dir | default(omit, true) }}"
-    start_timeout: "{{ lima_hosts_start_timeout }}"
+    start_timeout: "{{ lima_hosts_start_timeout | warren.load._seconds('lima_hosts_start_timeout') }}"
     clone_from: "{{ lima_hosts_clone_from }}"
     golden: "{{ lima_hosts_prefix }}golden"
     emulation: "{{ lima_hosts_emulation }}"

@@ -1,0 +1,126 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Check what the user typed and what the inventory sets. Documented in plugins/modules/_check_settings.py."""
+
+from __future__ import annotations
+
+import os
+import re
+import typing as t
+from collections.abc import Iterator, Mapping
+
+from ansible import context
+from ansible.errors import AnsibleError
+
+from ansible_collections.warren.load.plugins.action import _fail
+from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
+from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup, mistyped, unused
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
+from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import some
+from ansible_collections.warren.load.plugins.plugin_utils.settings.mistyped import Problem, setting_of
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import known, public_variables
+from ansible_collections.warren.load.plugins.plugin_utils.settings.values import EMPTY, Public
+
+Variables = Mapping[str, t.Any]
+READ_ONLY = ("report", "compare", "profile-view")  # they measure nothing, so no mistake is fatal
+
+
+class ActionModule(_fail.ActionModule):
+    spec = documented_spec(__name__)
+
+    def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+        problems = [Problem(error, True) for error in options["errors"]]
+        # A user's play may import role cluster on every host.
+        if task_vars["inventory_hostname"] == task_vars["ansible_play_batch"][0]:
+            problems += _Check(options["playbook"], task_vars, self._templar, self._loader).problems(not problems)
+        texts = list(dict.fromkeys(one.text for one in problems))
+        if options["playbook"] not in READ_ONLY and any(one.fatal for one in problems):
+            return super().act({"msg": "\n".join(texts)}, task_vars)
+        return {"changed": False, "warnings": texts}
+
+
+class _Check:
+    def __init__(self, playbook: str, variables: Variables, templar: t.Any, loader: t.Any) -> None:
+        self.playbook, self.used = playbook, unused.USED.get(playbook, unused.ALL)
+        self.variables, self.context = variables, (variables, templar, loader)
+        self.public = public_variables(templar, loader, variables)
+        self.typed = dict(ansible_compat.load_extra_vars(loader))
+        self.has_cluster = "endpoint" in self.used
+        groups = variables["groups"]
+        self.reader = (groups.get("generators") or ["localhost"])[0] if self.has_cluster else "localhost"
+        hosts = [host for group in ("managers", "workers", "generators") for host in groups.get(group, [])]
+        self.raw = {host: ansible_compat.raw_host_vars(variables["hostvars"], host) for host in [*hosts, "localhost"]}
+        self.hosts = {host: _settings(*found) for host, found in self.raw.items()}
+
+    def problems(self, valid: bool) -> list[Problem]:
+        """``valid``: the lookup found no errors, so that it says what the playbook will do."""
+        found = [*self._mistyped(), *self._wrong_on_hosts()]
+        if self.playbook in READ_ONLY:
+            found += [Problem(error) for error in self.public.errors if error.startswith("There is no variable")]
+        if valid and not any(one.fatal for one in found):
+            found += [*mistyped.overridden(self.typed), *map(Problem, self._unused())]
+        return found
+
+    def _mistyped(self) -> Iterator[Problem]:
+        scopes = [self.variables, *(raw for raw, _template in self.raw.values())]
+        # In `warren_load_binary: "{{ binary }}"`, binary is the user's own variable, and it takes effect.
+        values = (scope[name] for scope in scopes for name in scope if name.startswith(PREFIX))
+        templates = {value for value in values if isinstance(value, str) and "{{" in value}
+        referenced = {word for template in templates for word in re.findall(r"\w+", template)}
+        names = {name for scope in scopes for name in scope if name not in referenced}
+        typed = {name: value for name, value in self.typed.items() if name in names}
+        given = {name: self.public.given(name) for name in SETTINGS}
+        critical = {"objectives_file", "fail_at"}
+        if self.playbook in ("run", "cluster-up") and not given["endpoint"]:
+            critical |= {"binary", "endpoint"} if self.public.get("sandbox") else {"binary"}
+        yield from mistyped.cut_short(context.CLIARGS.get("extra_vars") or ())
+        yield from mistyped.wrong_prefixes(names, self.used)
+        yield from mistyped.missing_prefixes(typed, given, self.used, critical)
+        for name in sorted(self.used):
+            if (variable := f"{PREFIX}{name}".upper()) in os.environ and given[name] is None:
+                yield Problem(f"{variable} in the environment has no effect: use -e {PREFIX}{name}=VALUE.")
+
+    def _wrong_on_hosts(self) -> Iterator[Problem]:
+        """Wrong names and values among the variables of other hosts than the one that the lookup was asked for."""
+        errors: dict[str, list[str]] = {}
+        for host, own in self.hosts.items():
+            values = {PREFIX + name: value for name, value in own.items() if value != self.public.given(name)}
+            public = Public({name: value for name, value in values.items() if name not in self.typed}, known())
+            for name in own.keys() & set(self.used) & (unused.ALL if host == self.reader else unused.OF_NODES):
+                public.get(name)
+            for error in sorted(public.errors):
+                errors.setdefault(error, []).append(host)
+        for error, hosts in errors.items():
+            if error not in self.public.errors:
+                yield Problem(
+                    f"In the variables of {some(hosts)}: {error}", self.playbook not in ("cluster-down", "hosts-down")
+                )
+
+    def _unused(self) -> Iterator[str]:
+        typed = {
+            setting_of(name): name for name, value in self.typed.items() if setting_of(name) and value not in EMPTY
+        }
+        reasons = [*unused.by_playbook(self.playbook, self.public.get("provider"))]
+        if self.has_cluster:
+            own = self.hosts[self.reader].items()
+            cluster = cluster_lookup.derive(*self.context, {name: value for name, value in own if name not in typed})
+            steps = cluster_lookup.scenario(*self.context).each_step() if self.playbook == "run" else ()
+            churns = [step.given.get("churn", cluster["churn"]) for step in steps if step.phase == "hold"]
+            reasons += unused.by_cluster(cluster, self.playbook, bool(churns) and not any(churns))
+        yield from unused.warnings(typed, reasons)
+        if self.playbook not in READ_ONLY:
+            managers = self.variables["groups"].get("managers", [])
+            yield from unused.misplaced(self.hosts, self.reader, managers, set(self.used) - set(typed))
+
+
+def _settings(raw: Variables, template: t.Callable[[t.Any], t.Any]) -> dict[str, t.Any]:
+    """A host's variables that have the prefix, without it."""
+    found = {}
+    for name in (one for one in raw if one.startswith(PREFIX)):
+        try:
+            found[name.removeprefix(PREFIX)] = template(raw[name])
+        except AnsibleError:
+            continue  # it may need facts that a later play gathers
+    return {name: value for name, value in found.items() if value not in EMPTY}

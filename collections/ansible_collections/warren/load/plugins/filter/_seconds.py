@@ -1,0 +1,25 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Filter `_seconds`. Documented in _seconds.yml."""
+
+from __future__ import annotations
+
+import math
+import typing as t
+
+from ansible.errors import AnsibleFilterError
+
+from ansible_collections.warren.load.plugins.module_utils.units import duration_seconds
+
+
+def seconds(value: t.Any, name: str) -> float:
+    found = duration_seconds(str(value))
+    if not 0 < found < math.inf:
+        raise AnsibleFilterError(f"{name} is {str(value)!r}: give a time such as 90, 15m or 1h30m.")
+    return found
+
+
+class FilterModule:
+    def filters(self) -> dict[str, t.Callable[..., t.Any]]:
+        return {"_seconds": seconds}

@@ -1,0 +1,90 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds settings that were typed so that they do not arrive. PRIVATE to the collection.
+
+Messages name variables but show no values, which may be secret.
+"""
+
+from __future__ import annotations
+
+import re
+import typing as t
+from collections.abc import Collection, Iterable, Iterator, Mapping
+
+from ansible_collections.warren.load.plugins.plugin_utils.actions.ansible_compat import split_args
+
+from .declarations import PREFIX, SETTINGS, SHORT_NAMES
+from .values import EMPTY, closest
+
+
+class Problem(t.NamedTuple):
+    """Something to tell the user. If it is fatal, the playbook would do other work than was asked for."""
+
+    text: str
+    fatal: bool = False
+
+
+def setting_of(variable: str) -> str:
+    """The setting that a variable or a short name sets, without its prefix; empty if there is none."""
+    variable = SHORT_NAMES.get(variable, variable)
+    name = variable.removeprefix(PREFIX)
+    return name if name != variable and name in SETTINGS else ""
+
+
+def wrong_prefixes(variables: Iterable[str], used: Collection[str]) -> Iterator[Problem]:
+    """Names such as warren_laod_services, warren-load-services and WARREN_LOAD_SERVICES."""
+    for variable in sorted(one for one in variables if not one.startswith(PREFIX)):
+        words = _words(variable)
+        for cut in (1, 2):
+            prefixed = closest("".join(words[:cut]), ["warrenload"], 0.88)
+            if prefixed and (name := closest("_".join(words[cut:]), SETTINGS, 0.8)):
+                yield Problem(f"There is no variable {variable}: did you mean {PREFIX}{name}?", name in used)
+                break
+
+
+def missing_prefixes(
+    typed: Mapping[str, t.Any], given: Mapping[str, t.Any], used: Collection[str], critical: Collection[str]
+) -> Iterator[Problem]:
+    """Variables of the command line that resemble a setting that the playbook uses. They may be the user's own.
+
+    ``given`` has the values of the settings. To miss one of the ``critical`` ones is fatal.
+    """
+    for variable in sorted(one for one in typed if not (one.startswith(PREFIX) or one in SHORT_NAMES)):
+        bare = re.sub(r"^(warren|wl)_", "", "_".join(_words(variable)))
+        name = bare if bare in SETTINGS else closest(bare, SETTINGS, 0.83)
+        if name in used and str(typed[variable]) != str(given[name]):
+            fatal = name == bare and name in critical and given[name] is None
+            yield Problem(f"{variable} is not a setting: did you mean {PREFIX}{name}?", fatal)
+
+
+def overridden(typed: Mapping[str, t.Any]) -> Iterator[Problem]:
+    """Settings of the command line that are empty, or that it gives twice."""
+    for variable in sorted(filter(setting_of, typed)):
+        long = SHORT_NAMES.get(variable, variable)
+        if typed[variable] in EMPTY:
+            yield Problem(f"{variable} is empty, which counts as not given.")
+        elif typed.get(long) not in EMPTY and str(typed[long]) != str(typed[variable]):
+            yield Problem(f"{variable} has no effect: {long} is also given with -e, and wins. Give only one of them.")
+
+
+def cut_short(options: Iterable[str]) -> Iterator[Problem]:
+    """Words that Ansible drops from options such as ``-e "hold=1h 30m"``, where a space ends the value."""
+    for option in (one for one in options if one[:1] not in "@[{"):
+        variable = ""
+        for word in filter(None, map(str.strip, split_args(option))):
+            first = re.split(r"[:,]", word)[0]
+            if "=" in word[1:]:
+                variable = word.partition("=")[0]
+            elif setting_of(variable):
+                example = f'''-e "{variable}='one two'"'''
+                yield Problem(f"-e ends the value of {variable} at a space: quote it, as in {example}.", True)
+            elif not variable and (setting_of(first) or first in SETTINGS):
+                name = first if setting_of(first) else PREFIX + first
+                yield Problem(f"-e {first} sets nothing: write -e {name}=VALUE, without spaces.", True)
+            elif not variable and re.fullmatch(r".+\.(ya?ml|json)", word):
+                yield Problem(f"-e {word} sets nothing: to read that file, write -e @{word}.", True)
+
+
+def _words(variable: str) -> list[str]:
+    return re.split(r"[-_. ]+", re.sub(r"(?<=[a-z])(?=[A-Z])", "_", variable).lower().strip("-_"))

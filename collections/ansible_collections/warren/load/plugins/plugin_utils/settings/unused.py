@@ -1,0 +1,138 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds settings that are spelt right and still have no effect. PRIVATE to the collection.
+
+scenario/selection.py does the same for those that no step of a scenario reads.
+"""
+
+from __future__ import annotations
+
+import typing as t
+from collections.abc import Collection, Iterable, Iterator, Mapping
+
+from .addresses import OF_MANAGERS
+from .declarations import HOST_CREATION, PER_HOST, PREFIX, SETTINGS, in_sections
+from .inventory import some
+
+ALL = frozenset(SETTINGS)
+CLUSTER = (
+    in_sections("Cluster and program", "Connection and folders", "Simulator and hollow workers")
+    | PER_HOST
+    | {"scale", "confirm", "follow_unlisted"}
+)
+HOSTS = {"provider", "cluster", "state_dir", "confirm", "netns_name", "netns_directory"}
+# hosts-up checks that cloud machines fit the cluster and the load to come.
+TO_COME = in_sections("Size of the load") | {"binary", "worker_kind", "dialect", "managers", "container_memory"}
+# The settings that each playbook reads, by its variable settings_playbook.
+USED: dict[str, Collection[str]] = {
+    "run": ALL - HOST_CREATION - {"orphans"},
+    "cluster-up": CLUSTER | {"image_archive", "fault_target", "memory_profile_rate"},
+    "cluster-down": CLUSTER | {"image_archive", "fault_target"},
+    "cluster-status": CLUSTER - {"wipe"},
+    "diagnose": CLUSTER - {"wipe"},
+    "cleanup": CLUSTER - {"wipe"} | {"cleanup_deadline", "orphans"},
+    "capture-profiles": CLUSTER - {"wipe"} | {"profile_seconds"},
+    "hosts-up": HOSTS | HOST_CREATION | PER_HOST | TO_COME - {"scenario_file"} | {"hold", "settle"},
+    "hosts-down": HOSTS | {"owner"},
+    "hosts-list": HOSTS | {"all_regions"},
+    "report": {"results_dir"},
+    "compare": {"results_dir"},
+    "profile-view": (),
+}
+# Each host reads these for itself. The generator reads all others.
+OF_NODES = (
+    PER_HOST
+    | in_sections("Simulator and hollow workers")
+    | {"sandbox", "provider", "worker_kind", "install_runtime", "binary_sha256", "state_dir", "wipe", "wheels"}
+    | {"image_archive", "memory_profile_rate"}
+)
+CLOUDS = ("aws", "hetzner")
+PROVIDERS = {
+    **dict.fromkeys(HOST_CREATION - {"manager_hosts", "worker_hosts", "answer_deadline"}, CLOUDS),
+    **dict.fromkeys(("netns_range", "netns_latency", "netns_loss"), ("netns",)),
+    **dict.fromkeys(("machine_disk", "zone", "all_regions"), ("aws",)),
+}
+FAULT_KINDS = {
+    "packet_loss": ("fault_loss", "fault_interface"),
+    "clock_step": ("fault_offset",),
+    "memory_pressure": ("fault_memory",),
+    "slow_disk": ("fault_disk_rate", "fault_disk_iops"),
+}
+INSTEAD = {"manager_hosts": "managers", "worker_hosts": "workers"}  # what `-e managers` and `-e workers` seem to be
+
+Reasons = Iterable[tuple[Collection[str], str]]
+"""Settings that have no effect, and why."""
+
+
+def by_playbook(playbook: str, provider: str) -> Reasons:
+    """The settings that a playbook does not read."""
+    used = USED.get(playbook, ALL)
+    for name, other in INSTEAD.items():
+        if name not in used and other in used:
+            yield [name], f"only hosts-up reads it. Did you mean {PREFIX}{other}?"
+    yield ALL.difference(used), "this playbook does not use it."
+    if playbook.startswith("hosts-"):
+        yield [name for name, those in PROVIDERS.items() if provider not in those], f"the provider is {provider}."
+
+
+def by_cluster(cluster: Mapping[str, t.Any], playbook: str, holds_without_churn: bool) -> Reasons:
+    """The settings that this kind of cluster or run does not need. ``cluster`` is the result of that lookup."""
+    hollow = cluster["hollow_workers"] or cluster["hollow_hosts"]
+    if cluster["endpoint"]:
+        yield ("binary", "binary_sha256", "sandbox", *OF_MANAGERS), f"{PREFIX}endpoint names a running cluster."
+    if not cluster["ours"]:
+        started = ("managers", "wipe", "worker_kind", "install_runtime", "memory_profile_rate", "image_archive")
+        yield started, "these playbooks do not start this cluster."
+    if not cluster["sandbox"]:
+        yield ["port_base"], "it is only for the sandbox."
+    if not cluster["binary"]:
+        yield ("binary_sha256", "memory_profile_rate"), f"{PREFIX}binary names no Warren program."
+    if not cluster["simulated"]:
+        yield ("costs", "defects", "repairs"), "the managers are not simulated."
+    if not (cluster["simulated"] or hollow or cluster["fault"]):
+        yield ["clock_factor"], "it is for the simulator and for hollow workers."
+    if not hollow:
+        yield ["heartbeats"], "there are no hollow workers."
+    if not cluster["worker_hosts"]:
+        yield ("worker_kind", "missing_workers"), "no host of the group workers takes part."
+    if not cluster["container_hosts"]:
+        real = ("install_runtime", "image_archive", "image_pull", "container_memory", "left_containers")
+        yield real, "no host of the inventory runs a real worker."
+    if cluster["tls"] == "plaintext":
+        yield ("ca_file", "tls_name", "client_cert_file", "client_key_file"), "the API does not use TLS."
+    if playbook == "run" and not cluster["profile"]:
+        yield ("profile_seconds", "profile_interval"), "profiles are off. Add -e profile=true."
+    if holds_without_churn:
+        yield ("churn_interval", "churn_purge"), f"{PREFIX}churn is 0."
+    for kind, names in FAULT_KINDS.items():
+        if cluster["fault"].get("kind", kind) != kind:
+            yield names, f"it is for {PREFIX}fault={kind}."
+
+
+def warnings(typed: Mapping[str, str], reasons: Reasons) -> Iterator[str]:
+    """One warning for each reason. ``typed``: the variable that gave each setting on the command line."""
+    left = dict(typed)
+    for names, why in reasons:
+        found = sorted(left.pop(name) for name in names if name in left)
+        if len(found) == 1:
+            yield f"{found[0]} has no effect: {why}"
+        elif found:
+            yield f"{', '.join(found)} have no effect: {why.replace('it is', 'they are').replace('use it', 'use them')}"
+
+
+def misplaced(
+    hosts: Mapping[str, Mapping[str, t.Any]], reader: str, managers: Collection[str], used: Collection[str]
+) -> Iterator[str]:
+    """A warning for each setting that is on hosts that do not read it. ``hosts``: the settings of each."""
+    for name in sorted(used):
+        having = [host for host, own in hosts.items() if name in own]
+        if name in OF_MANAGERS and having and not set(having) & set(managers):
+            yield f"{PREFIX}{name} has no effect on {some(having)}: set it for hosts of the group managers."
+        elif name in OF_NODES or (name == "binary" and reader in having):  # hosts may need different builds
+            continue
+        elif others := [host for host in having if str(hosts[host][name]) != str(hosts[reader].get(name))]:
+            yield (
+                f"{PREFIX}{name} is set for {some(others)}, but the value of {reader} counts: set it for the "
+                "group all, or with -e."
+            )
