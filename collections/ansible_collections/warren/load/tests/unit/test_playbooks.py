@@ -11,6 +11,8 @@ from typing import Any
 
 import yaml
 
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASES
+
 PLAYBOOKS = Path(__file__).resolve().parents[2] / "playbooks"
 
 
@@ -39,8 +41,9 @@ def named(entries: list[dict[str, Any]] | None) -> Iterator[str]:
 def test_a_name_says_what_a_task_does() -> None:
     """It is read by itself, while the task waits or when it has failed."""
     riddle = re.compile(r"(It|They|There|Others|Nothing|Nobody|What|Its|Their|Each)\b")
-    paths = [*PLAYBOOKS.glob("*.yml"), *PLAYBOOKS.parent.glob("roles/*/tasks/*.yml")]
+    paths = [*PLAYBOOKS.glob("*.yml"), *PLAYBOOKS.parent.glob("roles/*/tasks/**/*.yml")]
     names = [(path.name, name) for path in paths for name in named(yaml.safe_load(path.read_text(encoding="utf-8")))]
+    names = [one for one in names if "load_step.title" not in one[1]] + [("", one.title) for one in PHASES.values()]
     assert len(names) > 400
     assert [
         (path, name) for path, name in names if not name[:1].isupper() or len(name) > 70 or riddle.match(name)

@@ -102,6 +102,8 @@ def options(folder: Path) -> Document:
         start = events[began[one["key"]]]
         if one["phase"] == "create":
             part = _created(events[began[one["key"]] :], start)
+            # These counts lack what merging them with earlier creates needs.
+            one["merged"] = not any(other["phase"] == "create" and other["key"] in records for other in steps)
         else:
             part = _called(folder / "samples", one["phase"], one["key"], start)
         if part:  # of a throughput test, these are its planned calls

@@ -7,19 +7,16 @@ argument_specs:
         prints them. The host is the generator; role P(warren.load.generator#role) comes before.
     options: {}
   beforehand:
-    short_description: Refuse what the controller alone can see to be wrong
-    description:
-      - Refuse what the controller alone can see to be wrong.
+    short_description: Check the scenario, the objectives file and the disk space
+    description: Check the scenario, the objectives file and the disk space.
     options: {}
   begin:
-    short_description: Check the objectives, and take the lock of the cluster
-    description:
-      - Check the objectives, and take the lock of the cluster.
+    short_description: Check the objectives and lock the cluster
+    description: Check the objectives and lock the cluster.
     options: {}
   hosts:
-    short_description: Ask every host of the test what it is
-    description:
-      - Ask every host of the test what it is.
+    short_description: Gather facts about a host of the test
+    description: Gather facts about a host of the test.
     options: {}
   watch:
     short_description: Start the samplers of the hosts in load_watches, without which all are meant
@@ -37,9 +34,8 @@ argument_specs:
       - Preflight, plan, and what is watched. What fails is remembered.
     options: {}
   phases:
-    short_description: The load of the scenario
-    description:
-      - The phases of the scenario's load. What fails is remembered.
+    short_description: Run this host's steps of the scenario
+    description: A failure is remembered for the verdict, and does not end the play.
     options: {}
   fault_asked:
     short_description: Ask this host whether the fault can be done to those on it
@@ -47,35 +43,28 @@ argument_specs:
       - Ask this host whether the fault can be done to those on it, and whether another one goes on.
     options: {}
   companions:
-    short_description: The hosts that do their part beside the load
-    description:
-      - Adds hosts C(probes), C(recovery) and C(faults), which are the generator once more, so that a play with strategy free has them all at work at
-        the same time.
+    short_description: Add a host for each step that runs beside another
+    description: The hosts stand for the generator. Run C(phases) on all of them in a play with the free strategy.
     options: {}
   loading:
-    short_description: C(phases), of a run with a fault
-    description:
-      - The phases of the scenario's load, and a word to the others when it is over.
+    short_description: Another name for entry point phases
+    description: Another name for entry point phases.
     options: {}
   probing:
-    short_description: See when the cluster can be written and read, until the recovery is over
-    description:
-      - See when the cluster can be written and read, until the recovery is over. What fails is remembered.
+    short_description: Another name for entry point phases
+    description: Another name for entry point phases.
     options: {}
   faulting:
-    short_description: Do the fault when it is due, renew it, and undo it
-    description:
-      - Do the fault when it is due, renew it, and undo it. What fails is remembered.
+    short_description: Another name for entry point phases
+    description: Another name for entry point phases.
     options: {}
   recovering:
-    short_description: See what becomes of workers and containers
-    description:
-      - See what becomes of workers and containers. What fails is remembered.
+    short_description: Another name for entry point phases
+    description: Another name for entry point phases.
     options: {}
   audited:
-    short_description: Compare what was acknowledged with what is there
-    description:
-      - Compare what was acknowledged with what is there. What fails is remembered.
+    short_description: Collect the errors of all steps
+    description: Collect the errors of all steps.
     options: {}
   restorable:
     short_description: See whether what a fault took away has to come back

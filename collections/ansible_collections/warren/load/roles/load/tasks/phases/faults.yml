@@ -2,7 +2,7 @@
 - name: Inject all faults
   block:
     - name: Inject one fault after another
-      ansible.builtin.include_tasks: fault.yml
+      ansible.builtin.include_tasks: phases/fault.yml
       loop: "{{ range(load_cluster.fault.count) | list }}"
       loop_control: {loop_var: load_turn}
       vars:
@@ -13,7 +13,7 @@
         load_fault_clock: "%Y-%m-%d %H:%M:%S.%f"
   rescue:
     - name: Remember the error
-      ansible.builtin.include_tasks: ../remember.yml
+      ansible.builtin.include_tasks: remember.yml
   always:
     - name: Return the faults
       ansible.builtin.set_fact:

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import itertools
 import json
 import os
 import re
@@ -15,8 +14,8 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.warren.load.plugins.callback import junit
-from ansible_collections.warren.load.plugins.module_utils.scenarios import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import report_output
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASES
 
 
 def result(action, data=None, *, name="a task", host="gen", uuid="1"):
@@ -150,7 +149,7 @@ def test_every_module_is_of_a_phase_or_known_to_be_of_none():
     sources = {path.stem: path.read_text() for path in (COLLECTION / "plugins/modules").glob("*.py")}
     no_phase = NO_PHASE | {name for name in sources if name.startswith("_")}
     assert set(sources) == set(junit.PHASE_OF) | no_phase
-    assert set(itertools.chain(*PHASES.values())) <= set(junit.PHASE_OF.values())
+    assert {name for name, phase in PHASES.items() if phase.reported} <= set(junit.PHASE_OF.values())
     assert not {name for name in no_phase if re.search(r"\brun_(phase|query)\(", sources[name])}
 
 

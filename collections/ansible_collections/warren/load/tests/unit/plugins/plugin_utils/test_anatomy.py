@@ -72,7 +72,7 @@ def test_what_could_not_be_seen_is_not_told(waited):
 def test_a_run_that_did_not_wait_has_none():
     assert anatomy({"create": measured()["create"]}, {}, {}) == []
     assert anatomy({}, {}, {}) == []
-    assert anatomy(measured(), {"scenario": "leak-detection"}, {}) == []
+    assert anatomy(measured() | {"settle": {}}, {}, {}) == []
 
 
 @given(st.floats(0, 100), st.floats(0.1, 10), st.floats(0.01, 20), st.booleans())

@@ -11,6 +11,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.banner import S
 from ansible_collections.warren.load.plugins.plugin_utils.report.columns import width
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import files
 from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble
+from ansible_collections.warren.load.plugins.plugin_utils.results.outcome import outcome
 
 
 def text_of(options):
@@ -95,7 +96,12 @@ def burst(options, ticks=2):
         "create": {**options["measurements"]["create"], "concurrency": 100, "duration": 0.233},
         "await": {**options["measurements"]["await"], "scheduler": found},
     }
-    return {**options, "run": {**options["run"], "scenario": "scheduler-burst"}, "measurements": measured}
+    return {
+        **options,
+        "run": {**options["run"], "scenario": "scheduler-burst"},
+        "measurements": measured,
+        "phases": outcome({}, "scheduler-burst")["phases"],
+    }
 
 
 def test_a_burst_is_shown_tick_by_tick(small):

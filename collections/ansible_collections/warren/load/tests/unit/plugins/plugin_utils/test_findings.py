@@ -10,9 +10,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.warren.load.plugins.module_utils.scenarios import SCENARIOS
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCENARIOS
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import RULES, Evidence, find
 from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble
+from ansible_collections.warren.load.plugins.plugin_utils.results.outcome import outcome
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps
 
 
 def sentences(measurements=None, **rest):
@@ -72,11 +74,17 @@ def test_scheduling_is_set_beside_the_tick():
     assert within == ["Scheduling took 4.79 s at p99, which is within one 5 s tick of Warren's scheduler."]
 
 
+def measured_by(scenario):
+    """An empty measurement of the scenario's last steps."""
+    phases = {step["phase"] for step in built_in_steps(scenario)}
+    return {name: {} for name in phases & {"hold", "latency"}} | ({"latency": {}} if "throughput" in phases else {})
+
+
 def test_a_tick_that_takes_longer_than_a_tick_is_told():
     def told(duration):
         rows = [{"duration": 0.2}, {"duration": duration}]
         burst = {"await": {"expected": 50, "scheduler": {"ticks": 2, "largest": 30, "rows": rows}}}
-        return sentences(burst, run={"scenario": "scheduler-burst"})
+        return sentences(burst, run={"phases": outcome({}, "scheduler-burst")["phases"]})
 
     placed = "The scheduler placed 50 containers in 2 ticks, 30 of them in the largest."
     assert told(4.0) == [placed]
@@ -87,7 +95,7 @@ def test_a_tick_that_takes_longer_than_a_tick_is_told():
 def test_growth_that_is_not_known_is_told_where_an_objective_asks_for_it(scenario):
     growth = {"resources": {"managers": [{"name": "manager-1", "growth": {"why": "it was short"}}]}}
     asked = scenario in ("load", "api-throughput", "soak")
-    assert len(sentences(growth, run={"scenario": scenario})) == asked
+    assert len(sentences(growth | measured_by(scenario))) == asked
 
 
 def test_audit_and_shared_host():
@@ -231,7 +239,7 @@ def test_growing_memory():
 def test_memory_that_was_not_watched_for_long_enough():
     why = "the load was steady for only 4 s, and it takes 90 s to tell"
     rows = [{"name": name, "growth": {"rate": None, "why": why}} for name in ("manager-1", "manager-2")]
-    (found,) = find({"measurements": watched(*rows)})
+    (found,) = find({"measurements": watched(*rows) | measured_by("load")})
     assert found.sentence == f"Whether the memory of manager-1 keeps growing is not known: {why}."
     assert "warren_load_latency_seconds" in found.because
 
@@ -450,7 +458,7 @@ def test_what_is_wrong_with_an_outage():
 def test_growth_is_a_warning_where_it_misses_its_objective(scenario, rate, severity):
     growth = {"rate": {"value": rate, "unit": "MB/min", "low": rate - 0.1, "high": rate + 0.1}}
     measured = {"resources": {"managers": [{"name": "manager-1", "growth": growth}], "memory_growth": growth["rate"]}}
-    (found,) = find({"measurements": measured, "run": {"scenario": scenario}})
+    (found,) = find({"measurements": measured | measured_by(scenario)})
     assert (found.id, found.severity) == ("memory-grows", severity)
 
 

@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.warren.load.plugins.module_utils.scenarios import SCENARIOS
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCENARIOS
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.planning import (
     durations,
     make_plan,

@@ -15,9 +15,8 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.judging imp
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 from ansible_collections.warren.load.plugins.plugin_utils.results.outcome import outcome
+from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import over_rounds
-
-ROLE = Path(__file__).parents[4] / "roles/load"
 
 
 def created(first_sent: float, **more: Any) -> dict[str, Any]:
@@ -129,7 +128,9 @@ def test_of_one_round_all_stays_and_of_none_there_is_nothing() -> None:
 
 
 def test_a_bad_first_round_fails_the_run() -> None:
-    rows = load_rows(yaml.safe_load((ROLE / "files/objectives.yml").read_text(encoding="utf-8")))
+    rows = load_rows(
+        yaml.safe_load((Path(COLLECTION, "roles/load") / "files/objectives.yml").read_text(encoding="utf-8"))
+    )
 
     def verdicts(create: list[dict[str, Any]], wait: list[dict[str, Any]]) -> dict[str, str]:
         told = {"create": over_rounds(create), "await": over_rounds(wait)}
@@ -143,15 +144,6 @@ def test_a_bad_first_round_fails_the_run() -> None:
         [result(created(1000, **FAILED)), result(created(2000))], [result(awaited(**SHORT)), result(awaited())]
     )
     assert first["failed-creations"] == first["containers-running"] == "fail"
-
-
-def test_the_role_remembers_each_round() -> None:
-    """What a round registers is registered again by the next one."""
-    tasks = (ROLE / "tasks/leak_round.yml").read_text(encoding="utf-8")
-    defaults = (ROLE / "defaults/main.yml").read_text(encoding="utf-8")
-    for name, phase in (("load_creates", "create"), ("load_awaits", "await"), ("load_settles", "settle")):
-        assert f"{name} + [load_{phase}]" in tasks
-        assert f"{name} | warren.load.over_rounds" in defaults
 
 
 def test_a_round_that_was_not_seen_whole_is_not_hidden_by_a_slower_one():

@@ -42,8 +42,6 @@ def answer():
         return {{"targets": left[: args["count"]], "notes": []}}
     if name == "containers":
         return {{"left": 0}}
-    if name == "audit_writes":
-        return {{"measurements": {{"broken": 0}}, "problems": []}}
     if fails:
         return {{"failed": True, "msg": "worker: the host cannot be reached."}}
     path, now = home + "/faults.json", time.time()
@@ -132,7 +130,7 @@ def environment(tmp_path_factory: pytest.TempPathFactory) -> dict[str, str]:
     modules.mkdir(parents=True)
     (collection / "roles").symlink_to(COLLECTION / "roles")
     (collection / "meta").symlink_to(COLLECTION / "meta")
-    for name in ("fault", "fault_target", "audit_writes", "containers", "told"):
+    for name in ("fault", "fault_target", "containers", "told"):
         stub = STUB.format(python=sys.executable, name=name, nodes=NODES)
         (modules / f"{name}.py").write_text(stub.lstrip(), encoding="utf-8")
     # Unless told otherwise, Ansible looks for the end of a task a thousand times a second.
@@ -170,7 +168,7 @@ def faults(**fault: Any) -> dict[str, Any]:
 
 
 def test_each_turn_is_asked_for_again_and_comes_so_many_seconds_after_the_one_before(tasks: Tasks) -> None:
-    told = tasks("faulting", **faults(kind="kill", seconds=3.0, count=2))
+    told = tasks("phases/faults", **faults(kind="kill", seconds=3.0, count=2))
     assert told["trouble"] == ""
     first, second = tasks.calls("fault_target")
     assert (first["count"], first["hit"], first["beside"]) == (2, [], str(tasks.work_dir))
@@ -192,7 +190,7 @@ def test_each_turn_is_asked_for_again_and_comes_so_many_seconds_after_the_one_be
 
 
 def test_a_refusal_at_a_later_turn_ends_it_with_its_sentence(tasks: Tasks) -> None:
-    told = tasks("faulting", {"fault_target": 1}, **faults(kind="kill", seconds=0.1, count=3))
+    told = tasks("phases/faults", {"fault_target": 1}, **faults(kind="kill", seconds=0.1, count=3))
     assert told["trouble"] == "Not enough workers are left."
     assert told["broken"] == {"faults": "Not enough workers are left."}
     assert [one["target"] for one in told["rows"]] == ["worker-1"]
@@ -201,7 +199,7 @@ def test_a_refusal_at_a_later_turn_ends_it_with_its_sentence(tasks: Tasks) -> No
 
 
 def test_a_fault_lasts_as_long_as_it_was_asked_for(tasks: Tasks) -> None:
-    told = tasks("faulting", load_fault_renewal=10, **faults(kind="pause", seconds=11.0))
+    told = tasks("phases/faults", load_fault_renewal=10, **faults(kind="pause", seconds=11.0))
     ((armed,), (undone,)) = tasks.calls("fault", "armed"), tasks.calls("fault", "undone")
     print(f"{undone['t'] - armed['t']:.2f} s until it is undone")
     assert 11.0 <= undone["t"] - armed["t"] < 20.0  # and not twice 10
@@ -212,7 +210,7 @@ def test_a_fault_lasts_as_long_as_it_was_asked_for(tasks: Tasks) -> None:
 
 @pytest.mark.parametrize("unreachable", [["undone"], ["undone", "queried"]])
 def test_who_was_hit_is_remembered_though_its_host_cannot_be_reached(tasks: Tasks, unreachable: list[str]) -> None:
-    told = tasks("faulting", dict.fromkeys(unreachable, True), **faults(kind="kill", seconds=0.1, count=2))
+    told = tasks("phases/faults", dict.fromkeys(unreachable, True), **faults(kind="kill", seconds=0.1, count=2))
     assert told["broken"] == {"faults": "worker: the host cannot be reached."}
     (row,) = told["rows"]
     assert (row["target"], row["host"], row["began"] is not None) == ("worker-1", "faults", True)
@@ -221,19 +219,10 @@ def test_who_was_hit_is_remembered_though_its_host_cannot_be_reached(tasks: Task
 
 
 def test_of_a_fault_that_was_refused_nobody_waits_for_anything(tasks: Tasks) -> None:
-    told = tasks("faulting", {"armed": True}, **faults(kind="kill", seconds=0.1))
+    told = tasks("phases/faults", {"armed": True}, **faults(kind="kill", seconds=0.1))
     assert (told["rows"], told["trouble"]) == ([], "worker: the host cannot be reached.")
     assert tasks.over() == {"lost": [], "silent": False}
     assert not list(tasks.work_dir.glob("hit-*"))
-
-
-@pytest.mark.parametrize("created", [True, False])
-def test_the_audit_asks_for_a_journal_and_for_no_result_of_the_creates(tasks: Tasks, created: bool) -> None:
-    if created:
-        (tasks.work_dir / "journal.jsonl").touch()
-    cluster = {"load_cluster": {"connection": {"managers": []}, "python": sys.executable}}
-    tasks("audited", load_fault_done=True, load_create={"failed": True, "msg": "its process is gone"}, **cluster)
-    assert len(tasks.calls("audit_writes")) == created
 
 
 def test_a_container_that_came_during_the_cleanup_is_no_orphan(tmp_path: Path, environment: dict[str, str]) -> None:

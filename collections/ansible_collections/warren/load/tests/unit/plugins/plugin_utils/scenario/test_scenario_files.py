@@ -1,0 +1,130 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a scenario file may say, and how it is refused."""
+
+from __future__ import annotations
+
+import json
+import re
+
+import jsonschema
+import pytest
+import yaml
+
+from ansible_collections.warren.load.plugins.plugin_utils.scenario import files, selection
+from ansible_collections.warren.load.tests.support.documented import DOCS, REPOSITORY
+
+SCHEMA = json.loads((DOCS / "scenario.schema.json").read_text())
+DOCUMENTED = re.findall(
+    r"```yaml\n((?:(?!```).)*?^steps:.*?)```", (DOCS / "scenarios.md").read_text(), re.DOTALL | re.MULTILINE
+)
+CREATE = "steps:\n- phase: create\n"
+
+
+@pytest.mark.parametrize("name", files.built_in_names())
+def test_a_built_in_scenario_fits_the_schema_and_has_its_own_objectives(run, name):
+    jsonschema.validate(yaml.safe_load((files.BUILT_IN / f"{name}.yml").read_text()), SCHEMA)
+    state = run(name)
+    assert state.cluster["errors"] == []
+    assert (state.scenario["name"], state.scenario["judge_as"]) == (name, name)
+    assert not any(step["separate"] for step in state.schedule.steps)
+
+
+def test_the_documented_scenarios_are_valid_and_the_example_is_short(run, tmp_path):
+    example = (REPOSITORY / "examples/growth.yml").read_text()
+    tasks = (REPOSITORY / "examples/tasks/disk-usage.yml").read_text()
+    (tmp_path / "tasks").mkdir()
+    (tmp_path / "tasks/disk-usage.yml").write_text(tasks)
+    assert len(example.splitlines()) <= 25
+    assert len(DOCUMENTED) >= 3
+    for text in (example, *DOCUMENTED):
+        jsonschema.validate(yaml.safe_load(text), SCHEMA)
+        assert run(text).cluster["errors"] == []
+        assert run(text).scenario["steps"]
+
+
+@pytest.mark.parametrize(
+    ("text", "line", "said"),
+    [
+        ("- phase: create\n", 1, "start the file with `steps:`"),
+        ("step: []\n", 1, "did you mean steps?"),
+        ("name: x\nsteps: []\n", 2, "list at least one"),
+        ("steps:\n- create\n", 2, "write it as `- phase: create`"),
+        (f"{CREATE}- phase: latancy\n", 3, "did you mean latency?"),
+        (f"{CREATE}- {{id: a}}\n", 3, "either `phase`"),
+        (f"{CREATE}  services: 5\n", 3, "write `with: {services: ...}`"),
+        (f"{CREATE}- phase: latency\n  with:\n    rate: 5\n", 5, "did you mean latency_rate?"),
+        (f"{CREATE}  with:\n    services: many\n", 4, "services is 'many'"),
+        (f"{CREATE}  with: {{services: '{{{{ n }}}}'}}\n", 3, "not templated"),
+        (f"{CREATE}- phase: hold\n  with: {{hold: soon}}\n", 4, "hold is 'soon'"),
+        (f"{CREATE}  repeat: 0\n", 3, "1 or more"),
+        (f"{CREATE}  repeat: 1000000000\n", 2, "repeat less often"),
+        (f"{CREATE}  timeout: 5\n", 3, "only a step with `tasks`"),
+        (f"{CREATE}- {{tasks: mine-tasks.yml, timeout: never}}\n", 3, "give a timeout"),
+        (f"{CREATE}- tasks: absent.yml\n", 3, "absent.yml is not a file"),
+        (f"{CREATE}  id: ../up\n", 3, "lower-case letters"),
+        (f"{CREATE}  id: cleanup\n", 3, "choose another one"),
+        (f"{CREATE}  id: a\n- {{phase: await, id: a}}\n", 4, "choose another one"),
+        ("steps:\n- phase: await\n", 2, "add a create step before it"),
+        (f"{CREATE}- phase: settle\n- phase: hold\n", 4, "add a create step before it"),
+        (f"{CREATE}- {{phase: latency, beside: craete}}\n", 3, "did you mean create?"),
+        (f"{CREATE}- {{phase: await, beside: create}}\n", 3, "cannot run beside"),
+        (f"{CREATE}- {{phase: latency, beside: create, repeat: 2}}\n", 3, "repeat that one instead"),
+        (f"{CREATE}- {{phase: probe, beside: create}}\n", 3, "one step each of probe, faults, recovery"),
+        (
+            CREATE + "".join(f"- {{phase: {one}, beside: create}}\n" for one in ("faults", "probe", "recovery")),
+            3,
+            "fault_target",
+        ),
+        (f"{CREATE}judge_as: sok\n", 3, "did you mean soak?"),
+        (f"{CREATE}settings: {{binary: /bin/true}}\n", 3, "a scenario cannot set 'binary'"),
+        (f"{CREATE}settings:\n  replicas: -1\n", 4, "replicas is '-1'"),
+        (f"{CREATE}objectives:\n- {{id: api-latency-p98, disabled: true}}\n", 4, "did you mean 'api-latency-p99'?"),
+        (f"{CREATE}---\n{CREATE}", 4, "into its own file"),
+        (f"{CREATE}  - oops\n", 3, "YAML"),
+    ],
+)
+def test_a_wrong_scenario_is_refused_with_file_line_and_remedy(run, tmp_path, text, line, said):
+    state = run(text)
+    if not (errors := state.cluster["errors"]):
+        with pytest.raises(files.ScenarioError) as caught:
+            state.read_scenario()
+        errors = [str(caught.value)]
+    assert errors[0].startswith(f"{tmp_path}/mine.yml, line {line}: ")
+    assert said in errors[0]
+
+
+def test_a_changed_copy_does_not_pass_for_the_built_in_scenario():
+    copy = files.parse((files.BUILT_IN / "soak.yml").read_text(), "/home/me/soak.yml")
+    assert (copy.name, copy.judge_as) == ("my-soak", "soak")
+
+
+def test_variables_win_over_a_scenarios_settings_and_with_wins_over_both(run):
+    text = "settings: {services: 7, replicas: 4}\nsteps:\n- phase: create\n- {phase: create, with: {replicas: 1}}\n"
+    state = run(text, replicas=2)
+    sizes = [(one["services"], one["replicas"]) for one in map(state.arguments, state.schedule.steps)]
+    assert sizes == [(7, 2), (7, 1)]
+
+
+def test_a_step_plans_its_own_calls(run):
+    state = run("steps: [{phase: latency, with: {latency_seconds: 2m}}]", latency_calls=50, latency_rate=5)
+    arguments = state.arguments(state.schedule.steps[0])
+    assert arguments["calls"] / arguments["rate"] == pytest.approx(120)
+
+
+@pytest.mark.parametrize(
+    ("typed", "said"),
+    [
+        ("hold", "scenario mine has no hold step"),
+        ("rounds", "`repeat: rounds`"),
+        ("services", "mine.yml, line 2 sets it in `with`"),
+        ("scenario_file", "Use scenario.yml"),
+        ("replicas", None),
+        ("results_dir", None),
+    ],
+)
+def test_a_typed_setting_that_no_step_reads_is_named(typed, said):
+    scenario = files.parse("steps:\n- {phase: create, with: {services: 5}}\n", "mine.yml")
+    warnings = list(selection.unused(scenario, {typed}, from_file=False))
+    assert [said in one and f"warren_load_{typed}" in one for one in warnings] == ([True] if said else [])
