@@ -16,6 +16,7 @@ import types
 import typing as t
 
 from .metrics import resident_bytes
+from .store import varint
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable
@@ -26,22 +27,12 @@ DEEPEST = 64
 Stack = tuple[tuple[str, str, int], ...]  # (function, file, line), innermost first
 
 
-def _varint(number: int) -> bytes:
-    number &= (1 << 64) - 1
-    out = bytearray()
-    while number > 0x7F:
-        out.append(number & 0x7F | 0x80)
-        number >>= 7
-    out.append(number)
-    return bytes(out)
-
-
 def _int(field: int, number: int) -> bytes:
-    return _varint(field << 3) + _varint(number)
+    return varint(field << 3) + varint(number)
 
 
 def _bytes(field: int, content: bytes) -> bytes:
-    return _varint(field << 3 | 2) + _varint(len(content)) + content
+    return varint(field << 3 | 2) + varint(len(content)) + content
 
 
 def encode(
@@ -78,8 +69,8 @@ def encode(
     for kind, unit in types_and_units:
         out += _bytes(1, _int(1, text(kind)) + _int(2, text(unit)))
     for stack, values in samples:
-        where = b"".join(_varint(location(frame)) for frame in stack)
-        numbers = b"".join(map(_varint, values))
+        where = b"".join(varint(location(frame)) for frame in stack)
+        numbers = b"".join(map(varint, values))
         out += _bytes(2, _bytes(1, where) + _bytes(2, numbers))
     kind, unit, every = period
     period_type = _bytes(11, _int(1, text(kind)) + _int(2, text(unit)))

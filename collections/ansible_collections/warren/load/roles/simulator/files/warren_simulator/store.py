@@ -41,15 +41,20 @@ SECOND = 1_000_000_000  # ns
 Command = tuple[t.Any, ...]
 
 
+def varint(number: int) -> bytes:
+    """A number as protobuf encodes it."""
+    number &= (1 << 64) - 1
+    out = bytearray()
+    while number > 0x7F:
+        out.append(number & 0x7F | 0x80)
+        number >>= 7
+    out.append(number)
+    return bytes(out)
+
+
 def field_one(encoded: bytes) -> bytes:
     """``encoded`` as field 1 of a message: a reply with one record, or a piece of one with many."""
-    size = len(encoded)
-    head = bytearray(b"\x0a")
-    while size > 0x7F:
-        head.append(size & 0x7F | 0x80)
-        size >>= 7
-    head.append(size)
-    return bytes(head) + encoded
+    return b"\x0a" + varint(len(encoded)) + encoded
 
 
 def set_time(stamp: t.Any, nanoseconds: int) -> None:
