@@ -4,9 +4,7 @@
 
 """How many modules a load test packs and executes, over all hosts, at any scale, and what CPU time the run takes.
 
-An asynchronous module counts twice, as its wrapper is packed and executed too; see plugins/callback/executions.py. The
-sandbox is brought up and taken down by the run. For comparison the small one runs again with a Python that is not known
-to be the controller's own, so that every module is packed and executed (see plugins/plugin_utils/own_host.py).
+The run brings the sandbox up and takes it down.
 
 `python -m ansible_collections.warren.load.tests.benchmark.bench_executions`; exit code 1 if the figure is missed.
 """
@@ -19,7 +17,8 @@ import tempfile
 from collections import Counter
 from pathlib import Path
 
-from ansible_collections.warren.load.tests.benchmark.playbooks import ROOT, run
+from ansible_collections.warren.load.tests.benchmark.playbooks import run
+from ansible_collections.warren.load.tests.support import executions
 
 ONCE, A_HOST = 12, 4
 
@@ -33,22 +32,13 @@ def cpu() -> float:
 def main() -> int:
     """Print the count of each scale, by host and by module; 1 if one is missed."""
     missed = 0
-    for scale, apart in (("small", False), ("small", True), ("large", False)):
-        settings = {"ansible_python_interpreter": str(Path(sys.executable).with_name("python3"))} if apart else {}
+    for scale in ("small", "large"):
         begun = cpu()
         with tempfile.TemporaryDirectory(prefix="warren-load-bench-") as folder:
             noted = Path(folder, "executions")
-            extra = {
-                "ANSIBLE_CALLBACK_PLUGINS": str(ROOT / "plugins/callback"),
-                "ANSIBLE_CALLBACKS_ENABLED": "warren.load.junit,executions",
-                "WARREN_LOAD_EXECUTIONS_FILE": str(noted),
-            }
-            run(Path(folder), f"load-{scale}", extra, **settings)
-            lines = [line.split() for line in noted.read_text(encoding="utf-8").splitlines()]
+            run(Path(folder), f"load-{scale}", executions.environment(noted))
+            lines = executions.read(noted)
         used = cpu() - begun
-        if apart:
-            print(f"  with a Python for each module: {len(lines)} executions, {used:.1f} s of CPU", flush=True)
-            continue
         hosts = Counter(host for host, _module in lines)
         limit = ONCE + A_HOST * len(hosts)
         missed += len(lines) > limit

@@ -30,7 +30,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.tests.benchmark.playbooks import machine
-from ansible_collections.warren.load.tests.support import ssh_hosts
+from ansible_collections.warren.load.tests.support import executions, ssh_hosts
 
 BINARY = os.environ.get("WARREN_BINARY", "")
 SETTINGS: dict[str, t.Any] = {"warren_load_binary": BINARY, "warren_load_worker_kind": "hollow"}
@@ -75,13 +75,10 @@ def starts(folder: Path) -> list[bool]:
     """Count them on the hosts of a small cluster, by module."""
     with ssh_hosts.made(folder, names(3, 2)) as hosts:
         noted = folder / "executions"
-        hosts.environment = {
-            "ANSIBLE_CALLBACK_PLUGINS": "plugins/callback",
-            "ANSIBLE_CALLBACKS_ENABLED": "executions",
-            "WARREN_LOAD_EXECUTIONS_FILE": str(noted),
-        }
+        hosts.environment = executions.environment(noted) | {"ANSIBLE_FORKS": "1"}
         play(hosts, "cluster-up")
-        lines = [line.split() for line in noted.read_text(encoding="utf-8").splitlines()]
+        name_of = {host.address: host.name for host in hosts.there().hosts.values()}
+        lines = [(name_of.get(host, host), module) for host, module in executions.read(noted)]
     held = []
     for name, before in BEFORE.items():
         modules = Counter(module.rpartition(".")[2] for host, module in lines if host == name)

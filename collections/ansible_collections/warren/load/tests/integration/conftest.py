@@ -19,6 +19,7 @@ from typing import Any
 import ansible_runner
 import pytest
 
+from ansible_collections.warren.load.tests.support import executions
 from ansible_collections.warren.load.tests.support.results_rules import results_problems
 from ansible_collections.warren.load.tests.support.worlds import free_ports
 
@@ -35,8 +36,8 @@ class Run:
     stdout: str
     events: list[dict[str, Any]]
     stats: dict[str, dict[str, int]]
-    executions: list[str]
-    """The host of every module that was packed and executed."""
+    executions: list[tuple[str, str]]
+    """The host and the name of every module that was executed."""
 
     @property
     def changed(self) -> int:
@@ -98,9 +99,8 @@ class Sandbox:
                 "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
                 "ANSIBLE_NOCOLOR": "1",
                 "ANSIBLE_HOST_PATTERN_MISMATCH": "error",
-                "ANSIBLE_CALLBACK_PLUGINS": str(ROOT / "plugins/callback"),
-                "ANSIBLE_CALLBACKS_ENABLED": "warren.load.junit,executions",
-                "WARREN_LOAD_EXECUTIONS_FILE": str(private / "executions"),
+                "ANSIBLE_CALLBACKS_ENABLED": "warren.load.junit",
+                **executions.environment(private / "log"),
             },
             timeout=TIME_LIMIT,
             quiet=True,
@@ -108,9 +108,7 @@ class Sandbox:
         with runner.stdout as stream:
             stdout = stream.read()
         print(f"--- {playbook} {' '.join(arguments)} ({runner.status}, exit code {runner.rc})\n{stdout}")
-        noted = private / "executions"
-        executions = [line.split()[0] for line in noted.read_text().splitlines()] if noted.exists() else []
-        return Run(runner.rc, stdout, list(runner.events), runner.stats or {}, executions)
+        return Run(runner.rc, stdout, list(runner.events), runner.stats or {}, executions.read(private / "log"))
 
     def play_unattended(
         self,

@@ -89,7 +89,6 @@ def test_a_run_that_fails_leaves_the_cluster_that_was_there(up: Sandbox) -> None
     assert run.rc == 2
     assert "warren.load verdict: fail" in run.stdout
     assert up.processes() == running
-    # Four engines that are started asynchronously count twice.
     assert 8 <= len(run.executions) <= 12, sorted(run.executions)
     assert any("services created" in line for line in run.progress)
 
