@@ -78,6 +78,7 @@ class _Check:
         yield from mistyped.cut_short(context.CLIARGS.get("extra_vars") or ())
         yield from mistyped.wrong_prefixes(names, self.used)
         yield from mistyped.missing_prefixes(typed, given, self.used, critical)
+        yield from mistyped.near_own_variables(self.playbook, typed, names)
         for name in sorted(self.used):
             if (variable := f"{PREFIX}{name}".upper()) in os.environ and given[name] is None:
                 yield Problem(f"{variable} in the environment has no effect: use -e {PREFIX}{name}=VALUE.")
@@ -110,6 +111,9 @@ class _Check:
             churns = [step.given.get("churn", cluster["churn"]) for step in steps if step.phase == "hold"]
             reasons += unused.by_cluster(cluster, self.playbook, bool(churns) and not any(churns))
         yield from unused.warnings(typed, reasons)
+        for name, value in self.hosts["localhost"].items():
+            if name in self.used and name not in typed and value != self.public.given(name):
+                yield f"{PREFIX}{name} of the inventory has no effect: the playbook sets it. To change it, use -e."
         if self.playbook not in READ_ONLY:
             managers = self.variables["groups"].get("managers", [])
             yield from unused.misplaced(self.hosts, self.reader, managers, set(self.used) - set(typed))

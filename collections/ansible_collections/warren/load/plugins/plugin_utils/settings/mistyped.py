@@ -11,11 +11,19 @@ from __future__ import annotations
 import re
 import typing as t
 from collections.abc import Collection, Iterable, Iterator, Mapping
+from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.ansible_compat import split_args
+from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
 
 from .declarations import PREFIX, SETTINGS, SHORT_NAMES
 from .values import EMPTY, closest
+
+ARGUMENTS = {
+    "report": ("run",),
+    "compare": ("base", "new"),
+    "profile-view": ("file", "view", "function", "base", "diff_base", "sample_type", "rows"),
+}
 
 
 class Problem(t.NamedTuple):
@@ -56,6 +64,17 @@ def missing_prefixes(
         if name in used and str(typed[variable]) != str(given[name]):
             fatal = name == bare and name in critical and given[name] is None
             yield Problem(f"{variable} is not a setting: did you mean {PREFIX}{name}?", fatal)
+
+
+def near_own_variables(playbook: str, typed: Iterable[str], variables: Collection[str]) -> Iterator[Problem]:
+    """Near misses of the arguments of a playbook, and of the variables of a role that creates hosts."""
+    candidates = [(variable, ARGUMENTS.get(playbook, ()), 0.65) for variable in typed]
+    for defaults in Path(COLLECTION, "roles").glob("*_hosts/defaults/main.yml") if playbook == "hosts-up" else ():
+        names = tuple(re.findall(r"^(\w+):", defaults.read_text(encoding="utf-8"), re.MULTILINE))
+        candidates += [(one, names, 0.92) for one in variables if one.startswith(defaults.parent.parent.name)]
+    for variable, names, cutoff in sorted(candidates):
+        if variable not in names and (near := closest(variable, names, cutoff)):
+            yield Problem(f"{variable} has no effect: did you mean {near}?")
 
 
 def overridden(typed: Mapping[str, t.Any]) -> Iterator[Problem]:

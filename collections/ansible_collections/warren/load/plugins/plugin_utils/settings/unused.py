@@ -8,6 +8,7 @@ scenario/selection.py does the same for those that no step of a scenario reads.
 
 from __future__ import annotations
 
+import re
 import typing as t
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
@@ -72,6 +73,8 @@ def by_playbook(playbook: str, provider: str) -> Reasons:
         if name not in used and other in used:
             yield [name], f"only hosts-up reads it. Did you mean {PREFIX}{other}?"
     yield ALL.difference(used), "this playbook does not use it."
+    if playbook == "hosts-up" and provider not in CLOUDS:
+        yield TO_COME - {"binary", "worker_kind"} | {"hold", "settle"}, "this playbook uses it only in a cloud."
     if playbook.startswith("hosts-"):
         yield [name for name, those in PROVIDERS.items() if provider not in those], f"the provider is {provider}."
 
@@ -118,7 +121,11 @@ def warnings(typed: Mapping[str, str], reasons: Reasons) -> Iterator[str]:
         if len(found) == 1:
             yield f"{found[0]} has no effect: {why}"
         elif found:
-            yield f"{', '.join(found)} have no effect: {why.replace('it is', 'they are').replace('use it', 'use them')}"
+            yield f"{', '.join(found)} have no effect: {_plural(why)}"
+
+
+def _plural(reason: str) -> str:
+    return re.sub(r"\bit\b", "them", reason.replace("it is", "they are"))
 
 
 def misplaced(

@@ -138,3 +138,23 @@ def test_a_flag(name: str) -> None:
     for wrong in ("perhaps", 2, HUGE, ["yes"], {"a": True}):
         (sentence,) = derived(name, wrong)["errors"]
         assert sentence.endswith(": say true or false.")
+
+
+@pytest.mark.parametrize("module", ["plan", "create", "hold", "settle", "probe", "fault", "judge"])
+def test_modules_have_the_defaults_of_the_settings(module: str) -> None:
+    """The exceptions are released, and the roles always pass these options."""
+    exceptions = {"scale", "image", "costs", "fault", "fault_seconds"}
+    source = Path(COLLECTION, f"plugins/modules/{module}.py").read_text(encoding="utf-8")
+    options = yaml.safe_load(source.split('DOCUMENTATION = r"""')[1].split('"""')[0])["options"]
+    pairs = {}
+    for option, spec in options.items():
+        names = (
+            f"{module}_{option}",
+            option,
+            f"churn_{option}" if option == "purge" else module * (option == "seconds"),
+        )
+        name = next((one for one in names if one in SETTINGS), "")
+        if name and "default" in spec and SETTINGS[name].default is not None:
+            pairs[name] = (spec["default"], SETTINGS[name].default)
+    assert pairs
+    assert {name for name, (ours, declared) in pairs.items() if ours not in (declared, [declared])} <= exceptions

@@ -1,0 +1,188 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What was typed takes effect, or the playbook says so. Ansible's own code reads the inventory and the options."""
+
+from __future__ import annotations
+
+import re
+import sys
+from pathlib import Path
+
+import pytest
+from ansible import context
+from ansible.errors import AnsibleFilterError
+from ansible.inventory.manager import InventoryManager
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar, trust_as_template
+from ansible.utils.context_objects import CLIArgs
+from ansible.utils.vars import load_extra_vars
+from ansible.vars.hostvars import HostVars
+from ansible.vars.manager import VariableManager
+
+from ansible_collections.warren.load.plugins.action._check_settings import _Check
+from ansible_collections.warren.load.plugins.filter._seconds import seconds
+from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils.settings import unused
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS
+
+HOSTS = "[managers]\nm1\nm2\nm3\n[generators]\ng\n[all:vars]\nansible_connection=local\n"
+SANDBOX = "warren_load_sandbox=true\n"
+REAL = f"warren_load_binary={sys.executable}"
+
+
+@pytest.fixture
+def check(tmp_path, monkeypatch):
+    """The problems, each as "refused: text" or "warning: text". ``inventory`` continues [all:vars]."""
+
+    def run(*options, playbook="run", inventory=SANDBOX, **play_vars):
+        path = tmp_path / "hosts.ini"
+        path.write_text(f"{HOSTS}warren_load_state_dir={tmp_path}/state\n{inventory}\n")
+        monkeypatch.setattr(context, "CLIARGS", CLIArgs({"extra_vars": [trust_as_template(one) for one in options]}))
+        monkeypatch.setattr(load_extra_vars, "extra_vars", None, raising=False)
+        loader = DataLoader()
+        hosts = InventoryManager(loader, [str(path)])
+        manager = VariableManager(loader, hosts)
+        HostVars(hosts, manager, loader)
+        variables = manager.get_vars(host=hosts.get_host("localhost")) | play_vars | dict(load_extra_vars(loader))
+        found = _Check(playbook, variables, Templar(loader, variables), loader).problems(valid=True)
+        return [f"{'refused' if one.fatal else 'warning'}: {one.text}" for one in found]
+
+    return run
+
+
+@pytest.mark.parametrize(
+    ("option", "start"),
+    [
+        ("binary=/w", "refused: binary is not a setting: did you mean warren_load_binary?"),
+        ("warren_binary=/w", "refused: warren_binary is not a setting"),
+        ("endpoint=127.0.0.1:1", "refused: endpoint is not a setting"),
+        ("objectives-file=o.yml", "refused: objectives-file is not a setting"),
+        ("latency_rate=5", "warning: latency_rate is not a setting"),
+        ("binray=/w", "warning: binray is not a setting: did you mean warren_load_binary?"),
+        ("SERVICES=5", "warning: SERVICES is not a setting"),
+        ("warren_laod_services=7", "refused: There is no variable warren_laod_services: did you mean warren_load_se"),
+        ("warren-load-servces=7", "refused: There is no variable warren-load-servces"),
+        ("WARREN_LOAD_SERVICES=7", "refused: There is no variable WARREN_LOAD_SERVICES"),
+        ("warrenload_hold=7", "refused: There is no variable warrenload_hold"),
+        ("WARREN_LOAD_SPOT=1", "warning: There is no variable WARREN_LOAD_SPOT"),
+        ("hold=1h 30m", "refused: -e ends the value of hold at a space"),
+        ("warren_load_latency_methods=GetService, ListNodes", "refused: -e ends the value of warren_load_latency_m"),
+        ("a=1 warren_load_results_dir=/my results b=2", "refused: -e ends the value of warren_load_results_dir"),
+        ("services= 10", "refused: -e ends the value of services"),
+        ("services = 10", "refused: -e services sets nothing"),
+        ("services:10", "refused: -e services sets nothing"),
+        ("keep", "refused: -e keep sets nothing"),
+        ("vars.yml", "refused: -e vars.yml sets nothing"),
+        ("warren_load_binary=", "warning: warren_load_binary is empty"),
+        ("services=5 warren_load_services=7", "warning: services has no effect: warren_load_services is also given"),
+        ("workers=5", "warning: workers has no effect: only hosts-up reads it. Did you mean warren_load_workers?"),
+        ("warren_load_spot=1 orphans=keep", "warning: orphans, warren_load_spot have no effect: this playbook does"),
+        (f"{REAL} warren_load_defects=slow-list=3", "warning: warren_load_defects has no effect: the managers are not"),
+        (f"{REAL} warren_load_endpoint=127.0.0.1:1", "warning: warren_load_binary has no effect: warren_load_endpoint"),
+        ("warren_load_profile_seconds=5", "warning: warren_load_profile_seconds has no effect: profiles are off"),
+        ("warren_load_image_pull=before", "warning: warren_load_image_pull has no effect: no host"),
+    ],
+)
+def test_a_load_test_names_what_it_would_drop(check, option, start):
+    (found,) = check(option)
+    assert found.startswith(start)
+
+
+@pytest.mark.parametrize(
+    "option",
+    [
+        "region=x my_var=1 owner=me zone=a env=prod version=2 user=me name=x debug=1 warren_version=2",
+        "message=hello world",
+        "hold='1h 30m'",
+        "services={{ 2 + 3 }}",
+        '{"services": 5, "warren_load_services": "5"}',
+        "profile=true warren_load_profile_seconds=5",
+        "warren_load_defects=slow-list=3 warren_load_clock_factor=20 warren_load_port_base=20000",
+    ],
+)
+def test_nothing_is_said_about(check, option):
+    assert check(option) == []
+
+
+@pytest.mark.parametrize(
+    ("playbook", "option", "inventory", "part"),
+    [
+        ("cluster-down", "services=5", SANDBOX, "services has no effect: this playbook does not use it"),
+        ("cluster-status", "warren_load_port_base=20000", "", "it is only for the sandbox"),
+        ("hosts-up", "warren_load_spot=1", "warren_load_provider=netns", "the provider is netns"),
+        ("hosts-up", "warren_load_managers=5", "warren_load_provider=lima", "only in a cloud"),
+        ("hosts-up", "lima_hosts_cpu=4", "warren_load_provider=lima", "did you mean lima_hosts_cpus?"),
+        ("report", "run_id=x", "", "did you mean run?"),
+        ("compare", "results_dir=x", "", "did you mean warren_load_results_dir?"),
+    ],
+)
+def test_other_playbooks_warn(check, playbook, option, inventory, part):
+    (found,) = check(option, playbook=playbook, inventory=inventory)
+    assert found.startswith("warning: ")
+    assert part in found
+
+
+def test_settings_that_need_another(check):
+    (found,) = check("warren_load_fault_loss=5", warren_load_fault_target="leader", load_scenario="leader-loss")
+    assert found.endswith("it is for warren_load_fault=packet_loss.")
+    (found,) = check("warren_load_churn_interval=5", load_scenario="soak")
+    assert found.endswith("warren_load_churn is 0.")
+    assert check("warren_load_churn_interval=5 churn=1 warren_load_profile_seconds=5", load_scenario="soak") == []
+
+
+@pytest.mark.parametrize(
+    ("group", "line", "start"),
+    [
+        (
+            "managers",
+            "warren_load_services=7",
+            "warning: warren_load_services is set for m1, m2, m3, but the value of g",
+        ),
+        ("managers", "warren_load_api_adress=x", "refused: In the variables of m1, m2, m3: There is no variable"),
+        ("managers", "warren_laod_api_address=x", "refused: There is no variable warren_laod_api_address"),
+        ("managers", "warren_load_worker_kind=holow", "refused: In the variables of m1, m2, m3: warren_load_worker_k"),
+        ("generators", "warren_load_services=x", "refused: In the variables of g: warren_load_services is 'x'"),
+        ("generators", "warren_load_api_address=127.0.0.1:1", "warning: warren_load_api_address has no effect on g"),
+    ],
+)
+def test_variables_of_a_group(check, group, line, start):
+    (found,) = check(inventory=f"{SANDBOX}[{group}:vars]\n{line}")
+    assert found.startswith(start)
+
+
+def test_an_inventory_that_is_right(check):
+    inventory = f"""{SANDBOX}services=nginx
+binary=x
+warren_load_spot=true
+warren_load_image={{{{ image }}}}:latest
+[generators:vars]
+warren_load_services=7
+[managers:vars]
+warren_load_log_file={{{{ ansible_facts.not_gathered_yet }}}}
+warren_load_costs=measured"""
+    assert check("image=nginx", inventory=inventory) == []
+
+
+def test_the_playbook_wins_over_the_inventory(check):
+    (found,) = check(inventory=f"{SANDBOX}warren_load_scale=large", warren_load_scale="small")
+    assert found.startswith("warning: warren_load_scale of the inventory has no effect")
+
+
+def test_the_environment_is_not_read(check, monkeypatch):
+    monkeypatch.setenv("WARREN_LOAD_SERVICES", "7")
+    (found,) = check()
+    assert found.startswith("warning: WARREN_LOAD_SERVICES in the environment has no effect")
+
+
+def test_the_tables_name_real_playbooks_and_settings():
+    text = "".join(path.read_text() for path in Path(COLLECTION, "playbooks").glob("*.yml"))
+    assert set(re.findall(r"(?:settings_|\{)playbook: ([\w-]+)", text)) == set(unused.USED)
+    assert set().union(*unused.USED.values(), unused.OF_NODES, *unused.FAULT_KINDS.values()) == set(SETTINGS)
+
+
+def test_durations_of_roles():
+    assert [seconds(value, "x") for value in (600, "10m", "0.5h")] == [600, 600, 1800]
+    with pytest.raises(AnsibleFilterError, match="x is 'soon': give a time"):
+        seconds("soon", "x")
