@@ -8,7 +8,11 @@ from __future__ import annotations
 
 import ast
 import functools
+import json
+import os
 import re
+import subprocess
+import sys
 from pathlib import Path
 
 import ansible
@@ -93,3 +97,89 @@ def test_no_other_file_uses_private_names():
 )
 def test_private_use_is_found(source):
     assert violations(source)
+
+
+ACTION = """
+from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat as compat
+
+class ActionModule(compat.QuotedAsyncPython):
+    _supports_async = True
+
+    def run(self, tmp=None, task_vars=None):
+        raw, template = compat.raw_host_vars(task_vars["hostvars"], "node")
+        try:
+            compat.modules_in("wrong.yml", self._task, self._loader)
+        except ValueError as error:
+            refusal = str(error)
+        seen = {
+            "job": self._execute_module("ansible.builtin.ping", {}, task_vars=task_vars, wrap_async=True),
+            "result": compat.module_result(self, '{"said": 1}', {"said": "fallback"})["said"],
+            "extra": sorted(compat.load_extra_vars(self._loader)),
+            "raw": [raw["sum"].startswith("{"), template(raw["sum"])],
+            "pipelines": compat.pipelines(self),
+            "host": compat.first_host(self._task.get_variable_manager()).name,
+            "parsed": [path.rpartition("/")[2] for path in compat.parsed_inventories(task_vars["hostvars"])],
+            "id": compat.task_id(self._task) == compat.task_id(self._task.copy()),
+            "modules": compat.modules_in("right.yml", self._task, self._loader),
+            "refusal": refusal,
+        }
+        return {"ansible_facts": {"seen": seen}}
+"""
+PLAY = """
+- hosts: node
+  gather_facts: false
+  tasks:
+    - {probe: {}, async: 60, poll: 0}
+    - {async_status: {jid: "{{ seen.job.ansible_job_id }}"}, register: job, until: job.finished, retries: 60, delay: 1}
+    - warren.load.companion: {name: twin}
+    - copy:
+        content: "{{ seen | combine({'job': job.ping, 'twin': hostvars.twin.ansible_remote_tmp}) | to_json }}"
+        dest: "{{ to }}"
+"""
+
+
+def test_the_private_api_works_on_this_ansible_core(tmp_path):
+    python = tmp_path / "my python"
+    python.write_text(f'#!/bin/sh\nexec "{sys.executable}" "$@"\n')
+    python.chmod(0o755)
+    node = {
+        "ansible_connection": "local",
+        "ansible_python_interpreter": str(python),
+        "ansible_remote_tmp": str(tmp_path / "remote"),
+        "ansible_async_dir": str(tmp_path / "jobs"),
+        "sum": "{{ 1 + 2 }}",
+    }
+    files = {
+        "action_plugins/probe.py": ACTION,
+        "play.yml": PLAY,
+        "hosts.yml": json.dumps({"all": {"hosts": {"node": node}}}),
+        "right.yml": "- ansible.builtin.ping:\n",
+        "wrong.yml": "- ansible.builtin.ping:\n- no_such_module:\n",
+    }
+    (tmp_path / "action_plugins").mkdir()
+    for name, text in files.items():
+        (tmp_path / name).write_text(text)
+    done = subprocess.run(
+        [Path(sys.executable).with_name("ansible-playbook"), "-ihosts.yml", "play.yml", f"-eto={tmp_path}/seen.json"],
+        cwd=tmp_path,
+        env=os.environ | {"ANSIBLE_COLLECTIONS_PATH": str(COLLECTION.parents[2]), "ANSIBLE_KEEP_REMOTE_FILES": "1"},
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+    seen = json.loads((tmp_path / "seen.json").read_text())
+    assert "wrong.yml, line 2: " in seen.pop("refusal")
+    assert seen == {
+        "job": "pong",
+        "result": 1,
+        "extra": ["to"],
+        "raw": [True, 3],
+        "pipelines": False,
+        "host": "node",
+        "parsed": ["hosts.yml"],
+        "id": True,
+        "modules": ["ansible.builtin.ping"],
+        "twin": node["ansible_remote_tmp"],
+    }
