@@ -10,6 +10,8 @@ DOCUMENTATION:
     _input: {description: A duration such as V(90) or V(15m)., type: raw, required: true}
     name: {description: The variable to name in an error., type: str, required: true}
 EXAMPLES: |
-  timeout: "{{ my_timeout | warren.load._seconds('my_timeout') }}"
+  - name: Wait
+    ansible.builtin.wait_for:
+      timeout: "{{ my_timeout | warren.load._seconds('my_timeout') | int }}"
 RETURN:
   _value: {description: Seconds., type: float}

@@ -39,4 +39,10 @@ EXAMPLES = r"""
     playbook: report
 """
 
-RETURN = ""
+RETURN = r"""
+msg:
+  description: One line for each mistake.
+  returned: on failure
+  type: str
+  sample: "binary is not a setting: did you mean warren_load_binary?"
+"""
