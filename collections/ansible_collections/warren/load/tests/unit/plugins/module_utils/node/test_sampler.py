@@ -29,6 +29,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.node import containers, process_table, standalone, supervision
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import metrics_page, sampler, sampling
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Sampler, Target
+from ansible_collections.warren.load.plugins.module_utils.units import all_of
 
 pytestmark = pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
 NONE = (None, None)
@@ -300,7 +301,7 @@ def test_what_keeps_a_manager_from_a_cpu_is_written(tmp_path, watch):
 
 
 def test_sentences_name_everybody_at_once():
-    assert [sampler._and(names) for names in (["a"], ["a", "b"], ["a", "b", "c"])] == ["a", "a and b", "a, b and c"]
+    assert [all_of(names) for names in (["a"], ["a", "b"], ["a", "b", "c"])] == ["a", "a and b", "a, b and c"]
 
 
 # --- the whole life ---------------------------------------------------------------------------------------------------
