@@ -43,7 +43,8 @@ class ActionModule(ControllerAction):
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Make the plan, print it, and keep it until there are results."""
-        options = plain(options) | {"steps": options["steps"]}  # their keys must not be masked
+        # Masking must change neither the keys of steps nor a path.
+        options = plain(options) | {name: options[name] for name in ("steps", "results_dir", "work_dir")}
         options["containers"] = options["containers"] or options["services"] * options["replicas"]
         for name in _POSITIVE:
             if options[name] <= 0:
@@ -74,9 +75,11 @@ class ActionModule(ControllerAction):
         if options["work_dir"] and not self._task.check_mode:
             run = {"id": options["run_id"], "started": time.time(), **{key: options[key] for key in _OF_THE_RUN}}
             run |= {"scenario": name, "services": plan["services"], "containers": plan["containers"]}
-            begun = {"run": run, "marks": options["marks"], "plan": plan, "work_dir": options["work_dir"]}
+            begun = {"run": run, "marks": options["marks"], "plan": plan}
             begun = plain(begun, secrets=known_to(task_vars, self._templar.template))
-            unfinished.begin(folder, begun | {"steps": unfinished.outline(options["steps"])})
+            unfinished.begin(
+                folder, begun | {"work_dir": options["work_dir"], "steps": unfinished.outline(options["steps"])}
+            )
         return {
             "changed": False,
             "plan": plan,

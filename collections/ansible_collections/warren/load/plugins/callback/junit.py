@@ -57,11 +57,12 @@ options:
 import datetime
 import os
 import platform
+import sys
 import time
 import typing as t
 from pathlib import Path
 
-from ansible import context
+from ansible import constants, context
 from ansible.plugins.callback import CallbackBase
 from ansible.template import Templar
 
@@ -83,9 +84,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.junit import (
     suite_name,
     suite_properties,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError, load
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError, load, run_folder
 from ansible_collections.warren.load.plugins.plugin_utils.results.places import results_home
-from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Gathered
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Gathered, masked_verdict
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASE_OF_MODULE
 
 PHASE_OF = {
@@ -106,6 +107,7 @@ PHASE_OF = {
 
 LOAD_ROLE = "warren.load.load"
 _VERDICT_ACTIONS = ("ansible.builtin.fail", "ansible.builtin.assert", "fail", "assert", "_fail")
+_MASKED = "$REDACTED$"  # what ansible-core 2.22 puts for a vaulted value in any text, key or number of a result
 _LONG = 10_000  # characters of one text
 
 
@@ -216,6 +218,8 @@ class CallbackModule(CallbackBase):
 
     def _ok(self, result: t.Any) -> None:
         data = result.result
+        if constants.DEFAULT_STDOUT_CALLBACK.rpartition(".")[2] == "default" and (line := masked_verdict(result)):
+            sys.stdout.write(f"{line}\n")
         action, phase = _action_of(result)
         if phase is None:
             return
@@ -230,9 +234,10 @@ class CallbackModule(CallbackBase):
             self._green = data.get("green")
             self._properties["verdict"] = str(data.get("verdict"))
             for judgement in data["judgements"]:
-                self._put(objective_case(judgement), write=False)
+                if _MASKED not in str(judgement):  # the others follow from results.json
+                    self._put(objective_case(judgement), write=False)
         if action in ("plan", "report"):
-            self._learn(action, data)
+            self._learn(action, {**data, **_run_of(result)})
         self._write()
 
     def _failed(self, result: t.Any, ignore_errors: bool) -> None:
@@ -242,7 +247,8 @@ class CallbackModule(CallbackBase):
         if phase is not None:
             self._phase(result, phase, "error", message)
             if action == "report":
-                self._learn(action, data)
+                run = _run_of(result)  # if templating the arguments failed, they name no folder
+                self._learn(action, {**data, **run} if os.path.isdir(run.get("results_path", "")) else data)
                 self._write()
             return
         if ignore_errors or data.get("reraised"):
@@ -300,7 +306,7 @@ class CallbackModule(CallbackBase):
 
     def _learn(self, action: str, data: t.Mapping[str, t.Any]) -> None:
         """Where the results of the run go, and what it is called; when they are written, all that they say."""
-        if data.get("results_path"):
+        if data.get("results_path") and _MASKED not in data["results_path"]:
             self._folder = str(data["results_path"])
             self._properties["results"] = self._folder
         for name in ("run_id", "scale", "scenario"):
@@ -314,6 +320,7 @@ class CallbackModule(CallbackBase):
             document = load(Path(self._folder) / "results.json")
         except ResultsError:
             return  # it could not be written, and the task says so
+        self._green = document["judgement"]["green"]
         self._suite = suite_name(document["run"])
         self._properties = suite_properties(document, self._folder)
         cases = document_cases(document, self._folder)
@@ -325,7 +332,7 @@ class CallbackModule(CallbackBase):
         for case in cases:
             own = self._cases.get((case.classname, case.name))
             if own is None:
-                self._put(case, write=False)
+                self._cases[case.classname, case.name] = case  # masked already, except for the paths of attachments
             elif own.state not in RED:
                 # A phase that stopped early is no failed task.
                 if case.state in RED:
@@ -393,7 +400,19 @@ def _action_of(result: t.Any) -> tuple[str, str | None]:
     name = action.removeprefix("warren.load.")
     if name == action:
         return action, None
-    return name, result.result.get("step") if name == "_phase" else PHASE_OF.get(name)
+    step = task.args.get("step") if name == "_phase" else None
+    return name, str(step["id"]) if isinstance(step, dict) else PHASE_OF.get(name)
+
+
+def _run_of(result: t.Any) -> dict[str, str]:
+    """The folder and the names of the run from the arguments of plan or report, which Ansible does not mask."""
+    arguments = getattr(result.task, "args", {})
+    run = arguments["run"] if isinstance(arguments.get("run"), dict) else {**arguments, "id": arguments.get("run_id")}
+    if not (arguments.get("results_dir") and run.get("id")):
+        return {}
+    folder = run_folder(os.path.expandvars(str(arguments["results_dir"])), str(run["id"]))
+    names = {"run_id": run["id"], "scale": run.get("scale"), "scenario": run.get("name") or run.get("scenario")}
+    return {"results_path": str(folder)} | {name: str(value) for name, value in names.items() if value}
 
 
 def _message(data: t.Mapping[str, t.Any]) -> str:

@@ -74,7 +74,7 @@ from ansible.plugins.callback.default import CallbackModule as Default
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils.actions.ansible_compat import task_id
 from ansible_collections.warren.load.plugins.plugin_utils.actions.delegation import host_of
-from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Gathered
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Gathered, masked_verdict
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASE_OF_MODULE
 
 SAYING = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
@@ -247,6 +247,10 @@ class CallbackModule(Default):
 
     def v2_runner_on_ok(self, result: Any) -> None:
         self._ended(result)
+        if line := masked_verdict(result):
+            sys.stdout.write(f"{line}\n")
+            self._display.display(line, log_only=True)
+            return
         if self._display.verbosity or result.task.action in SAYING:
             self._learn(result)
         if self._display.verbosity:

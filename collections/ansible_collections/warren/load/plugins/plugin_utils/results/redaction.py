@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import functools
 import os
+import re
 import typing as t
 
 from ansible.template import Templar
@@ -16,7 +17,7 @@ from ansible.template import Templar
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, Secrets, is_distinct, is_secret
 from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat
 
-__all__ = ["REMOVED", "Gathered", "Secrets", "is_secret", "known_to", "values_in"]
+__all__ = ["REMOVED", "Gathered", "Secrets", "is_secret", "known_to", "masked_verdict", "values_in"]
 
 DEPTH = 8  # levels of a variable that are searched
 REPEATED = ("hostvars", "vars", "groups")  # Ansible's views of other variables and of the inventory
@@ -73,6 +74,16 @@ def _everywhere(task_vars: t.Mapping[str, t.Any]) -> t.Iterator[str]:
 def _names(task_vars: t.Mapping[str, t.Any]) -> set[str]:
     """What hosts and groups are called, which no text can do without."""
     return {str(name) for name in (*(task_vars.get("hostvars") or {}), *(task_vars.get("groups") or {}))}
+
+
+def masked_verdict(result: t.Any) -> str:
+    """The verdict line of a task that prints it, if Ansible has masked a part of it. Otherwise empty.
+
+    ansible-core 2.22 masks every vaulted value, even "pass" or "load", in results and in Display. Scripts read this
+    line and it holds no secret, so callbacks print it themselves.
+    """
+    line = str(getattr(result.task, "args", {}).get("msg"))
+    return line if re.fullmatch(r"warren\.load verdict: [a-z]+", line) and result.result.get("msg") != line else ""
 
 
 class Gathered:

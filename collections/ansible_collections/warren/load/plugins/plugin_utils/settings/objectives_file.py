@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import UNITS
 from . import user_yaml
 
 Row = dict[str, t.Any]
-LOWER_CASE = ("id", "direction", "each", "marks", "scenarios")  # keys whose values are lower-case words
+LOWER_CASE = ("id", "statistic", "direction", "each", "marks", "scenarios")  # keys whose values are lower-case words
 
 
 def load(path: str, decrypt: Callable[[str], str]) -> list[Row]:

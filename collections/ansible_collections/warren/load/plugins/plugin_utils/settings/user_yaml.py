@@ -32,6 +32,11 @@ _WORDS |= {"false": False, "no": False, "off": False}
 _NUMBER = re.compile(
     r"[-+]?(?!0\d)(?:(?P<whole>\d+(?:_\d+)*)|(?:\d+(?:_\d+)*\.?\d*|\.\d+)(?:e[-+]?\d+)?)", re.IGNORECASE | re.ASCII
 )
+_CAUSES = {  # of syntax errors, by how the line starts
+    r"[ -]*\t": "YAML does not allow tabs here: indent with spaces.",
+    r"[ -]*([\w.-]+:)?\xa0": "this line has a non-breaking space: replace it with an ordinary one.",
+    r"```": "this is a Markdown fence: remove the line.",
+}
 
 
 class YamlError(Exception):
@@ -89,8 +94,9 @@ def parse(text: str, name: str, *, typed: bool = True) -> list[t.Any]:
     except yaml.MarkedYAMLError as error:
         lines = text.splitlines() or [""]
         line = min(error.problem_mark.line + 1 if error.problem_mark else 1, len(lines))
-        if re.match(r"[ -]*\t", lines[line - 1]):
-            raise _error(name, line, "YAML does not allow tabs here: indent with spaces.") from None
+        for number in range(line, max(0, line - 2), -1):  # the parser may notice one line later
+            if cause := next((said for form, said in _CAUSES.items() if re.match(form, lines[number - 1])), None):
+                raise _error(name, number, cause) from None
         start = f" ({error.context} that starts in line {error.context_mark.line + 1})" if error.context_mark else ""
         raise _error(name, line, f"{error.problem}{start}: correct the YAML.") from None
 

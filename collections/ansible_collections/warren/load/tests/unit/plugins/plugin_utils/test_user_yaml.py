@@ -51,6 +51,8 @@ def test_merged_keys_keep_their_lines_and_lose_to_own_keys():
     [
         ("a: 1\nb: 2\na: 3", "line 3: a is there twice, first in line 1"),
         ("a:\n\tb: 1", "line 2: YAML does not allow tabs here"),
+        ("- a:\xa0b\n  c: d", "line 1: this line has a non-breaking space"),
+        ("```yaml\na: 1", "line 1: this is a Markdown fence"),
         ("a: 1\nb: !include c", "line 2: the tag !include is not supported"),
         ("a: !!python/name:os.getcwd", "line 1: the tag "),
         ("a: {{ b }}", "line 1: a key must be text, and {{ ... }} is not templated"),
