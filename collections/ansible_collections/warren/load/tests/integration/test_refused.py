@@ -87,7 +87,7 @@ def test_wrong_settings(sandbox: Sandbox) -> None:
         "warren_load_fault": "explode",
     }
     told = refused(sandbox, "leader-loss", **wrong)
-    fault = told.pop(4)
+    fault = told.pop(6)
     assert told == [
         "There is no variable warren_load_servcies: did you mean warren_load_services?",
         "There is no variable service: did you mean services?",

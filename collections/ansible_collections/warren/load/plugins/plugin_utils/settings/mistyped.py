@@ -58,7 +58,8 @@ def missing_prefixes(
 
     ``given`` has the values of the settings. To miss one of the ``critical`` ones is fatal.
     """
-    for variable in sorted(one for one in typed if not (one.startswith(PREFIX) or one in SHORT_NAMES)):
+    # The lookup refuses what is nearly a short name.
+    for variable in sorted(one for one in typed if not (one.startswith(PREFIX) or closest(one, SHORT_NAMES, 0.8))):
         bare = re.sub(r"^(warren|wl)_", "", "_".join(_words(variable)))
         name = bare if bare in SETTINGS else closest(bare, SETTINGS, 0.83)
         if name in used and str(typed[variable]) != str(given[name]):
