@@ -36,14 +36,20 @@
         rolespec_validate: false
       when: "'warren_load_bystanders' not in group_names"
 
-- name: Recover the generator if a task could not reach a host
-  hosts: "{{ groups['warren_load_bystanders'] + groups['generators'][:1] if 'warren_load_bystanders' in groups else [] }}"
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  tags: [load]
-  tasks:
-    - name: Clear the errors of the generator
+    # Ansible drops a host whose task could not reach another one. Only a host in the same play can bring it back.
+    - name: Wait until the other hosts have run their steps
+      warren.load._step:
+        state: awaited
+      when: "'warren_load_bystanders' in group_names and 'warren_load_companions' in groups"
+
+    - name: Remember which hosts were dropped
+      ansible.builtin.set_fact:
+        load_dropped: {run_id: "{{ load_run.load_run_id }}", hosts: "{{ ansible_play_hosts_all | difference(ansible_play_hosts) }}"}
+      when: "'warren_load_bystanders' in group_names"
+
+    - name: Bring back the hosts that were dropped
       ansible.builtin.meta: clear_host_errors
+      when: "'warren_load_bystanders' in groups"
 
 - name: Clean up
   hosts: generators[0]

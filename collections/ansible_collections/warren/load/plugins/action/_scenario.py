@@ -12,6 +12,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import selection
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import Scenario, ScenarioError
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import TASKS
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.run_state import RunState
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup
 
@@ -26,7 +27,8 @@ class ActionModule(ControllerAction):
         run = RunState(*context)
         scenario, prepared = cluster_lookup.scenario(*context), run.read_scenario()
         lanes = len({step["host"] for step in prepared["steps"]})
-        if lanes > int(task_vars["ansible_forks"]):
+        bystander = lanes > 1 and any(step["phase"] == TASKS for step in prepared["steps"])
+        if lanes + bystander > int(task_vars["ansible_forks"]):
             raise ScenarioError(
                 f"Scenario {scenario.name} runs {lanes} steps at the same time, and Ansible has "
                 f"{task_vars['ansible_forks']} forks: run it with --forks {lanes + 1} or more."

@@ -35,8 +35,8 @@ class ActionModule(ReachingAction):
         options = self.validate_argument_spec(SPEC)[1]
         self._run, step = RunState(task_vars, self._templar, self._loader), options["step"]
         host = task_vars["inventory_hostname"]
-        folder = Path(constants.DEFAULT_LOCAL_TMP, f"lanes-{task_vars['load_run_id']}")
-        self._lanes = Lanes(folder, host if host in self._run.schedule.companions else MAIN, _pause)
+        folder = Path(constants.DEFAULT_LOCAL_TMP, f"lanes-{self._run.run_id}")
+        self._lanes = Lanes(folder, MAIN if host == self._run.cluster["generator"] else host, _pause)
         result: dict[str, t.Any] = {}
         if options["state"] == "begun":
             result = self._begin(step, task_vars)
@@ -44,6 +44,9 @@ class ActionModule(ReachingAction):
             result = self._record(step, options["measurements"], task_vars["load_step_begun"]["clock"])
         elif options["state"] == "ended":
             self._end(step, ran=bool(task_vars["load_step_begun"].get("runs")))
+        elif options["state"] == "awaited":
+            for lane in (MAIN, *self._run.schedule.companions):
+                self._lanes.wait("never", lane)
         else:
             self._lanes.close()
         return {"changed": False, **result}

@@ -27,9 +27,10 @@ options:
       - V(recorded) turns O(measurements) into the result of a step with a task file.
       - V(ended) waits for the steps that run beside this one.
       - V(closed) tells the other hosts that this one runs no more steps.
+      - V(awaited) waits until every host has said so, or is overdue.
     type: str
     required: true
-    choices: [begun, recorded, ended, closed]
+    choices: [begun, recorded, ended, closed, awaited]
   step:
     description: One of the steps that M(warren.load._scenario) returns.
     type: dict

@@ -107,7 +107,7 @@ def test_a_run_that_fails_leaves_the_cluster_that_was_there(up: Sandbox) -> None
     bad = [case.get("name") for case in cases if case.find("failure") is not None or case.find("error") is not None]
     assert bad == ["impossible: No service is created."]
 
-    assert {path.name for path in latest.iterdir()} == {"results.json", *REPORTS, "samples"}
+    assert {path.name for path in latest.iterdir()} == {"results.json", *REPORTS, "samples", "steps"}
     assert sorted(results["files"]) == sorted(f"samples/{path.name}" for path in (latest / "samples").iterdir())
     assert (up.results / "junit.xml").read_bytes() == (latest / "junit.xml").read_bytes()
     (shown,) = [line for line in run.progress if "Warren Load Test Results" in line]

@@ -85,17 +85,18 @@ def test_steps_repeat_run_side_by_side_and_return_measurements(sandbox):
     assert {"create", "reads", "await", "own"} <= cases
 
 
-UNREACHABLE = "- {command: 'true', delegate_to: 127.0.0.1, vars: {ansible_connection: ssh, ansible_port: 1}}"
+UNREACHABLE = "- {command: 'true', delegate_to: 127.0.0.1, vars: {ansible_connection: ssh, ansible_port: 1}}\n- fail: {msg: it went on}"
 
 
 @pytest.mark.parametrize(
     ("tasks", "reason"),
     [
-        (UNREACHABLE, "Step own did not finish"),
+        (UNREACHABLE, "own.yml could not reach a host"),
         pytest.param(
             "- {name: Break, fail: {msg: on purpose}}", 'failed in task "Break": on purpose', marks=pytest.mark.long
         ),
         pytest.param("- set_fact: {step_measurements: {size: big}}", "has no number for size", marks=pytest.mark.long),
+        pytest.param("- meta: end_host", "Step own did not finish", marks=pytest.mark.long),
         pytest.param("- wait_for: {timeout: 60}", "Timed out after 5", marks=pytest.mark.long),
     ],
 )
@@ -103,6 +104,7 @@ def test_a_run_whose_own_step_fails_still_cleans_up_and_reports(sandbox, tasks, 
     code, said = play(sandbox, "steps: [{phase: create}, {tasks: own.yml, timeout: 5}, {phase: await}]", tasks)
     assert code == 2
     assert reason in said
+    assert "it went on" not in said
     assert "warren.load verdict: error" in said
     assert [statuses(sandbox)[name] for name in ("create", "own", "await", "cleanup")] == [
         "ok",
@@ -110,6 +112,15 @@ def test_a_run_whose_own_step_fails_still_cleans_up_and_reports(sandbox, tasks, 
         "skipped",
         "ok",
     ]
+    assert results(sandbox)["measurements"]["cleanup"]["services_deleted"] == 4
+
+
+@pytest.mark.long
+def test_a_step_beside_another_that_loses_a_host_is_given_up(sandbox):
+    code, said = play(sandbox, "steps: [{phase: create}, {tasks: own.yml, timeout: 5, beside: create}]", UNREACHABLE)
+    assert code == 2
+    assert statuses(sandbox)["own"] == "failed"
+    assert "it went on" not in said
     assert results(sandbox)["measurements"]["cleanup"]["services_deleted"] == 4
 
 

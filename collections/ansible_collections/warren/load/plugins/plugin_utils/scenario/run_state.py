@@ -58,6 +58,10 @@ class RunState:
     def cluster(self) -> Data:
         return dict(self.var("load_cluster"))
 
+    @cached
+    def run_id(self) -> str:
+        return str(self._own("load_run_id"))
+
     # The scenario
 
     def read_scenario(self) -> Data:
@@ -100,7 +104,7 @@ class RunState:
     def schedule(self) -> Schedule:
         hollow = self.cluster["hollow_workers"] > 0 and not self.cluster["workers_apart"]
         more = {
-            "run_dir": f"{self.cluster['dir']}/runs/{self._own('load_run_id')}",
+            "run_dir": f"{self.cluster['dir']}/runs/{self.run_id}",
             "ask_after": self.var("load_ask_after"),
             "containers_real": self.var("load_containers_real"),
             "shares_host_with": ["the managers"] if "shared-host" in self.marks else [],
@@ -127,7 +131,7 @@ class RunState:
             deadline = float(self.var(f"load_{step['phase']}_deadline", deadline))
         arguments = {
             **self.cluster["connection"],
-            "run_id": self.var("load_run_id"),
+            "run_id": self.run_id,
             "work_dir": f"{run_dir}/{step['id']}" if step["beside"] else run_dir,
             "run_dir": run_dir,
             "step": step["key"],
@@ -244,6 +248,14 @@ class RunState:
             "broken": {name: error for host in hosts for name, error in self.fact(host, "load_broken").items()},
             "trouble": next(filter(None, (self.fact(host, "load_trouble") for host in hosts)), ""),
         }
+
+    @cached
+    def was_dropped(self) -> bool:
+        """Whether Ansible dropped this host during this run's steps, because a task could not reach another one."""
+        dropped = (
+            self.fact("step-bystander", "load_dropped") if "warren_load_bystanders" in self._variables["groups"] else {}
+        )
+        return dropped.get("run_id") == self.run_id and self._variables["inventory_hostname"] in dropped["hosts"]
 
     @cached
     def errors(self) -> Data:

@@ -63,6 +63,8 @@ load_tested: "{{ lookup('warren.load._run', 'tested') }}"
 load_program: >-
   {{ {'name': 'simulator' if 'simulator' in load_marks else load_cluster.program, 'simulator': 'simulator' in load_marks,
       'path': none, 'sha256': none, 'version': none} | combine(load_tested.program) }}
+# A host that playbooks/_steps.yml brings back continues after the task that failed.
+load_was_dropped: "{{ lookup('warren.load._run', 'was_dropped') }}"
 
 # Faults
 load_fault_rows: []

@@ -19,7 +19,7 @@
       ansible.builtin.set_fact:
         load_companions: true
 
-# Ansible drops a host whose task could not reach another one, and ends the playbook once a play has no host left.
+# playbooks/_steps.yml says why.
 - name: Add a host that outlives the user's tasks
   ansible.builtin.add_host:
     name: step-bystander

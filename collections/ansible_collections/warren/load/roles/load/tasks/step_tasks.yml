@@ -8,6 +8,12 @@
     file: "{{ load_step.tasks }}"
     apply:
       timeout: "{{ load_step.timeout | int if load_step.phase == 'tasks' else 0 }}"
+      when: not load_was_dropped
+
+- name: Check that every task reached its host
+  ansible.builtin.fail:
+    msg: A task of {{ load_step.tasks }} could not reach a host, see above.
+  when: load_was_dropped
 
 - name: Record the measurements of the step
   warren.load._step:
