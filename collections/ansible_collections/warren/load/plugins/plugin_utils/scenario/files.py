@@ -16,7 +16,7 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCENARIOS
 from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
-from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file, user_yaml
+from ansible_collections.warren.load.plugins.plugin_utils.settings import declarations, objectives_file, user_yaml
 
 from .phases import PHASES, TASKS
 
@@ -136,7 +136,7 @@ def parse(text: str, path: str) -> Scenario:
     if scenario.name in built_in_names() and Path(path).parent != BUILT_IN:
         scenario.name = f"my-{scenario.name}"  # results of a changed copy must not pass for the built-in scenario's
     scenario.settings = _mapping(scenario, top, "settings")
-    user_yaml.match_keys(scenario.settings, SETTINGS)
+    _match_case(scenario.settings, SETTINGS)
     for name, value in scenario.settings.items():
         if name not in SETTINGS:
             remedy = suggest(name, SETTINGS)
@@ -197,12 +197,19 @@ def _step(scenario: Scenario, item: dict[str, t.Any]) -> Entry:
     if "timeout" in item:
         raise scenario.error(item, "timeout", "only a step with `tasks` has a timeout: remove it.")
     allowed = PHASES[phase].settings
-    user_yaml.match_keys(given, allowed)
+    _match_case(given, allowed)
     for name in given:
         if name not in allowed:
             remedy = suggest(name, allowed) if allowed else "remove `with`."
             raise scenario.error(given, name, f"phase {phase} takes no setting {name!r} in `with`: {remedy}")
     return Entry(item, _text(scenario, item, "id"), phase)
+
+
+def _match_case(settings: dict[str, t.Any], known: Collection[str]) -> None:
+    """Give the names of settings, and values that are one of a few choices, their declared letter case."""
+    user_yaml.match_keys(settings, known)
+    for name in settings.keys() & declarations.SETTINGS.keys():
+        settings[name] = user_yaml.keyword(settings[name], declarations.SETTINGS[name].choices)
 
 
 def _assign_ids(scenario: Scenario) -> None:

@@ -106,7 +106,8 @@ def test_vaulted_values_are_decrypted_and_secret(monkeypatch):
 def test_letter_case_in_a_scenario():
     text = "Steps:\n- Repeat: Rounds\n  STEPS: [{Phase: Create, With: {Services: 3}}]\n"
     text += "Objectives: [{ID: Worker-Memory, Unit: gb}]"
-    scenario = files.parse(text, "mine.yml")
+    scenario = files.parse(f"{text}\nsettings: {{Scale: Medium}}", "mine.yml")
+    assert scenario.settings == {"scale": "medium"}
     assert [(step.phase, step.given) for step in scenario.each_step()] == [("create", {"services": 3})]
     assert scenario.steps[0].source["repeat"] == "rounds"
     assert scenario.objectives == [{"id": "worker-memory", "unit": "GB", "origin": "mine.yml, line 4"}]
