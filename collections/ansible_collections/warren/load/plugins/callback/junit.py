@@ -15,16 +15,16 @@ author: warren.load contributors (@warren-load)
 description:
   - Writes one test case for every objective and every phase of a load test, for every task that failed outside of
     them, and for every host that could not be reached.
-  - A missed objective is a failure. What could not be measured or done is an error. What was not judged, or not
-    decided, is skipped. Names are the same in every run.
-  - The whole file is rewritten after every result that changes it, so that an interrupted run has one too.
-    Until the playbook has ended, it holds an error that says so. It also does where a load test ends without a verdict,
-    because C(--limit), C(--tags) or C(--start-at-task) left out what sends the load.
-  - Of a load test it goes to C(junit.xml) in the folder of all results (C(warren_load_results_dir)), from the first
-    task on, so that there is a report whatever happened; and, as soon as M(warren.load.plan) or M(warren.load.report)
-    has named that, to C(junit.xml) in the results folder of the run.
-  - Values of variables that are named like a secret (C(ansible_password), for example) are taken out, whichever host
-    has them, and so is what looks like a password, a token or a private key.
+  - A missed objective is a failure. Anything that could not be measured or done is an error. An objective that was not
+    judged or not decided is skipped. Case names are the same in every run.
+  - The file is rewritten after every change, so an interrupted run also has one. It contains an error until the
+    playbook ends. That error stays if a load test ends without a verdict, because C(--limit), C(--tags) or
+    C(--start-at-task) skipped the load.
+  - A load test writes C(junit.xml) in the folder of all results (C(warren_load_results_dir)) from the first task on, so
+    there is always a report. It also writes C(junit.xml) in the run's own folder, once M(warren.load.plan) or
+    M(warren.load.report) has named it.
+  - Secrets are masked. That covers variables of any host with secret-like names, such as C(ansible_password), and
+    anything that looks like a password, a token or a private key.
   - In check mode nothing is written.
 requirements:
   - enabling it, C(callbacks_enabled = warren.load.junit) in C(ansible.cfg)
@@ -32,9 +32,9 @@ requirements:
 options:
   path:
     description:
-      - Another place for the report than the folder of all results; then for every playbook that runs, not only for
+      - Write the report here instead of the folder of all results. It is then written for every playbook, not only for
         load tests.
-      - A relative path in C(ansible.cfg) starts where that file is.
+      - A relative path in C(ansible.cfg) is relative to that file.
     type: path
     env:
       - name: WARREN_LOAD_JUNIT_PATH
@@ -44,7 +44,7 @@ options:
   case_properties:
     description:
       - Whether each case of an objective carries its value, limit and level as properties.
-      - Without them the report keeps to the strict schema (C(junit-10.xsd)) of the xunit plugin of Jenkins.
+      - Without them the report conforms to the strict schema (C(junit-10.xsd)) of the Jenkins xunit plugin.
     type: bool
     default: false
     env:

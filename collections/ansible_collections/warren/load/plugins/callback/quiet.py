@@ -9,11 +9,11 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: quiet
 type: stdout
-short_description: Shows what changed, what failed and what a playbook says, and nothing else
+short_description: Show only changes, failures and messages
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Leaves the screen to the progress lines, the plan and the banner of a load test, which come from action plugins.
+  - Keeps the screen free for the plan, progress lines and summary of a load test, which action plugins print.
   - Needs no other setting. It hides skipped tasks and the warning about a discovered Python interpreter.
   - With C(-v), or with E(ANSIBLE_STDOUT_CALLBACK=default), everything is shown as Ansible usually does.
 extends_documentation_fragment:

@@ -7,12 +7,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: netns
-short_description: Run tasks in a host that is namespaces of this machine
+short_description: Run tasks on a network namespace host
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Enters the network, mount, pid, ipc and uts namespaces of a host that P(warren.load.netns#module) made, and runs
+  - Enters the network, mount, pid, ipc and uts namespaces of a host that P(warren.load.netns#module) created, and runs
     commands there. It is Ansible's local connection with C(nsenter) before the command, so a task costs what it costs
     on the controller.
   - Needs root. The inventory P(warren.load.netns#inventory) sets all of its options.
@@ -42,7 +42,7 @@ options:
     vars:
       - name: ansible_local_become_success_timeout
   become_strip_preamble:
-    description: Whether what become says before the command is left out of the output.
+    description: Whether to strip the output that become prints before the command's own.
     type: bool
     default: true
     vars:

@@ -11,11 +11,12 @@ class ModuleDocFragment:
     DOCUMENTATION = r"""
 attributes:
   platform:
-    description: Where it runs. What macOS lacks, such as C(/proc), is told as not known.
+    description: >-
+      The supported platforms. Values that macOS does not provide, such as those from C(/proc), are reported as unknown.
     platforms: posix
     support: full
   diff_mode:
-    description: There is no difference to show.
+    description: Returns no diff.
     support: none
 """
 
@@ -36,7 +37,7 @@ attributes:
     REACHING = r"""
 attributes:
   action:
-    description: Has an action plugin that makes a host which cannot be reached a failed task.
+    description: Has an action plugin that fails the task if the host is unreachable.
     support: full
 """
 

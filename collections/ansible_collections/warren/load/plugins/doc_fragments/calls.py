@@ -12,45 +12,44 @@ class ModuleDocFragment:
 options:
   methods:
     description:
-      - The RPCs to call, by their names in dialect V(containers), each with its parts of the calls, such as
-        V(ListServices:8). Without a number it has one part. Their order is drawn from O(seed).
+      - The RPCs to call, by their names in dialect V(containers), each with a weight, such as V(ListServices:8). The
+        default weight is one. Their order is random, based on O(seed).
       - The reads are V(GetClusterInfo), V(GetService), V(ListContainers), V(ListNodes), V(ListSecrets),
         V(ListServices) and V(ListVolumes).
-      - The writes are V(UpdateService), which sets services of the run to the replicas that they have, and
-        V(DeleteSecret), which names an id that no secret has. Both are one Raft commit and change nothing.
+      - The writes are V(UpdateService), which sets a service of the run to its current number of replicas, and
+        V(DeleteSecret) with an id that does not exist. Each is one Raft commit and changes nothing.
     type: list
     elements: str
     default: [ListServices]
   arrivals:
     description:
-      - V(poisson) sends calls as independent users do, V(constant) as a metronome does.
-      - V(ramp) sends those of users who steadily become more, V(steps) those of users who become more in five steps.
-        Both begin near 0 and end at the planned rate. C(latency.rates) tells what each rate took. No objective judges
-        their times, because a limit is for one rate.
+      - V(poisson) sends calls at random times, like independent users. V(constant) spaces them evenly.
+      - V(ramp) raises the rate steadily, and V(steps) in five steps. Both start near 0 and end at the planned rate.
+        C(latency.rates) has the times at each rate. No objective judges them, because a limit applies to one rate.
       - V(uniform) is a deprecated name for V(constant).
     type: str
     choices: [poisson, constant, ramp, steps, uniform]
     default: poisson
   seed:
     description:
-      - What the arrivals are drawn from. The same seed draws the same arrivals.
-      - By default it comes from the id of the run, so that each run has another.
+      - The random seed. The same seed gives the same arrival times.
+      - By default it is derived from the run id, so it differs between runs.
     type: int
   window:
     description:
-      - How many seconds the planned calls have to last to see all that the server does regularly, four times at least.
-      - The p99 of less can make an objective fail, but not pass.
+      - Minimum seconds of scheduled calls that cover the server's periodic work at least four times.
+      - The p99 of a shorter measurement can fail an objective, but not pass it.
     type: float
     default: 60.0
   clock_factor:
-    description: By what the simulator divides Warren's timers.
+    description: Speed-up factor of the simulator's timers.
     type: float
     default: 1.0
   calibration:
     description:
-      - For how many seconds calls go to a server that does nothing, on the generator itself and before the others.
-        Their times are what this host takes by itself today.
-      - V(0) leaves it out.
+      - Seconds of calls to a null server on the generator, before the measurement. Their times show this host's own
+        overhead.
+      - V(0) skips the calibration.
     type: float
     default: 0.0
   warm_up:
@@ -59,31 +58,31 @@ options:
     default: 0.0
   outstanding:
     description:
-      - How many planned calls may be outstanding at a time. What is due beyond is counted as unsent and not sent late.
+      - Maximum number of scheduled calls in flight. Calls beyond that are counted as unsent, and are not sent later.
     type: int
     default: 1000
   timeout:
-    description: After how many seconds a call is given up.
+    description: Timeout of a call in seconds.
     type: float
     default: 10.0
   give_up:
     description:
-      - Whether to send no more planned calls once a fifth of them failed or had no answer. Whatever the others did, the
-        slowest percentiles would stay as they are.
+      - Whether to stop sending once a fifth of the planned calls have failed or timed out. The remaining calls could
+        not change the highest percentiles.
     type: bool
     default: true
   manager:
     description: The name of the manager to ask. By default the leader.
     type: str
   shares_host_with:
-    description: What else runs on the host that sends, for the audit.
+    description: What else runs on the generator's host, for the audit.
     type: list
     elements: str
     default: []
   watch_containers:
     description:
-      - Whether to look meanwhile which of the run's containers Warren has records of, every 5 s or more seldom.
-      - What changes is in the journal, and C(records) of the audit says what it cost.
+      - Whether to poll the run's container records during the measurement, at most every 5 s.
+      - Changes are written to the journal, and C(records) in the audit has the cost of polling.
     type: bool
     default: false
 """

@@ -35,13 +35,14 @@ options:
         type: str
   dialect:
     description:
-      - The names that the servers give to their RPCs. V(tasks) are servers before v1.1, V(containers) later ones.
+      - The API dialect, which determines the names of the RPCs. V(tasks) is Warren before v1.1, and V(containers) later
+        versions.
       - V(auto) asks a manager.
     type: str
     choices: [auto, tasks, containers]
     default: auto
   tls:
-    description: Whether the API ports speak TLS. V(auto) takes what they speak.
+    description: Whether the API uses TLS. V(auto) detects it.
     type: str
     choices: [auto, plaintext, tls]
     default: auto
@@ -55,7 +56,7 @@ options:
     type: str
     default: localhost
   client_cert_file:
-    description: A client certificate (PEM). Warren asks for one and accepts none.
+    description: A client certificate (PEM). Warren requests one, but also accepts clients without it.
     type: path
   client_key_file:
     description: The key (PEM) of O(client_cert_file).

@@ -19,12 +19,12 @@ options:
     description:
       - The run's folder on the host that runs the module.
       - The module keeps C(status.json) there, appends to C(journal.jsonl), and writes its samples.
-      - It stops when the file C(lease) there, if it is there at all, has not been touched for 90 s, or names a
-        process of this machine that has ended.
+      - If the file C(lease) exists there, the module stops when that file has not been touched for 90 s, or names a
+        local process that has exited.
     type: path
     required: true
   deadline:
-    description: After how many seconds the phase ends with what it has.
+    description: Timeout of the phase in seconds. It then returns its partial results.
     type: float
     default: 300.0
   step:
@@ -42,6 +42,6 @@ attributes:
     description: Can run in check mode and changes nothing there.
     support: full
   diff_mode:
-    description: There is no difference to show.
+    description: Returns no diff.
     support: none
 """

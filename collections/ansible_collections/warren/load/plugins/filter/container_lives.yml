@@ -3,9 +3,9 @@ DOCUMENTATION:
   name: container_lives
   author: warren.load contributors (@warren-load)
   version_added: 0.1.0
-  short_description: What became of a run's containers on the hosts
+  short_description: Summarize what happened to a run's containers
   description:
-    - Joins what containerd did on each host with what Warren said of it, into C(measurements.containers) of the results.
+    - Combines containerd's events on each host with Warren's records into C(measurements.containers) of the results.
   options:
     _input:
       description: The C(results) of a loop over hosts of M(warren.load.sampler) with O(warren.load.sampler#module:state=stopped).
@@ -30,12 +30,12 @@ DOCUMENTATION:
       type: bool
       default: false
     clocks:
-      description: The C(hosts) that filter P(warren.load.tested_hosts#filter) told of, with their C(clock_offset).
+      description: The C(hosts) that filter P(warren.load.tested_hosts#filter) returns, with their C(clock_offset).
       type: list
       elements: dict
       default: []
     generator:
-      description: The host by whose clock the times of all hosts are told.
+      description: The host whose clock all times are converted to.
       type: str
       default: ""
     workers:
@@ -52,16 +52,19 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - C(running), all containers less those missing at the worst moment. A service counts from when it ran until it is deleted, except
-        from a fault until the recovery.
+      - C(running), the number of containers minus those missing at the worst moment. A service counts from when it ran
+        until it is deleted, except from a fault until the recovery.
       - If a host was not watched throughout, Warren's records fill the gap, and the counts have C(coverage) and C(complete=false).
-      - C(died), those that ended before their
-        service was deleted, without those that a fault of the run took; C(deaths), a row for each host and exit code.
+      - C(died), those that ended before their service was deleted, except those that a fault of the run ended;
+        C(deaths), a row for each host and exit code.
       - C(unnoticed), those that Warren still reported as running more than 10 s after they had ended.
-      - C(left_running) and C(left_stopped), what Warren left on the hosts; C(left), what is there after it was removed.
+      - C(left_running) and C(left_stopped), the containers that Warren left on the hosts; C(left), those that remain
+        after the cleanup.
       - C(silent), when containerd did not answer, and on how many hosts (C(silent_hosts)).
-      - C(cold) and C(warm), of the hosts that ran containers those on which the image was not at hand before the load, and those on which it was.
-      - C(create_to_process), s from the create of a service until the process of a container ran, by the generator's clock.
-      - C(deaths) also has how many Warren's records told and how many it replaced, each with the time after the death.
-      - Where no host could be asked, C(running), C(died) and C(came), the new ones, as Warren's records say. Nothing of hollow workers.
+      - C(cold) and C(warm), the hosts with containers that did not have the image before the load, and those that did.
+      - C(create_to_process), seconds from the create of a service to the start of a container's process, by the
+        generator's clock.
+      - C(deaths) also has how many deaths Warren recorded and how many containers it replaced, each with the delay.
+      - If no host was reachable, C(running), C(died) and C(came) (new containers) come from Warren's records. Hollow
+        workers are not covered.
     type: dict

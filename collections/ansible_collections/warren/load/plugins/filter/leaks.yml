@@ -3,10 +3,10 @@ DOCUMENTATION:
   name: leaks
   author: warren.load contributors (@warren-load)
   version_added: 0.1.0
-  short_description: What a cluster keeps of services that were deleted
+  short_description: Measure what deleted services leave behind
   description:
-    - Puts together what M(warren.load.settle) counted in each round, and what M(warren.load.footprint) saw before the first and after each, into
-      C(measurements.leaks) of the results.
+    - Combines the counts of M(warren.load.settle) in each round with the results of M(warren.load.footprint) before the
+      first round and after each, into C(measurements.leaks) of the results.
   options:
     _input:
       description: The measurements of M(warren.load.settle), one dictionary a round.
@@ -19,7 +19,7 @@ DOCUMENTATION:
       elements: list
       required: true
     goroutine_stacks:
-      description: What M(warren.load.profile_report) says of goroutines by stack, if anything.
+      description: The goroutine stacks that M(warren.load.profile_report) returned, if any.
       type: list
       elements: dict
       default: []
@@ -32,13 +32,16 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - C(churned), how many services were deleted in C(rounds); C(service_records) and C(container_records) that are left for each of them,
-        counted, and so without error; C(still_running), the orphans that should run and do, by what their records say.
-      - C(held), a row for each process and thing that it holds (C(what)), with C(before), C(after), C(points) and C(per_service), the slope over the
-        rounds with its 95 % interval, for which it takes two of them; from four on the first is left out, in which caches fill. C(grew) says that it
-        is a leak - more than chance where so many processes are looked at, and to the end.
-      - C(heap), C(goroutines), C(open_files), C(database) and C(containers), the growth of the process that grew most, and as far as that of any
-        may go. C(low) is above 0 only where C(held) has a leak. Null where there is no interval, as after one round.
+      - C(churned), the number of services deleted in C(rounds); C(service_records) and C(container_records), exact
+        counts of what remains per deleted service; C(still_running), the orphans whose actual and desired state is
+        running.
+      - C(held), a row for each process and resource (C(what)), with C(before), C(after), C(points) and C(per_service).
+        That is the slope over the rounds with its 95 % interval, which needs two rounds. With four or more the first is
+        ignored, because caches fill in it. C(grew) marks a leak, which is growth that continues to the end and is
+        significant given the number of processes.
+      - C(heap), C(goroutines), C(open_files), C(database) and C(containers), the growth of the process that grew most,
+        with an upper bound that covers all processes. C(low) is above 0 only if C(held) has a leak. Null if there is no
+        interval, as after one round.
       - C(goroutine_stacks), as given.
-      - C(unavailable), a sentence for each thing that cannot be told.
+      - C(unavailable), one message for each value that is not available.
     type: dict

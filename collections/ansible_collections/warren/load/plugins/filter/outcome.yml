@@ -3,29 +3,29 @@ DOCUMENTATION:
   name: outcome
   author: warren.load contributors (@warren-load)
   version_added: 0.1.0
-  short_description: What the phases of a run returned, put together
+  short_description: Combine the results of a run's phases
   description:
-    - Joins what the modules of the phases returned into what M(warren.load.judge) and M(warren.load.report) take.
+    - Combines the results of the phase modules into the input of M(warren.load.judge) and M(warren.load.report).
   options:
     _input:
-      description: What each phase returned, by the phase's name. What was not reached is an empty dictionary.
+      description: The result of each phase, by name. A phase that did not run has an empty dictionary.
       type: dict
       required: true
     scenario:
-      description: What the run is, and so which phases it has.
+      description: The scenario, which determines the phases of the run.
       type: str
       choices: [load, api-throughput, scheduler-burst, leader-loss, worker-loss, soak, leak-detection]
       default: load
     broken:
-      description: A sentence for each phase that failed, by the phase's name.
+      description: A message for each phase that failed, by the phase's name.
       type: dict
       default: {}
     resources:
-      description: What P(warren.load.resources#filter) told, if anything.
+      description: The result of P(warren.load.resources#filter), if any.
       type: dict
       default: {}
     hollow:
-      description: What the hollow workers count of themselves, if there are any.
+      description: The counters of the hollow workers, if there are any.
       type: dict
       default: {}
 
@@ -37,8 +37,9 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - C(measurements), one key a phase; those of a throughput test's planned calls stand for latency too.
-      - C(audit), what the generator says about itself.
+      - C(measurements), with one key for each phase. The scheduled calls of a throughput test also serve as its latency
+        measurement.
+      - C(audit), the generator's audit of itself.
       - C(phases), for each C(name), C(status), C(duration) in s and C(error).
-      - C(problems), sentences about what went wrong beside the phases.
+      - C(problems), messages about non-fatal problems.
     type: dict

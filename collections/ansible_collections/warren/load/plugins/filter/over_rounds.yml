@@ -3,11 +3,11 @@ DOCUMENTATION:
   name: over_rounds
   author: warren.load contributors (@warren-load)
   version_added: 0.1.0
-  short_description: What a phase that ran in each round of a load returned
+  short_description: Merge the results of a phase over several rounds
   description:
-    - Makes one result of a phase from that of each round, so that what went wrong in any of them is judged and told.
-    - Counts are added up, spreads are those of the round whose 99th percentile was slowest, and details are those of the last.
-    - What M(warren.load.settle) found left is that of the last round, which counts what the rounds before it left, too.
+    - Merges the results of all rounds into one, so that a problem in any round is judged and reported.
+    - Counts are summed, distributions come from the round with the slowest p99, and details from the last round.
+    - The leftovers of M(warren.load.settle) come from the last round, which includes those of earlier rounds.
   options:
     _input:
       description: What the phase's module returned, once for each round.
@@ -22,5 +22,7 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: C(measurements), C(stopped) and C(problems) of all rounds, as one result of the phase. Nothing where no round came so far.
+    description: >-
+      C(measurements), C(stopped) and C(problems) of all rounds, as one result of the phase. Empty if no round reached
+      the phase.
     type: dict

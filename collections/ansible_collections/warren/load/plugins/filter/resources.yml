@@ -3,10 +3,10 @@ DOCUMENTATION:
   name: resources
   author: warren.load contributors (@warren-load)
   version_added: 0.1.0
-  short_description: What the samplers of all hosts saw, as one measurement
+  short_description: Combine the resource samples of all hosts
   description:
     - Joins what M(warren.load.sampler) returned, host by host, into C(measurements.resources) of the results.
-    - A host that could not be reached costs a sentence in C(unavailable).
+    - An unreachable host is reported in C(unavailable).
   options:
     _input:
       description: The C(results) of a loop over hosts, with what M(warren.load.sampler) returned with O(warren.load.sampler#module:state=stopped).
@@ -14,11 +14,11 @@ DOCUMENTATION:
       elements: dict
       required: true
     managers:
-      description: How many managers the cluster has. The largest memory of a manager says how many of them were seen.
+      description: The number of managers in the cluster, to report how many of them the peak memory covers.
       type: int
       default: 0
     load:
-      description: When the load began and ended, in Unix seconds, so that the peaks say how much of it was watched.
+      description: The Unix times at which the load began and ended, to report how much of it the peaks cover.
       type: list
       elements: float
 
@@ -31,7 +31,7 @@ RETURN:
   _value:
     description:
       - C(managers), C(workers) and C(others), with a row for each process as M(warren.load.sampler) documents it;
-        C(sampler), what watching cost on each host; C(unavailable), sentences.
+        C(sampler), the cost of sampling on each host; C(unavailable), messages about missing data.
       - C(manager_rss_max) and C(worker_rss_max), the peak of the run in MB. C(coverage) says what was seen, C(complete) whether
         that is everything.
       - C(container_memory), the peaks of what real workers' containers took with their shims, in MB; null without any.

@@ -3,12 +3,12 @@ DOCUMENTATION:
   name: tested_hosts
   author: warren.load contributors (@warren-load)
   version_added: 0.1.0
-  short_description: What the hosts of a test said of themselves, put together
+  short_description: Combine the facts of all tested hosts
   description:
     - Joins what M(warren.load.host_info) returned on each host.
   options:
     _input:
-      description: What the module returned, by the name of the host. Hosts that were not asked are empty, or skipped.
+      description: The results of the module, by host name. Hosts that were not queried are empty or skipped.
       type: dict
       required: true
 
@@ -20,9 +20,9 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - C(reports), the answers of the hosts that were asked, each with its C(name).
+      - C(reports), the results of the queried hosts, each with its C(name).
       - C(hosts), each as RV(warren.load.host_info#module:host), with C(shared_with), the names of hosts and processes
         on the same machine.
-      - C(program), what the first manager runs, as in RV(warren.load.host_info#module:processes); empty where that is
-        not known.
+      - C(program), the program of the first manager, as in RV(warren.load.host_info#module:processes); empty if
+        unknown.
     type: dict

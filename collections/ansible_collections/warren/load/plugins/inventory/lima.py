@@ -5,15 +5,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: lima
-short_description: Lima's virtual machines
+short_description: List Lima VMs as inventory hosts
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
   - Reads L(Lima,https://lima-vm.io)'s instances with C(limactl list). Lima 1.0 or later.
-  - Each host has all that SSH needs as variables. Lima's own SSH connection, which carries its port forwards, is never
-    used, so C(meta=reset_connection) does it no harm.
-  - An instance that Lima cannot read is left out with a warning, and the others are there.
+  - Each host gets all its SSH settings as variables. Lima's own SSH connection, which carries its port forwards, is
+    never used, so C(meta=reset_connection) does not affect it.
+  - An instance that Lima cannot read is skipped with a warning.
   - A VM is I(Running) before its SSH answers. Use M(ansible.builtin.wait_for_connection).
   - The file's name must end in C(lima.yml) or C(lima.yaml).
 extends_documentation_fragment:
@@ -21,14 +21,14 @@ extends_documentation_fragment:
   - ansible.builtin.inventory_cache
 notes:
   - VMs that playbook C(hosts_up) created have the variable C(lima_owner).
-  - Ports change with every start of a VM. So the cache does not keep them. With a cache they are read from the
-    C(ssh.config) that Lima writes at each start.
+  - Ports change whenever a VM starts, so they are not cached. With a cache they are read from the C(ssh.config) that
+    Lima writes at each start.
   - Expressions (O(compose), O(groups), O(keyed_groups), O(filters), O(hostname)) may use all host variables, and
     besides them C(lima_env), C(lima_param) and C(lima_config), which hosts only have with O(with_config), since they
     may hold secrets. The cache holds them too.
 options:
   plugin:
-    description: That this file is for this plugin.
+    description: The name of this plugin.
     type: str
     required: true
     choices: [warren.load.lima]
@@ -42,12 +42,12 @@ options:
     description:
       - The directories that Lima keeps its instances in, each of which is listed.
       - By default that in E(LIMA_HOME), else C(~/.lima).
-      - Where one of several cannot be listed, a warning says so, and the others are there.
+      - If one of several directories cannot be listed, it is skipped with a warning.
     type: list
     elements: str
     default: []
   timeout:
-    description: Seconds after which C(limactl list) is ended. A VM whose host agent hangs costs it 3.
+    description: Timeout of C(limactl list) in seconds. Each VM with a hung host agent delays it by 3 seconds.
     type: float
     default: 30
     env:
@@ -62,14 +62,14 @@ options:
     choices: [Running, Stopped, Broken, Installing, Uninitialized]
     default: [Running]
   names:
-    description: Shell patterns. Instances whose name fits none are left out. By default none is.
+    description: Shell patterns. Only instances whose name matches one are included. By default all are.
     type: list
     elements: str
     default: []
   filters:
     description:
-      - Which of the instances that O(statuses) and O(names) let through become hosts. The first entry whose expression
-        is true decides. Where none is, the instance is included. So after C(include) entries comes C(exclude=true).
+      - Further filters for the instances that match O(statuses) and O(names). The first entry whose expression is true
+        decides. If none is true, the instance is included, so end a list of C(include) entries with C(exclude=true).
     type: list
     elements: dict
     default: []
@@ -86,7 +86,7 @@ options:
       - Needed where two of O(lima_homes) have an instance of the same name.
     type: str
   hostvars_prefix:
-    description: What the names of the variables about an instance begin with, but for those that Ansible knows.
+    description: The prefix of the host variables that describe an instance. Ansible's own variables have no prefix.
     type: str
     default: lima_
   group:
@@ -102,15 +102,17 @@ options:
     default: true
   connect_with:
     description:
-      - V(direct) names address, port, user and key. The user's own SSH configuration does not interfere.
-      - V(ssh_config) uses the file that Lima writes, for what only that has, without connection sharing.
+      - V(direct) sets address, port, user and key, and ignores the user's SSH configuration.
+      - V(ssh_config) uses the file that Lima writes, without connection sharing. Use it if you need other options from
+        that file.
     type: str
     choices: [direct, ssh_config]
     default: direct
   user_v2_addresses:
     description:
       - Whether to ask the daemon of network C(user-v2) for the address of each VM, which becomes C(lima_address).
-      - By an interface of Lima's own (the leases at its socket, which it may change), since C(limactl list) has none.
+      - C(limactl list) has no addresses, so this reads the leases from the daemon's socket. That interface is internal
+        to Lima and may change.
     type: bool
     default: false
   with_config:

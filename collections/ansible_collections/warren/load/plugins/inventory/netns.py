@@ -5,13 +5,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: netns
-short_description: Hosts that are namespaces of this machine
+short_description: List network namespace hosts as inventory hosts
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Lists the hosts that P(warren.load.netns#module) made, in the groups C(managers) and C(workers), with their address
-    (C(ansible_host), C(warren_load_node_address)) and how Ansible enters them.
+  - Lists the hosts that P(warren.load.netns#module) created, in the groups C(managers) and C(workers), with their
+    address (C(ansible_host), C(warren_load_node_address)) and how Ansible enters them.
   - The group C(generators) is this machine, which reaches the hosts over one interface.
   - Its file ends in C(netns.yml) or C(netns.yaml).
 extends_documentation_fragment:
@@ -25,7 +25,7 @@ options:
   name:
     description:
       - Name of the network that the hosts are on, at most 12 lower-case letters, digits and dashes.
-      - Every host gets it as C(warren_load_netns_name), so that the playbooks make what this lists.
+      - Every host gets it as C(warren_load_netns_name), so that the playbooks create their hosts in this network.
     type: str
     default: warren
     env:

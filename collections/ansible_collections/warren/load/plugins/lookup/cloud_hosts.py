@@ -5,14 +5,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: cloud_hosts
-short_description: What the settings, the inventory's file and a cloud's answer say about hosts in that cloud
+short_description: Derive the cloud hosts to create from the settings
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Derives how many hosts C(hosts_up) makes in a cloud, of which types, where, whose and until when, from the public
-    C(warren_load_*) variables and from the inventory's own file, and what is missing of them.
-  - Changes nothing and asks no cloud.
+  - Derives the number, types, location, owner and expiry of the hosts that C(hosts_up) creates in a cloud, and which of
+    them are missing. It reads the public C(warren_load_*) variables and the inventory file.
+  - Changes nothing and makes no API calls.
 options:
   _terms:
     description: None.
@@ -22,21 +22,21 @@ options:
     type: list
     elements: dict
   pricing:
-    description: Hetzner's page of prices. The settings win.
+    description: Hetzner's price list. Prices in the settings take precedence.
     type: dict
     default: {}
   image:
-    description: The image that the settings' one turned out to be.
+    description: The image that the image setting resolved to.
     type: str
   ssh_from:
-    description: From where SSH is allowed, if the settings do not say.
+    description: The source address for SSH, if the settings name none.
     type: list
     elements: str
   refused:
-    description: What a cloud's module failed with. With it the result has a sentence about that.
+    description: The error of a cloud module. The result then has a message about it.
     type: str
   where:
-    description: What was looked through, in words.
+    description: A description of what was searched, for messages.
     type: str
     default: ""
   _capacity:
@@ -60,8 +60,8 @@ EXAMPLES = r"""
 RETURN = r"""
 _raw:
   description: >-
-    One dictionary, among others with C(name), C(place), C(owner), C(counts), C(types), C(tags), and C(errors), a
-    sentence for each wrong setting or missing library; with O(machines) also C(there) (a row a host),
+    A dictionary whose keys include C(name), C(place), C(owner), C(counts), C(types), C(tags), and C(errors), a message
+    for each invalid setting or missing library; with O(machines) also C(there) (one row for each existing host),
     C(plan) and C(table), and with O(refused) C(sentence).
   type: list
   elements: dict

@@ -5,14 +5,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: cluster
-short_description: What the warren_load variables and the inventory say about the cluster
+short_description: Derive the cluster configuration from the settings and the inventory
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Derives, for the host that asks, addresses, dialect, TLS, paths and sizes from the public C(warren_load_*)
-    variables, the groups C(managers), C(workers) and C(generators), and the sandbox that runs.
-  - Changes nothing and asks no cluster.
+  - Derives addresses, dialect, TLS, paths and sizes for the current host. It reads the public C(warren_load_*)
+    variables, the groups C(managers), C(workers) and C(generators), and the state of a running sandbox.
+  - Changes nothing and does not contact the cluster.
 options:
   _terms:
     description: None.
@@ -28,8 +28,8 @@ EXAMPLES = r"""
 RETURN = r"""
 _raw:
   description: >-
-    One dictionary, among others with C(managers), C(dialect), C(tls), C(connection) (options for the modules), C(dir),
-    C(hollow_workers), C(python), and C(errors), a sentence for each wrong setting.
+    A dictionary whose keys include C(managers), C(dialect), C(tls), C(connection) (options for the modules), C(dir),
+    C(hollow_workers), C(python), and C(errors), a message for each invalid setting.
   type: list
   elements: dict
 """

@@ -5,14 +5,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: host_keys
-short_description: SSH arguments that accept a host's key once and pin it, in a file of the inventory's own
+short_description: Build SSH arguments that pin host keys on first use
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - For C(ansible_ssh_common_args) of inventories whose hosts are recreated, and so have keys that nobody knows yet.
-  - The key that a host shows first is accepted and kept below C(warren_load_state_dir); another one later is refused.
-  - Makes the folder of that file, since ssh would go on without pinning if it were missing.
+  - Use it in C(ansible_ssh_common_args) of inventories whose hosts are recreated with new keys. Each inventory has its
+    own file of keys.
+  - A host's first key is accepted and stored below C(warren_load_state_dir). A different key is refused later.
+  - Creates the folder of that file, because ssh would skip pinning if it were missing.
 options:
   _terms:
     description: V(arguments) for the arguments, V(file) for the path of the file.

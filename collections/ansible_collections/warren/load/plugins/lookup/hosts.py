@@ -5,14 +5,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: hosts
-short_description: What the warren_load variables say about the hosts to make
+short_description: Derive the hosts to create from the settings
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Derives which hosts C(hosts_up) makes, how, and how they are marked as this inventory's, from the public
-    C(warren_load_*) variables.
-  - Changes nothing and looks at no host.
+  - Derives from the public C(warren_load_*) variables which hosts C(hosts_up) creates, with which provider, and how
+    they are marked as this inventory's.
+  - Changes nothing and contacts no host.
 options:
   _terms:
     description: None.
@@ -28,8 +28,8 @@ EXAMPLES = r"""
 RETURN = r"""
 _raw:
   description: >-
-    One dictionary with C(provider), C(managers) and C(workers) (names such as C(manager-1)), C(mark) (whose the hosts
-    are), C(latency) and C(loss) of their network, C(confirm), and C(errors), a sentence for each wrong setting.
+    One dictionary with C(provider), C(managers) and C(workers) (names such as C(manager-1)), C(mark) (the owner of the
+    hosts), C(latency) and C(loss) of their network, C(confirm), and C(errors), a message for each invalid setting.
   type: list
   elements: dict
 """

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: simulator
-short_description: The program of the simulator and of hollow workers, as a file that a module can write
+short_description: Pack the simulator and hollow workers into one file
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)

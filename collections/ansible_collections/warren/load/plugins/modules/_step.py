@@ -49,7 +49,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 runs:
-  description: Whether the step is to run. It is not after a failure.
+  description: Whether to run the step. False after a failure.
   returned: with O(state=begun)
   type: bool
   sample: true

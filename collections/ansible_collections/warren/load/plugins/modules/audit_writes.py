@@ -9,16 +9,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: audit_writes
-short_description: Look whether every acknowledged create is there once, and no refused one
+short_description: Check for lost and duplicated writes
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Compares the journal of the creates of a run with the services that the leader lists, before they are removed.
-  - An acknowledged create that is not there, or is there twice, is a broken word whatever latencies say, and so is a
-    refused one that is there. A create whose outcome nobody could say is counted apart, and so is one that is there
-    twice after such an outcome, since it may have been sent again.
-  - Waits until writes that were never answered can no longer take effect, and asks a leader that has acknowledged a
-    write after them.
+  - Compares the creates in the run's journal with the services that the leader lists. Run it before the cleanup.
+  - An acknowledged create must exist exactly once, and a refused one must not exist. Anything else is a violation.
+    Creates with an unknown outcome are counted separately. So are their duplicates, because they may have been sent
+    again.
+  - Waits until unanswered writes can no longer take effect, then reads from a leader that has acknowledged a later
+    write.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -26,7 +26,7 @@ extends_documentation_fragment:
   - warren.load.run
 attributes:
   check_mode:
-    description: Changes nothing, also without check mode.
+    description: Changes nothing, with or without check mode.
     support: full
 """
 
@@ -44,12 +44,12 @@ EXAMPLES = r"""
 RETURN = r"""
 measurements:
   description: >-
-    What was found. C(broken) is the sum of C(lost) (acknowledged, and not there under its id), C(doubled) (there more
-    than once), C(resurrected) (refused, and there) and C(unasked) (there, and never sent). C(examples) names the first
-    of each. C(ambiguous) creates are C(ambiguous_present) or C(ambiguous_absent), and neither is wrong.
-    C(resent_doubled) are there more than once, and may have been sent again after nobody could say what had become of
-    the first, so that it cannot be told who doubled them. If the journal has damaged lines, C(unreadable) counts them
-    and C(broken) is an object with C(value) and C(complete=false).
+    The result of the audit. C(broken) is the sum of C(lost) (acknowledged, but its id is missing), C(doubled) (exists
+    more than once), C(resurrected) (refused, but exists) and C(unasked) (exists, but was never sent). C(examples) names
+    the first of each. C(ambiguous) creates are C(ambiguous_present) or C(ambiguous_absent), and neither is a violation.
+    C(resent_doubled) counts duplicates that may come from a retry after an unknown outcome, so they cannot be blamed on
+    Warren. If the journal has damaged lines, C(unreadable) counts them and C(broken) is an object with C(value) and
+    C(complete=false).
   returned: always
   type: dict
   sample:
@@ -68,23 +68,23 @@ measurements:
     broken: 0
     examples: {}
 audit:
-  description: Nothing here, as for every phase but M(warren.load.latency).
+  description: Empty. This phase does not audit the generator; see M(warren.load.latency).
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: Why the phase ended before it was done, as a clause of a sentence.
+  description: Why the phase ended early.
   returned: always
   type: str
   sample: the deadline of 300 s has passed
 problems:
-  description: A sentence for each kind of broken word, and for what may be one.
+  description: One message for each kind of violation or possible violation.
   returned: always
   type: list
   elements: str
   sample: ["1 service was acknowledged and is gone (lost writes): wl-20261123-120102-4f1a-0007."]
 retries:
-  description: How many calls failed and were repeated, by what they said.
+  description: Number of retried calls, by error message.
   returned: always
   type: dict
   sample: {}

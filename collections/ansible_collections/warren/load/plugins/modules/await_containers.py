@@ -9,19 +9,19 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: await_containers
-short_description: Wait until the containers of a load test run
+short_description: Wait for the containers of a load test to run
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Polls the leader for the container records of the run until all are running or the deadline has passed.
-  - Scheduling latency is the time between the leader's own stamps of a service and of its containers. No clock of
-    ours is in it.
-  - The time from create to running starts when the create was sent, as the journal says, and ends with the poll that
-    saw it first. C(create_to_running_resolution) says within how many seconds each is known.
-  - A poll reads every container record of the cluster. So polls are further apart the longer one takes, and take at
-    most 5 % of the time. What they cost is told.
-  - A container that never came is counted in both with the time waited so far, so that a percentile is a lower bound
-    and never too kind.
+  - Scheduling latency is the difference between the leader's timestamps of a service and of its containers. It does not
+    depend on the generator's clock.
+  - The time from create to running starts when the create was sent, and ends with the first poll that sees the
+    container running. C(create_to_running_resolution) is its resolution in seconds.
+  - Each poll reads every container record of the cluster, so polls are spaced to take at most 5 % of the time. Their
+    cost is reported.
+  - A container that never appears counts in both times with the time waited so far, so the percentiles are lower
+    bounds.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -31,23 +31,23 @@ options:
   expected:
     description:
       - How many containers must run.
-      - By default what the journal in O(work_dir) and the cluster say of the run's services.
+      - By default it is derived from the run's services in the journal in O(work_dir) and in the cluster.
     type: int
   interval:
-    description: Seconds between two polls, at least.
+    description: Minimum seconds between polls.
     type: float
     default: 1.0
   ask_after:
     description:
-      - After how many seconds without a container that runs the task ends with RV(job), while the module goes on. So
-        other tasks can find out what keeps them.
-      - By default it ends when the module does.
+      - If no container runs after this many seconds, the task returns RV(job) and the module continues in the
+        background. Other tasks can then look for the cause.
+      - By default the task waits for the module to finish.
     type: float
   job:
-    description: Go on following a module that an earlier task left as RV(job).
+    description: The RV(job) of an earlier task, to continue waiting for it.
     type: str
   first:
-    description: The number of the first service that counts, as M(warren.load.create) was given it.
+    description: Number of the first service to wait for, as passed to M(warren.load.create).
     type: int
     default: 1
 """
@@ -65,12 +65,12 @@ EXAMPLES = r"""
 RETURN = r"""
 measurements:
   description: >-
-    What was measured. C(records) counts container records of the run, replaced ones included. C(unscheduled) and
-    C(not_running) count expected containers that did not come, C(missing) says why, as far as it can be seen. C(ticks)
-    counts, C(t) seconds after the first create, the containers of the services created, those that had a node (Warren
-    makes a record with its node) and those seen running. C(scheduler) has the ticks of Warren's scheduler itself, told
-    by the records they made. C(poll_time) is the time all polls took together in s,
-    C(poll_share) the same in percent of the phase, C(poll_cpu_estimate) about what they cost the managers in s of CPU.
+    The measurements. C(records) counts the run's container records, including replaced ones. C(unscheduled) and
+    C(not_running) count expected containers that were not placed or did not run, and C(missing) gives the reasons, if
+    known. C(ticks) is a time series of the containers requested, placed on a node (Warren creates a record with its
+    node) and seen running, C(t) seconds after the first create. C(scheduler) has the ticks of Warren's scheduler,
+    inferred from the records that they created. C(poll_time) is the total time of all polls in seconds, C(poll_share)
+    the same as a percentage of the phase, and C(poll_cpu_estimate) their estimated cost to the managers in CPU seconds.
   returned: always
   type: dict
   sample:
@@ -105,28 +105,28 @@ measurements:
     poll_bytes: 291000
     poll_cpu_estimate: 0.01
 job:
-  description: What O(job) of the next task is to be. Nothing else is returned then.
+  description: The value to pass as O(job) to the next task. If it is returned, nothing else is.
   returned: with O(ask_after), as long as nothing runs
   type: str
   sample: /root/.ansible_async/j123.456
 audit:
-  description: Nothing here, as for every phase but M(warren.load.latency).
+  description: Empty. This phase does not audit the generator; see M(warren.load.latency).
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: Why the phase ended before it was done, or what could not be written, as a clause of a sentence.
+  description: Why the phase ended early, or what it could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed
 problems:
-  description: Sentences about what went wrong beside the phase.
+  description: Messages about non-fatal problems.
   returned: always
   type: list
   elements: str
   sample: []
 retries:
-  description: How many calls failed and were repeated, by what they said.
+  description: Number of retried calls, by error message.
   returned: always
   type: dict
   sample: {}

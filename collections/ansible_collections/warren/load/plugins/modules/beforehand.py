@@ -9,12 +9,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: beforehand
-short_description: Look whether the controller can keep what a load test yields, before anything is touched
+short_description: Check the results folder and the objectives file before a load test
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Fails, with a sentence for each thing that is wrong, where the results cannot be written, their disk is too full for
-    them, or the file with objectives cannot be read.
+  - Fails if the results folder is not writable, its disk is too full, or the objectives file cannot be read. Reports
+    all problems at once.
   - Runs on the controller and changes nothing.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -26,7 +26,7 @@ options:
     type: path
     required: true
   state_dir:
-    description: Where a generator on this host keeps its samples until they are results.
+    description: The folder in which a generator on this host stores samples during the run.
     type: path
   objectives_file:
     description: The file with the objectives.
@@ -37,7 +37,7 @@ options:
     type: int
     required: true
   replicas:
-    description: How many containers each service asks for.
+    description: Number of containers for each service.
     type: int
     required: true
   calls:
@@ -45,15 +45,15 @@ options:
     type: int
     default: 1000
   hold:
-    description: For how many seconds the load will be held, V(0) for a load that is not.
+    description: Seconds to hold the load. V(0) if it is not held.
     type: float
     default: 0.0
   churn:
-    description: How many percent of the services are replaced each O(churn_interval) meanwhile.
+    description: Percentage of services that are replaced every O(churn_interval) while the load is held.
     type: float
     default: 0.0
   churn_interval:
-    description: Seconds between two of these times.
+    description: Seconds between churn cycles.
     type: float
     default: 60.0
   processes:
@@ -61,7 +61,7 @@ options:
     type: int
     default: 1
   profiled:
-    description: Of how many of them profiles will be taken.
+    description: How many of these processes will be profiled.
     type: int
     default: 0
   managers_here:
@@ -85,12 +85,12 @@ EXAMPLES = r"""
 
 RETURN = r"""
 needed:
-  description: MB that the results of this run may take, generously.
+  description: Upper estimate of the size of this run's results, in MB.
   returned: success
   type: int
   sample: 24
 free:
-  description: MB that the disk of the results has left.
+  description: Free space on the disk of the results, in MB.
   returned: success
   type: int
   sample: 75248

@@ -9,18 +9,18 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cleanup
-short_description: Delete what load tests created, and count what is left
+short_description: Delete the services and container records of load tests
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Deletes the services of one run, or of all runs, and then drives their container records out of the cluster.
-  - Warren keeps container records of deleted services for ever. They go when they are reported failed, its
-    reconciler has taken note, they are reported complete, and its reconciler comes by again, which is every 10 s. So
-    this takes 10 s to 22 s for a few hundred.
-  - What does not carry the name of a run is never touched.
-  - It ends when nothing has changed for O(deadline) seconds, not while it makes progress. In an outage it tries again,
-    but gives up when no manager has listened for 30 s.
-  - In the end it counts what is left at the API.
+  - Deletes the services of one run or of all runs, then purges their container records.
+  - Warren never removes the container records of deleted services. To purge a record, the module reports it as failed,
+    waits for the reconciler, reports it as complete, and waits again. The reconciler runs every 10 s, so a few hundred
+    records take 10 s to 22 s.
+  - Only services and records that are named after a run are touched.
+  - It continues while it makes progress, and ends when nothing has changed for O(deadline) seconds. It retries during
+    an outage, until no manager has listened for 30 s.
+  - Finally it counts what the API still lists.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -32,43 +32,43 @@ attributes:
     support: full
 options:
   run_id:
-    description: The id of the run to clean up after. Required unless O(runs) or O(all_runs).
+    description: The id of the run to clean up. Required unless O(runs) or O(all_runs) is set.
     type: str
     required: false
   all_runs:
-    description: Whether to clean up after every run of this collection, also after those that begin meanwhile.
+    description: Whether to clean up all runs of this collection, including those that start during the cleanup.
     type: bool
     default: false
   runs:
-    description: The ids of several runs to clean up after.
+    description: The ids of several runs to clean up.
     type: list
     elements: str
     default: []
   claim_only:
-    description: Whether only to give up the cluster that the run has claimed, and to keep its services.
+    description: Whether to release only the run's claim on the cluster, and keep its services.
     type: bool
     default: false
   losses_judged:
     description:
-      - Whether another phase judges services of the run that somebody else deleted or that Warren lost, as
-        M(warren.load.audit_writes) does. Otherwise they fail this phase.
+      - Whether another phase, such as M(warren.load.audit_writes), judges services that Warren lost or somebody else
+        deleted. If not, they fail this phase.
     type: bool
     default: false
   outstanding:
-    description: How many writes are outstanding at a time.
+    description: Maximum number of concurrent writes.
     type: int
     default: 16
   interval:
-    description: Seconds between two looks at what is left.
+    description: Seconds between checks of what is left.
     type: float
     default: 0.5
   hollow_workers:
     description: >-
-      Pid file of a fleet of hollow workers on this host. While the records are driven out it leaves container states
-      out of its heartbeats, which would undo the purge.
+      Pid file of the hollow workers on this host. During the purge they omit container states from their heartbeats,
+      which would otherwise undo it.
     type: path
   tell_containers:
-    description: Whether to return RV(containers), for hosts on which some may be left.
+    description: Whether to return RV(containers), to find leftover containers on the hosts.
     type: bool
     default: false
 """
@@ -85,11 +85,10 @@ EXAMPLES = r"""
 RETURN = r"""
 measurements:
   description: >-
-    What was done and what is left. C(orphans_found) counts container records of services that were gone before.
-    C(services_vanished) counts services that the run created and that somebody else removed, or Warren lost.
-    C(forced) counts records that had to be reported failed more than once because their worker went on reporting
-    them as running. C(stuck) counts records that are left because their node is gone. C(first_delete) and
-    C(last_gone) are Unix times.
+    What was removed and what is left. C(orphans_found) counts container records whose service was already gone.
+    C(services_vanished) counts services of the run that Warren lost or somebody else deleted. C(forced) counts records
+    that had to be reported as failed more than once, because their worker kept reporting them as running. C(stuck)
+    counts records that remain because their node is gone. C(first_delete) and C(last_gone) are Unix times.
   returned: always
   type: dict
   sample:
@@ -111,10 +110,11 @@ measurements:
     last_gone: 1795430475.5
 containers:
   description: >-
-    The containers that the run had, by service (C(ids)), with when its create was C(sent), when it was C(deleted), and
-    how many were C(running) from when on; and those that Warren reported as C(running) at C(time), before anything was
-    deleted. C(records) says when each record C(came), when it had C(ended), and when it last C(ran) before that. Unix
-    times, null where that is not known. C(unreadable) counts the damaged lines of the run's journal.
+    The run's containers. For each service it has their C(ids), when the create was C(sent), when the service was
+    C(deleted), and how many were C(running) since when. C(running) at the top level has those that Warren reported as
+    running at C(time), before any delete. C(records) says when each record appeared (C(came)), when it C(ended), and
+    when it last C(ran). Times are Unix times, or null if unknown. C(unreadable) counts the damaged lines of the run's
+    journal.
   returned: with O(tell_containers)
   type: dict
   sample:
@@ -129,23 +129,23 @@ containers:
         running: [[1795430412.3, 1]]
     records: {came: {0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e: 1795430405.2}, ended: {}, ran: {}}
 audit:
-  description: Nothing here, as for every phase but M(warren.load.latency).
+  description: Empty. This phase does not audit the generator; see M(warren.load.latency).
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: Why the phase ended before it was done, or what could not be written, as a clause of a sentence.
+  description: Why the phase ended early, or what it could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed
 problems:
-  description: Sentences about what went wrong beside the phase.
+  description: Messages about non-fatal problems.
   returned: always
   type: list
   elements: str
   sample: []
 retries:
-  description: How many calls failed and were repeated, by what they said.
+  description: Number of retried calls, by error message.
   returned: always
   type: dict
   sample: {}

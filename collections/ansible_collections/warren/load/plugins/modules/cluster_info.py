@@ -9,12 +9,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_info
-short_description: Look at a Warren cluster, or wait until it is ready
+short_description: Get the state of a Warren cluster, or wait until it is ready
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Returns who leads, who votes, the nodes, and how many services and containers there are.
-  - With O(wait_for) it looks again until the cluster is as asked for, and fails with one sentence if it is not in time.
+  - Returns the leader, the voters, the nodes, and the number of services and containers.
+  - With O(wait_for) it polls until the conditions hold, and fails on timeout.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.read_only
@@ -22,16 +22,15 @@ extends_documentation_fragment:
 attributes:
   action:
     description: >-
-      Has an action plugin that finds out which of RV(claims) still bind, and makes a host which cannot be reached a
-      failed task.
+      Has an action plugin that checks which RV(claims) are still active, and fails the task if the host is unreachable.
     support: full
 options:
   wait_for:
-    description: What to wait for. All of it must be so at the same moment.
+    description: The conditions to wait for. All must hold at the same time.
     type: dict
     suboptions:
       managers:
-        description: How many voters the leader must count, all of them known to it as voters.
+        description: How many managers the leader must list as voters.
         type: int
       leader:
         description: Whether there must be a leader.
@@ -41,7 +40,7 @@ options:
         description: How many workers must be ready.
         type: int
   timeout:
-    description: How many seconds to wait. Without O(wait_for), how long to ask again where connections are dropped.
+    description: Seconds to wait. Without O(wait_for), how long to retry after dropped connections.
     type: float
     default: 10.0
   tell_containers:
@@ -50,8 +49,9 @@ options:
     default: false
   watch_claims:
     description:
-      - Whether to watch for 90 s a run from another machine that should have ended, since clocks may have been set.
-      - Otherwise its time alone says whether it goes on.
+      - Whether to watch an overdue claim from another machine for 90 s before treating it as expired, in case a clock
+        was changed.
+      - Otherwise only its expiry time counts.
     type: bool
     default: false
 """
@@ -72,12 +72,12 @@ leader:
   type: str
   sample: manager-1
 unlisted_leader:
-  description: Why a leader that is not among O(managers) is not followed, as a clause, or nothing.
+  description: Why a leader that is not in O(managers) is not followed. Empty otherwise.
   returned: success
   type: str
   sample: ""
 managers:
-  description: Every known manager, whether it answers, and how it proved who it is.
+  description: Every known manager, whether it answers, and how it was authenticated.
   returned: success
   type: list
   elements: dict
@@ -99,18 +99,18 @@ voter_addresses:
   type: dict
   sample: {manager-1: "10.0.0.1:7946", manager-2: "10.0.0.2:7946", manager-3: "10.0.0.3:7946"}
 voters:
-  description: The managers that the cluster itself counts, dead ones included.
+  description: The managers in the Raft configuration, including dead ones.
   returned: success
   type: list
   elements: str
   sample: [manager-1, manager-2, manager-3]
 dialect:
-  description: The names that the servers give to their RPCs.
+  description: The API dialect, which determines the names of the RPCs.
   returned: success
   type: str
   sample: tasks
 security:
-  description: How the manager that answered proved who it is. V(plaintext), V(ca file) or V(pinned).
+  description: How the answering manager was authenticated. One of V(plaintext), V(ca file) or V(pinned).
   returned: success
   type: str
   sample: plaintext
@@ -127,8 +127,8 @@ nodes:
   sample: {ready: 2}
 node_list:
   description:
-    - A row for each node, with the age of its last heartbeat in s, its containers by state, and how many of them are to
-      run (C(held)).
+    - One row for each node, with the age of its last heartbeat in seconds, its containers by state, and how many of
+      them should run (C(held)).
   returned: success
   type: list
   elements: dict
@@ -151,33 +151,33 @@ services:
   type: int
   sample: 50
 services_foreign:
-  description: Names of services that no run of this collection made.
+  description: Names of services that were not created by this collection.
   returned: success
   type: list
   elements: str
   sample: []
 leftovers:
-  description: What is there of runs of this collection, by run id.
+  description: What runs of this collection have in the cluster, by run id.
   returned: success
   type: dict
   sample: {20261122-101010-00aa: {services: 50, containers: 150}}
 retries:
-  description: How many calls failed and were repeated, by what they said.
+  description: Number of retried calls, by error message.
   returned: success
   type: dict
   sample: {}
 in_use:
-  description: A sentence that says who tests the cluster, and since when.
-  returned: when one of RV(claims) still binds
+  description: A message that says who is testing the cluster, and since when.
+  returned: when one of RV(claims) is still active
   type: str
   sample: "The cluster is in use by ann@laptop:4711 (run 20261123-120102-4f1a, since 12:01:02): wait for that run."
 claims:
   description:
     - The runs that have claimed the cluster, the oldest first.
-    - C(since) is Unix time by the leader's clock, as is C(renewed), when the run last showed that it lives.
+    - C(since) and C(renewed) are the Unix times of the claim and of its last renewal, by the leader's clock.
     - C(seconds) is how long the run can take at most.
-    - C(goes_on) says whether the run may still go on. It does unless its owner was on this controller and has ended, or
-      its time is over; see O(watch_claims).
+    - C(goes_on) is whether the run may still be in progress. It is false if the claim has expired, or if its owner ran
+      on this controller and has exited. See O(watch_claims).
   returned: success
   type: list
   elements: dict
@@ -193,7 +193,7 @@ claims:
       renewed: 1795430482.3
       goes_on: true
 time:
-  description: The time of the leader's clock as Unix time in seconds, some seconds late. V(0) if no node is registered.
+  description: The leader's clock as a Unix time, a few seconds behind. V(0) if no node is registered.
   returned: success
   type: float
   sample: 1795430462.1
@@ -203,14 +203,14 @@ container_records:
   type: int
   sample: 150
 container_ids:
-  description: The containers of each run that have a record, by its id, and under an empty name those of all others.
+  description: The ids of the container records, by run id. Those of no run are under the empty key.
   returned: with O(tell_containers)
   type: dict
   sample: {20261122-101010-00aa: [0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e], "": []}
 ended:
   description:
-    - How old the containers are, in s, that have ended or never began, by id. Only the latest 50, of services that are
-      there.
+    - Age in seconds of the containers that ended or never started, by id. Only the latest 50 of existing services are
+      listed.
   returned: success
   type: dict
   sample: {0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e: 4.2}

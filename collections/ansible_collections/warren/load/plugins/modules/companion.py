@@ -9,7 +9,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: companion
-short_description: Add a host that stands for the task's host
+short_description: Add an inventory alias of the current host
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
@@ -24,7 +24,7 @@ attributes:
     description: The host is added in check mode too.
     support: full
   action:
-    description: An action plugin does it all.
+    description: Runs entirely in an action plugin.
     support: full
 options:
   name:

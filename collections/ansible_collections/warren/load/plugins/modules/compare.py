@@ -9,35 +9,36 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: compare
-short_description: Put two runs of a load test side by side
+short_description: Compare two load test runs
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Prints values, changes and verdicts of two runs, and what differs in their settings and environment so that they
-    cannot be compared. Writes the same as Markdown to the folder of O(new).
-  - There are no statistics in it. Of one run each it cannot be said whether a change is more than chance.
+  - Prints the values, changes and verdicts of two runs, and the differences in settings and environment that make them
+    incomparable. Also writes this as Markdown to the folder of O(new).
+  - There is no significance test. With one run on each side, a change may be due to chance.
   - Runs on the controller, with Python's standard library alone, and needs no cluster.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller
 attributes:
   check_mode:
-    description: Can run in check mode. Then it prints and writes nothing.
+    description: In check mode it prints its output but writes no files.
     support: full
 options:
   base:
     description:
-      - The run to compare with, by its id, as V(latest) or V(previous) (the one before the latest), or as a path of its
-        folder or its C(results.json).
+      - The baseline run. Give its id, V(latest), V(previous) (the run before the latest), or the path of its folder or
+        C(results.json).
     type: str
     default: previous
   new:
-    description: The run to compare, in the same ways.
+    description: The run to compare with the baseline, given like O(base).
     type: str
     default: latest
   results_dir:
-    description: The folder of all results. By default C(results) beside the playbooks of the checkout, else in the
-      current directory.
+    description: >-
+      The folder of all results. By default C(results) next to the playbooks in a checkout, otherwise in the current
+      directory.
     type: path
 """
 
@@ -53,12 +54,12 @@ EXAMPLES = r"""
 
 RETURN = r"""
 comparable:
-  description: Whether the runs differ at most in the program that was tested.
+  description: Whether the runs differ in nothing but the tested program.
   returned: always
   type: bool
   sample: true
 differences:
-  description: What else differs, a sentence each.
+  description: One message for each other difference.
   returned: always
   type: list
   elements: str
@@ -74,7 +75,7 @@ path:
   type: str
   sample: /home/me/warren/results/20261124-120102-77c0/compare-20261123-120102-4f1a.md
 rows:
-  description: The lines of the table, as texts.
+  description: The rows of the table, as text.
   returned: always
   type: list
   elements: dict

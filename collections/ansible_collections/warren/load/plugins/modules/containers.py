@@ -6,15 +6,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: containers
-short_description: Remove containers that Warren left on a host, or have their image at hand
+short_description: Remove leftover containers from a host, or pull their image
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Ends and deletes containers of Warren's namespace in containerd, with their tasks, shims and snapshots, by C(ctr).
-  - With O(runs_dir) it says which containers earlier runs had, and asks containerd nothing.
-  - Touches only the containers in O(ids) and, with O(orphans), those that are not in O(known) either. Other namespaces
-    of containerd are never looked at.
+  - Uses C(ctr) to stop and delete containers in Warren's containerd namespace, with their tasks, shims and snapshots.
+  - With O(runs_dir) it lists the containers of earlier runs from their journals, and does not contact containerd.
+  - Removes only the containers in O(ids) and, with O(orphans), those that are not in O(known). It never reads other
+    containerd namespaces.
 extends_documentation_fragment:
   - warren.load.attributes
 options:
@@ -22,11 +22,11 @@ options:
     description: The folder on this host in which runs keep their journals.
     type: path
   doing:
-    description: Whether to say how far containerd is with the containers that Warren wants. Nothing is removed then.
+    description: Whether to report containerd's progress in starting Warren's containers, instead of removing any.
     type: bool
     default: false
   pull:
-    description: An image that is to be at hand, so that nobody waits for it later. Nothing is removed then.
+    description: An image to pull in advance, instead of removing containers.
     type: str
   ids:
     description: The containers to remove.
@@ -35,8 +35,8 @@ options:
     default: []
   known:
     description:
-      - The containers that belong to somebody, such as those that the cluster has a record of.
-      - With it, what is in neither list is counted as orphaned. Without it nothing is.
+      - Containers that have an owner, such as those with a record in the cluster.
+      - If it is set, containers in neither this list nor O(ids) count as orphans. Otherwise none do.
     type: list
     elements: str
   orphans:
@@ -46,7 +46,7 @@ options:
   patience:
     description:
       - Seconds without progress after which the module stops waiting for Warren to remove them. Warren needs up to 15.
-      - With O(pull), how long that may take.
+      - With O(pull), the timeout of the pull.
     type: float
     default: 0
 attributes:
@@ -69,14 +69,14 @@ runs:
   type: dict
   sample: {20261122-101010-00aa: [0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e]}
 doing:
-  description: What containerd does, in counts, or why it does not answer.
+  description: Counts of containerd's progress, or why it does not answer.
   returned: with O(doing)
   type: str
   sample: 1 download, 150 being unpacked
 running:
   description: >-
-    How many of O(ids) still ran when Warren had its time. Where containerd does not answer, how many have a shim that
-    runs.
+    How many of O(ids) were still running after the wait for Warren. If containerd does not answer, how many have a
+    running shim.
   returned: with O(ids)
   type: int
   sample: 8

@@ -13,9 +13,10 @@ short_description: Create the services of a load test
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Creates services named C(wl-RUN_ID-0001) and so on, one after another or several at a time, and clocks each.
-  - Follows the leader. A create whose outcome is unknown is never blindly repeated, its name is looked for instead.
-  - Every intent is in the journal before it is sent, every acknowledgement after.
+  - Creates services named C(wl-RUN_ID-0001) and so on, sequentially or concurrently, and times each create.
+  - Follows the leader. If the outcome of a create is unknown, the service is looked up by name before the create is
+    repeated.
+  - Each create is written to the journal before it is sent, and again when it is acknowledged.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -27,7 +28,7 @@ options:
     type: int
     required: true
   replicas:
-    description: How many containers each service asks for.
+    description: Number of containers for each service.
     type: int
     required: true
   image:
@@ -36,27 +37,27 @@ options:
     default: registry.k8s.io/pause:3.9
   kinds:
     description:
-      - A list in JSON of the kinds of services that there are, each with C(image), C(replicas), C(env), C(command) and
-        C(weight), which take turns. By default all have O(image) and O(replicas).
+      - A JSON list of service definitions, which are used in turn. Each has C(image), C(replicas), C(env), C(command)
+        and C(weight). By default all services use O(image) and O(replicas).
     type: str
     default: ""
   concurrency:
-    description: How many creates are outstanding at a time.
+    description: Maximum number of concurrent creates.
     type: int
     default: 1
   rate:
     description:
-      - How many creates a second are planned, evenly spaced. One that is due while O(concurrency) are outstanding is
-        sent late, and its response time counts from when it was due.
-      - V(0) plans nothing. Each create is sent as soon as O(concurrency) allows.
+      - Creates per second, evenly spaced. A create that is due while O(concurrency) are in flight is sent late, and its
+        response time counts from when it was due.
+      - With V(0), each create is sent as soon as O(concurrency) allows.
     type: float
     default: 0.0
   first:
-    description: The number of the first service, more than V(1) where the run has created some before.
+    description: Number of the first service. It is greater than V(1) if the run has already created services.
     type: int
     default: 1
   service_deadline:
-    description: How many seconds one create may take, all tries and the search for an unknown outcome included.
+    description: Timeout for one create in seconds, including retries and the lookup after an unknown outcome.
     type: float
     default: 30.0
 """
@@ -75,11 +76,11 @@ EXAMPLES = r"""
 RETURN = r"""
 measurements:
   description: >-
-    What was measured. C(rate) is created services over the time from the first send to the last acknowledgement of this
-    phase alone. C(service_time) is over successful creates, and so are C(response_time) and C(send_lag) where a
-    O(rate) was planned. C(causes) counts the creates that failed or are ambiguous by the text of their error.
-    C(server_rate) is the rate without the C(stalled) seconds in which the generator stood still. C(workload) is a
-    digest of O(kinds). C(first_sent) and C(last_acknowledged) are Unix times, or null where nothing was.
+    The measurements. C(rate) is the number of created services divided by the time from this phase's first send to its
+    last acknowledgement. C(service_time) covers successful creates, as do C(response_time) and C(send_lag) if O(rate)
+    is set. C(causes) counts failed and ambiguous creates by error message. C(server_rate) is the rate without the
+    seconds in which the generator was C(stalled). C(workload) is a digest of O(kinds). C(first_sent) and
+    C(last_acknowledged) are Unix times, or null if there was none.
   returned: always
   type: dict
   sample:
@@ -99,23 +100,23 @@ measurements:
     rate: {value: 238.1, unit: 1/s, low: null, high: null, n: 50}
     service_time: {p50: {value: 3.1, unit: ms, low: 2.9, high: 3.3, n: 50}}
 audit:
-  description: Nothing here, as for every phase but M(warren.load.latency).
+  description: Empty. This phase does not audit the generator; see M(warren.load.latency).
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: Why the phase ended before it was done, or what could not be written, as a clause of a sentence.
+  description: Why the phase ended early, or what it could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed
 problems:
-  description: Sentences about what went wrong beside the phase.
+  description: Messages about non-fatal problems.
   returned: always
   type: list
   elements: str
   sample: []
 retries:
-  description: How many calls failed and were repeated, by what they said.
+  description: Number of retried calls, by error message.
   returned: always
   type: dict
   sample: {}

@@ -9,14 +9,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: diagnose
-short_description: Say what is wrong with a cluster, how that is known, and what to do
+short_description: Diagnose the problems of a cluster
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Runs the checks of the guide's Troubleshooting, and those of Warren's known traps that can be seen from outside, on
-    what M(warren.load.cluster_info) and M(warren.load.evidence) returned.
-  - Writes C(diagnosis.txt) into O(folder), and packs all that is there into one archive beside it.
+  - Checks the results of M(warren.load.cluster_info) and M(warren.load.evidence) for the problems in the
+    Troubleshooting section of Warren's load testing guide, and for other known problems that are visible from outside.
+    Reports each with evidence and a remedy.
+  - Writes C(diagnosis.txt) to O(folder), and packs the folder into an archive next to it.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller
@@ -36,7 +37,7 @@ options:
     elements: str
     default: []
   hosts:
-    description: What M(warren.load.evidence) returned, by host. C(msg) of one that did not answer says why.
+    description: The results of M(warren.load.evidence), by host. For a host that did not answer, C(msg) has the reason.
     type: dict
     default: {}
   cluster:
@@ -48,11 +49,11 @@ options:
     type: bool
     default: true
   provider:
-    description: What made the hosts, if anything of ours did.
+    description: The provider that created the hosts, if this collection did.
     type: str
     default: ""
   folder:
-    description: Where the evidence lies.
+    description: The folder with the evidence.
     type: path
     required: true
 """
@@ -78,7 +79,7 @@ findings:
       how: "Its last words: Error: bootstrap only works on new clusters"
       remedy: "Warren cannot start on a used data directory: cluster-down -e wipe=true, then cluster-up."
 text:
-  description: The same for people.
+  description: The findings as readable text.
   returned: always
   type: str
   sample: "✓ Hosts can be reached"

@@ -6,36 +6,37 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: evidence
-short_description: What a node's processes, logs, ports and disk say of its state
+short_description: Collect diagnostic data from a node
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Looks at processes, their logs and pages, at Warren's fixed ports, memory and disk of a host, in one call.
-  - With O(fetch_to), brings logs, metrics, goroutines and disk state to the controller as one archive. Secrets are
-    taken out, and of all processes of the host it names only those that were asked for.
+  - Inspects a host in one call. It covers processes with their logs and HTTP endpoints, Warren's fixed ports, memory
+    and disk.
+  - With O(fetch_to), copies logs, metrics, goroutines and disk state to the controller as one archive. Secrets are
+    masked, and only the requested processes are named.
 extends_documentation_fragment:
   - warren.load.attributes
 options:
   processes:
-    description: The processes, as M(warren.load.sampler) takes them.
+    description: The processes, in the format of M(warren.load.sampler).
     type: list
     elements: dict
     required: true
   path:
-    description: The disk that holds this path is the one whose room is told.
+    description: A path on the disk whose free space is reported.
     type: path
     required: true
   fetch_to:
     description: The archive on the controller to write, such as C(results/diagnosis/manager-1.tar.gz).
     type: path
   only_logs:
-    description: Whether the archive holds logs alone.
+    description: Whether the archive contains only logs.
     type: bool
     default: false
 attributes:
   check_mode:
-    description: A look. In check mode nothing is packed.
+    description: In check mode it inspects the host but writes no archive.
     support: full
   action:
     description: Has an action plugin that fetches the archive.
@@ -57,7 +58,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 seen:
-  description: What there is to see, with C(processes), C(ports), C(disk_free), C(disk_used), C(memory_free).
+  description: The state of the host, with C(processes), C(ports), C(disk_free), C(disk_used) and C(memory_free).
   returned: always
   type: dict
   sample: {disk_free: 5368709120, disk_used: 61.2}

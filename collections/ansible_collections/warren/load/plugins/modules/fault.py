@@ -6,28 +6,27 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: fault
-short_description: Do harm to a host of a cluster for a while, and undo it in any case
+short_description: Inject or revert a fault on a host
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - With O(state=armed), leaves a small program running on the host, the watchdog. It does the fault, and undoes it when
-    it is told to, after O(seconds), or when nobody has renewed it for O(lease) seconds. It needs neither Ansible nor a
-    connection for that.
-  - What undoing needs is on the disk, for the caller's eyes only, before anything is done. So O(state=undone) also
-    undoes the fault of a watchdog that was killed. To undo twice changes nothing.
-  - A process is named by its number and its start. Another one that got its number later is never touched.
-  - A host has one fault at a time unless O(together).
+  - O(state=armed) starts a watchdog process on the host, which injects the fault. It reverts the fault on request,
+    after O(seconds), or after O(lease) seconds without a renewal. It needs neither Ansible nor a connection for that.
+  - Before the fault is injected, the data needed to revert it is saved in a file that only the task's user can read. So
+    O(state=undone) works even if the watchdog was killed. Reverting is idempotent.
+  - A process is identified by its pid and start time, so another process that reuses the pid is never touched.
+  - A host has one fault at a time, unless O(together) is set.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.reaching
 options:
   state:
     description:
-      - V(armed) does the fault.
-      - V(renewed) has the faults of O(run_id) go on for O(lease) seconds from now.
-      - V(undone) undoes the faults of O(run_id), with O(id) that one alone. Without either it undoes all.
-      - V(queried) tells which faults are recorded and, with O(kind), whether this host could do such a one.
+      - V(armed) injects the fault.
+      - V(renewed) extends the faults of O(run_id) to O(lease) seconds from now.
+      - V(undone) reverts the faults of O(run_id), or only the one named by O(id). Without either it reverts all faults.
+      - V(queried) lists the recorded faults. With O(kind), it also checks whether this host supports that fault.
     type: str
     choices: [armed, renewed, undone, queried]
     default: armed
@@ -36,32 +35,32 @@ options:
     type: path
     required: true
   id:
-    description: Names the fault, and its folder below O(dir). By default O(kind).
+    description: The name of the fault and of its folder below O(dir). By default O(kind).
     type: str
   kind:
     description:
-      - What to do. Needed for V(armed).
-      - V(kill) ends a process with SIGKILL. Nothing brings it back but a new start.
+      - The kind of fault. Required for V(armed).
+      - V(kill) sends a process SIGKILL. Reverting does not restart it.
       - V(pause) stops a process with SIGSTOP.
-      - V(cut) lets nothing that the host sends from or to the ports of O(addresses) go anywhere.
-      - V(packet_loss) loses a part of what the host sends, which needs the kernel's netem.
-      - V(slow_disk) limits what a process reads and writes of its disk, which needs control groups of version 2.
-      - V(clock_step) sets the host's clock wrong.
-      - V(memory_pressure) takes memory.
+      - V(cut) drops everything that the host sends from or to the ports of O(addresses).
+      - V(packet_loss) drops a share of the packets that the host sends. It needs netem in the kernel.
+      - V(slow_disk) throttles the disk I/O of a process. It needs cgroups v2.
+      - V(clock_step) shifts the host's clock.
+      - V(memory_pressure) allocates memory.
     type: str
     choices: [kill, pause, cut, packet_loss, slow_disk, clock_step, memory_pressure]
   target:
-    description: What sentences call the process or the host. By default the host's own name.
+    description: The name of the process or host in messages. By default the hostname.
     type: str
   run_id:
-    description: The run that the fault belongs to. Needed for V(armed) and V(renewed).
+    description: The run that the fault belongs to. Required for V(armed) and V(renewed).
     type: str
   seconds:
-    description: After how many seconds, at most 3600, it is undone at the latest.
+    description: Maximum duration of the fault in seconds, at most 3600.
     type: float
     default: 60
   lease:
-    description: After how many seconds without O(state=renewed) it is undone. V(0) asks for none.
+    description: The fault is reverted after this many seconds without O(state=renewed). V(0) disables the lease.
     type: float
     default: 25
   together:
@@ -70,16 +69,17 @@ options:
     default: false
   pid_file:
     description:
-      - The pid file of the process, as M(warren.load.process) keeps it. Needed for V(kill), V(pause) and V(slow_disk).
+      - The pid file of the process, as M(warren.load.process) keeps it. Required for V(kill), V(pause) and
+        V(slow_disk).
     type: path
   pid:
-    description: The number that the process had when it was chosen. The task fails where it has another one by now.
+    description: The pid that the process had when it was chosen. The task fails if it has changed.
     type: int
     default: 0
   addresses:
     description:
-      - For V(cut), addresses as C(host:port) whose ports are cut off, here and on the hosts that this one calls.
-      - For a manager they are those of all managers, for their ports may differ.
+      - For V(cut), addresses as C(host:port). Their ports are blocked, both on this host and as destinations.
+      - For a manager, list all managers, because their ports may differ.
     type: list
     elements: str
     default: []
@@ -92,11 +92,11 @@ options:
     type: float
     default: 0
   offset:
-    description: For V(clock_step), by how many seconds the clock is to be wrong.
+    description: For V(clock_step), the shift in seconds.
     type: float
     default: 0
   memory:
-    description: For V(memory_pressure), how many MB are taken.
+    description: For V(memory_pressure), the MB to allocate.
     type: int
     default: 0
   path:
@@ -104,24 +104,27 @@ options:
     type: path
     default: ""
   bytes_per_second:
-    description: For V(slow_disk), how many bytes a second may be read, and as many written. V(0) sets no limit.
+    description: For V(slow_disk), the limit in bytes per second, for reads and for writes each. V(0) sets no limit.
     type: int
     default: 0
   iops:
-    description: For V(slow_disk), how many reads a second there may be, and as many writes. V(0) sets no limit.
+    description: >-
+      For V(slow_disk), the limit in operations per second, for reads and for writes each. V(0) sets no limit.
     type: int
     default: 0
   shares_kernel:
-    description: Whether the host's clock and memory are also those of other hosts, as in namespaces and in the sandbox.
+    description: Whether the host shares its clock and memory with other hosts, as in namespaces and in the sandbox.
     type: bool
     default: false
   anyway:
-    description: Whether V(clock_step) and V(memory_pressure) are done although O(shares_kernel), to the whole machine.
+    description: >-
+      Whether to allow V(clock_step) and V(memory_pressure) despite O(shares_kernel). They then affect the whole
+      machine.
     type: bool
     default: false
 attributes:
   check_mode:
-    description: Tells whether it would do or undo something, and does neither.
+    description: Reports whether it would inject or revert a fault, and does neither.
     support: full
 """
 
@@ -151,9 +154,10 @@ EXAMPLES = r"""
 RETURN = r"""
 faults:
   description: >-
-    The faults that were armed, renewed, undone or found. C(state) is armed, active, undone or failed. C(began) and
-    C(ended) are the host's Unix times, C(ended) by a clock that nobody sets. C(undone_by) is told, deadline, lease,
-    cleanup (its watchdog was killed) or restart (of the host). C(outcome) says what undoing found.
+    The faults that were armed, renewed, reverted or found. C(state) is C(armed), C(active), C(undone) or C(failed).
+    C(began) and C(ended) are Unix times of the host, and C(ended) is not affected by clock changes. C(undone_by) is
+    C(told) (on request), C(deadline), C(lease), C(cleanup) (its watchdog was killed) or C(restart) (of the host).
+    C(outcome) describes what was found when it was reverted.
   returned: always
   type: list
   elements: dict
@@ -170,17 +174,17 @@ faults:
       outcome: manager-1 goes on
       watched: false
 pid:
-  description: The number of the process that O(pid_file) names, for O(pid) later; V(0) where none runs.
+  description: The pid of the process in O(pid_file), to pass as O(pid) later. V(0) if it is not running.
   returned: with O(state=queried) and O(kind)
   type: int
   sample: 4711
 possible:
-  description: Whether this host can do it, and has no other fault unless O(together).
+  description: Whether this host supports the fault and, unless O(together) is set, has no other.
   returned: with O(state=queried) and O(kind)
   type: bool
   sample: false
 reason:
-  description: Why it cannot, as a sentence with the remedy; empty where it can.
+  description: Why the fault is not possible, with the remedy. Empty if it is possible.
   returned: with O(state=queried) and O(kind)
   type: str
   sample: "Fault cut needs root on the host: set ansible_become to true."

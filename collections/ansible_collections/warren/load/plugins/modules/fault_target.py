@@ -13,41 +13,42 @@ short_description: Choose the target of a fault by its role
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Asks the cluster who leads it, or which worker holds most containers, at the moment at which the fault is due.
-  - Fails where the cluster would not recover. A cluster of one manager has nobody to take over. A cluster that keeps no
-    majority is never written again, since a killed manager stays a voter. From Warren v1.1 on no manager can join
-    again. Containers of a worker need another worker.
+  - Asks the cluster for its leader, or for the worker with the most containers, at the moment when the fault is due.
+  - Fails if the cluster could not recover. A single manager has no successor. A cluster without a majority accepts no
+    more writes, because a killed manager remains a voter. Since Warren v1.1 no manager can rejoin. A worker's
+    containers need another worker.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.read_only
   - warren.load.connection
 options:
   role:
-    description: Whose turn it is. V(worker) is the one that holds most containers.
+    description: The role of the target. V(worker) chooses the worker with the most containers.
     type: str
     choices: [leader, follower, worker]
     required: true
   kind:
-    description: The kind of M(warren.load.fault).
+    description: The kind of fault, as in M(warren.load.fault).
     type: str
     required: true
   count:
-    description: How many, of V(worker) those that hold most.
+    description: Number of targets. Workers with the most containers come first.
     type: int
     default: 1
   hit:
     description:
-      - Who was hit before, in turns that are over. They are not chosen, and who was killed is not counted on, though
-        the cluster may still take it for ready.
+      - Nodes that were hit earlier. They are not chosen again, and killed ones count as down even if the cluster still
+        lists them as ready.
     type: list
     elements: str
     default: []
   anyway:
-    description: Whether what would be refused is returned in RV(notes) instead.
+    description: Whether to return the reasons for a refusal in RV(notes) instead of failing.
     type: bool
     default: false
   beside:
-    description: The work folder of a phase M(warren.load.create). The choice is made O(after) its first create.
+    description: >-
+      The work folder of a M(warren.load.create) phase. The target is chosen O(after) seconds after its first create.
     type: path
   after:
     description: How many seconds after the first create, with O(beside).
@@ -74,18 +75,18 @@ targets:
   elements: str
   sample: [manager-2]
 notes:
-  description: Sentences about what the fault will mean.
+  description: Messages about the expected effects of the fault.
   returned: success
   type: list
   elements: str
   sample: ["worker-1 holds all 600 containers, as Warren's scheduler places them."]
 leader:
-  description: Who leads the cluster.
+  description: The name of the leader.
   returned: success
   type: str
   sample: manager-2
 voters:
-  description: The managers that elect, those that are gone included.
+  description: The managers in the Raft configuration, including dead ones.
   returned: success
   type: list
   elements: str
@@ -97,7 +98,7 @@ workers_ready:
   elements: str
   sample: [worker-1, worker-2]
 held:
-  description: How many containers the workers that are hit run, or are to run.
+  description: How many containers run, or should run, on the chosen workers.
   returned: success
   type: dict
   sample: {worker-1: 600}

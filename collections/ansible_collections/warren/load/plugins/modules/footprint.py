@@ -9,18 +9,18 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: footprint
-short_description: Say what the processes of a host hold at this moment
+short_description: Measure the current resource usage of Warren's processes
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Counts what Warren's managers and workers hold, on their own host, so that two moments can be compared.
-  - Asks for a collection of garbage before it measures the heap.
+  - Measures what Warren's managers and workers hold on this host. Compare two results to find leaks.
+  - Triggers a garbage collection before it measures the heap.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.read_only
 options:
   processes:
-    description: The processes, as M(warren.load.sampler) takes them.
+    description: The processes, in the format of M(warren.load.sampler).
     type: list
     elements: dict
     required: true
@@ -38,18 +38,18 @@ EXAMPLES = r"""
 RETURN = r"""
 rows:
   description: >-
-    A row for each process that runs, with C(name), C(kind), C(pid), C(start), in bytes C(rss), C(private) (what no file
-    backs), C(heap) (what is held after a collection of garbage), C(database) (pages of C(warren.db) that hold
-    something) and C(database_file), C(raft_log) and C(raft_log_file), C(log), and C(heap_objects), C(goroutines),
-    C(open_files), C(threads); of workers also C(containers) that run in Warren's namespace of containerd, and
-    C(containers_known) to it. What cannot be told is null.
+    One row for each running process, with C(name), C(kind), C(pid) and C(start). Sizes in bytes are C(rss), C(private)
+    (not backed by a file), C(heap) (live after a garbage collection), C(database) (used pages of C(warren.db)),
+    C(database_file), C(raft_log), C(raft_log_file) and C(log). Counts are C(heap_objects), C(goroutines), C(open_files)
+    and C(threads). Workers also have C(containers), those running in Warren's containerd namespace, and
+    C(containers_known), all in that namespace. Unknown values are null.
   returned: success
   type: list
   elements: dict
   sample:
     - {name: manager-1, kind: manager, pid: 4711, heap: 4203704, goroutines: 48, open_files: 17, database: 212992}
 unavailable:
-  description: A sentence for each process that does not run, or whose host's containers C(ctr) does not tell.
+  description: One message for each process that is not running, or whose containers C(ctr) could not list.
   returned: success
   type: list
   elements: str
@@ -63,7 +63,7 @@ unreadable:
   elements: dict
   sample: []
 time:
-  description: When that was, in Unix seconds.
+  description: The Unix time of the measurement.
   returned: success
   type: float
   sample: 1795488102.9

@@ -9,14 +9,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: hold
-short_description: Hold the load of a run for a time, and replace a share of it now and then
+short_description: Hold a load, with optional churn
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Looks every few seconds whether the services and containers of a run are all there, for as long as it is told.
-  - With O(churn) it deletes that share of the services each O(churn_interval), the oldest first, and creates as many
-    again.
-  - Reads the lists of services and of containers, and takes at most 2 % of the time for that.
+  - Checks every few seconds, for O(seconds), that all services and containers of the run are present.
+  - With O(churn) it replaces that share of the services every O(churn_interval), the oldest first.
+  - Each check lists all services and containers. Checks take at most 2 % of the time.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -28,7 +27,7 @@ options:
     type: float
     required: true
   replicas:
-    description: How many containers each service asks for that is created.
+    description: Number of containers for each new service.
     type: int
     required: true
   image:
@@ -37,31 +36,31 @@ options:
     default: registry.k8s.io/pause:3.9
   kinds:
     description:
-      - A list in JSON of the kinds of services that there are, each with C(image), C(replicas), C(env), C(command) and
-        C(weight), which take turns. By default all have O(image) and O(replicas).
+      - A JSON list of service definitions, which are used in turn. Each has C(image), C(replicas), C(env), C(command)
+        and C(weight). By default all services use O(image) and O(replicas).
     type: str
     default: ""
   churn:
-    description: How many percent of the services are replaced at a time, at least one. V(0) replaces none.
+    description: Percentage of services to replace in each cycle, at least one service. V(0) disables churn.
     type: float
     default: 0.0
   churn_interval:
-    description: Seconds from the beginning of one churn to that of the next.
+    description: Seconds from the start of one churn cycle to the start of the next.
     type: float
     default: 60.0
   purge:
     description:
-      - Whether the container records that Warren keeps of deleted services are removed, so that the load stays what it
-        is. That takes some 20 s each time, in which hollow workers report no states.
-      - Without it they add up, and with them what the workers run.
+      - Whether to purge the container records of deleted services, which keeps the load constant. Each purge takes
+        about 20 s, during which hollow workers report no states.
+      - Without it the records accumulate, and so do the containers on the workers.
     type: bool
     default: true
   interval:
-    description: Seconds between two looks, at least.
+    description: Minimum seconds between checks.
     type: float
     default: 5.0
   hollow_workers:
-    description: Pid file of a fleet of hollow workers on this host, as M(warren.load.cleanup) takes it.
+    description: Pid file of the hollow workers on this host, as in M(warren.load.cleanup).
     type: path
 """
 
@@ -81,12 +80,12 @@ EXAMPLES = r"""
 RETURN = r"""
 measurements:
   description: >-
-    What was seen. C(running_least) is the smallest share of the containers that ran at a look, C(short_looks) counts
-    the looks at which a service lacked one; a service that churn created is left out until its containers have run
-    once, or 60 s have passed (then it is C(slow)). One that churn deleted is left out for 60 s, and lacks all of them
-    from then on until another one is in its place. C(churn) is null without churn; its C(records_left) are container
-    records of services that were deleted, C(late) counts churns that took longer than the interval. C(ticks) has at
-    most 120 rows, each with the fewest services and running containers and the most records of its part of the time.
+    The measurements. C(running_least) is the lowest share of running containers at any check, and C(short_looks) counts
+    the checks at which a service lacked a container. A service that churn created is ignored until its containers have
+    run, or for 60 s, after which it counts as C(slow). A service that churn deleted is ignored for 60 s, then all its
+    containers count as missing until it is replaced. C(churn) is null without churn. Its C(records_left) counts
+    container records of deleted services, and C(late) the cycles that took longer than the interval. C(ticks) has at
+    most 120 rows, each with the fewest services, the fewest running containers and the most records in its period.
     C(started) and C(ended) are Unix times.
   returned: always
   type: dict
@@ -103,23 +102,23 @@ measurements:
     records_last: 150
     churn: {percent: 10, interval: 60, purge: true, cycles: 14, late: 0, deleted: 70, created: 70, failed: 0, slow: 0}
 audit:
-  description: Nothing here, as for every phase but M(warren.load.latency).
+  description: Empty. This phase does not audit the generator; see M(warren.load.latency).
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: Why the phase ended before it was done, or what could not be written, as a clause of a sentence.
+  description: Why the phase ended early, or what it could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed
 problems:
-  description: Sentences about what went wrong beside the phase.
+  description: Messages about non-fatal problems.
   returned: always
   type: list
   elements: str
   sample: []
 retries:
-  description: How many calls failed and were repeated, by what they said.
+  description: Number of retried calls, by error message.
   returned: always
   type: dict
   sample: {}

@@ -6,14 +6,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: host_info
-short_description: What a host of a load test is and has to spare, and which program runs there
+short_description: Gather facts about a host and its Warren processes
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Tells operating system, CPU, memory, disk, limits and clock of a host, and of the given processes the limit of open
-    files and the program with its checksum, in one call.
-  - Linux and macOS. What a system does not tell is null, with a sentence in RV(unavailable); it fails nothing.
+  - Returns the operating system, CPU, memory, disk, limits and clock of a host. For each given process it returns the
+    open file limit, and the program with its checksum.
+  - Supports Linux and macOS. A value that the system does not provide is null and explained in RV(unavailable). It does
+    not fail the task.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.read_only
@@ -23,16 +24,16 @@ options:
     type: str
     required: true
   kind:
-    description: What the host is in the load test.
+    description: The host's role in the load test.
     type: str
     choices: [generator, manager, worker]
     default: generator
   path:
-    description: The disk that holds this path, which need not exist yet, is the one whose room is told.
+    description: A path on the disk whose free space is reported. It need not exist yet.
     type: path
     required: true
   processes:
-    description: The processes to look at.
+    description: The processes to inspect.
     type: list
     elements: dict
     default: []
@@ -47,16 +48,20 @@ options:
         choices: [manager, worker, other]
         default: manager
       pid:
-        description: The process number.
+        description: The pid of the process.
         type: int
       pid_file:
         description: The pid file of M(warren.load.process), used when O(processes[].pid) is not given.
         type: path
       match:
-        description: Regular expression for the command line of the one process meant, used when the others do not help.
+        description: >-
+          A regular expression that matches the command line of exactly one process. It is used if the other options
+          find none.
         type: str
       listens:
-        description: Where the process listens, as C(host:port), which decides where several fit the regular expression.
+        description: >-
+          The listening address of the process, as C(host:port). It decides if several processes match the regular
+          expression.
         type: str
 attributes:
   action:
@@ -79,8 +84,9 @@ RETURN = r"""
 host:
   description:
     - The host. Memory and disk are in MB (1 MB = 1 MiB, as in the guide).
-    - C(machine) is the same for two names of one machine.
-    - C(clock_offset) is what its clock is ahead of the controller's, in s, within C(low) and C(high).
+    - C(machine) identifies the machine, so it is equal for two hosts that share one.
+    - C(clock_offset) is how many seconds the host's clock is ahead of the controller's, with the bounds C(low) and
+      C(high).
   returned: always
   type: dict
   sample:
@@ -112,12 +118,12 @@ processes:
       disk_free: 17040
       program: {path: /usr/local/bin/warren, sha256: 9f86d081884c, version: v1.6.0}
 absent:
-  description: A clause for each process that was not found, by its name.
+  description: The reason for each process that was not found, by name.
   returned: always
   type: dict
   sample: {manager-2: 0 processes here have a command line that matches 'warren'}
 unavailable:
-  description: A sentence for each thing that the system does not tell.
+  description: One message for each value that the system does not provide.
   returned: always
   type: list
   elements: str

@@ -17,14 +17,14 @@ description:
     V(inconclusive), V(invalid) or V(not judged)), and the run an overall verdict.
   - The level says where the measured value falls. A value that is worse than acceptable and short of critical is
     V(missed).
-  - The verdict uses the interval of the value. The limit that decides is the one that parts the levels that pass from
-    O(fail_at). The objective passes if the whole interval is on its good side, fails if the whole interval is on its
-    bad side, and is V(inconclusive) otherwise.
-  - What the generator can have added to a value is subtracted first. The objective is V(invalid) only where that makes
-    the difference, or where less was offered than planned. A slow server fails however busy the generator was.
-  - It is V(invalid), too, where a time or rate misses its limit only because other programs kept a manager from a CPU.
-  - The module measures nothing and sends nothing. A run in which an objective fails is not a failed task, see
-    RV(green).
+  - The verdict compares the confidence interval of the value with the limit at which the level O(fail_at) begins. The
+    objective passes if the whole interval is within that limit, fails if the whole interval is beyond it, and is
+    V(inconclusive) otherwise.
+  - Any delay that the generator may have added is subtracted first. The objective is V(invalid) only if that changes
+    the verdict, or if less load was sent than planned. A slow server fails however busy the generator was.
+  - It is also V(invalid) if a time or rate misses its limit only because a manager waited for a CPU that other programs
+    used.
+  - The module measures nothing and sends nothing. A failed objective does not fail the task; check RV(green).
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.reaching
@@ -37,31 +37,32 @@ attributes:
 options:
   measurements:
     description:
-      - What the phases of the run returned, one key a phase (V(create), V(await), V(latency), V(resources),
+      - The measurements of the run, with one key for each phase (V(create), V(await), V(latency), V(resources),
         V(cleanup)).
       - Without it the module only checks O(objectives).
     type: dict
   audit:
     description:
-      - What the generator says about itself, by generator or flat. One that says V(offered=false) lets nothing pass
-        that was measured by planned calls. One that says V(valid=false) lets nothing fail whose value passed through
-        the generator's clock, unless the objective has C(best), the value without what the generator can have added.
-      - Its part C(managers) says in which share of the time other programs kept a manager from a CPU (C(disturbed)).
+      - The generator's audit of itself, either flat or keyed by generator. With V(offered=false), no objective on
+        planned calls can pass. With V(valid=false), no objective timed by the generator can fail, unless it has
+        C(best), the value without the generator's possible delay.
+      - C(disturbed) in its key C(managers) is the share of time in which a manager waited for a CPU that other programs
+        used.
     type: dict
     default: {}
   objectives:
     description:
-      - The rows to judge, as in C(roles/load/files/objectives.yml). An unknown key, a bad expression, a path that is
-        not in the measurements, an unknown unit or limits out of order are an error.
+      - The objectives to judge, in the format of C(roles/load/files/objectives.yml). The task fails for an unknown key,
+        unit or measurement path, an invalid expression, or limits in the wrong order.
     type: list
     elements: dict
     required: true
   changes:
     description:
-      - Rows to lay over O(objectives), by C(id). A row that is in O(objectives) needs only the keys that change; limits
-        are changed one by one, and one that is given without a scale holds at every scale for which none is given.
-      - C(disabled=true) switches a row off, which its judgement says. Any other C(id) adds a row.
-        The run is not green if an added row cannot be judged.
+      - Overrides for O(objectives), matched by C(id). An override needs only the keys that change. Limits are merged
+        one by one, and a limit without a scale applies to every scale for which the override has none.
+      - C(disabled=true) switches an objective off, and its judgement says so. A new C(id) adds an objective. The run is
+        not green if an added objective cannot be judged.
     type: raw
   scale:
     description: The scale of the run. Limits can differ by scale.
@@ -69,32 +70,33 @@ options:
     choices: [small, medium, large, massive, custom]
     default: custom
   scenario:
-    description: Which set of objectives applies. Rows with C(scenarios) are judged in those alone.
+    description: The scenario of the run. An objective with C(scenarios) is judged only in those.
     type: str
     choices: [load, api-throughput, scheduler-burst, leader-loss, worker-loss, soak, leak-detection]
     default: load
   steps:
-    description: The steps in C(measurements.steps), from role C(load). A row is judged for each that it reads.
+    description: >-
+      The steps in C(measurements.steps), from role C(load). An objective is judged once for each step that it reads.
     type: list
     elements: dict
     default: []
   absent:
-    description: Keys of O(measurements) that no step fills. Rows with C(scenarios) that read one are left out.
+    description: Keys of O(measurements) that no step provides. Objectives with C(scenarios) that read one are skipped.
     type: list
     elements: str
     default: []
   fail_at:
     description:
-      - The mildest level at which an objective fails. One without a critical limit fails when it is missed, since
-        nothing is worse.
+      - The mildest level at which an objective fails. An objective without a critical limit always fails when it is
+        missed.
     type: str
     choices: [acceptable, missed, critical]
     default: missed
   marks:
     description:
-      - What the run was not made of. V(simulator), the managers are simulated. V(hollow), the workers run no
-        containers. V(shared-host), the generator shared a host with what it measured.
-      - Judgements that a mark touches carry it.
+      - Caveats of the run. V(simulator) means that the managers are simulated, V(hollow) that the workers run no
+        containers, and V(shared-host) that the generator shared a host with the cluster.
+      - Each judgement lists the marks that affect it.
     type: list
     elements: str
     choices: [simulator, hollow, shared-host]
@@ -102,28 +104,47 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Judge the run
+- name: Judge a measurement against an objective
   warren.load.judge:
-    measurements: "{{ measurements }}"
-    audit: "{{ audit }}"
-    objectives: "{{ lookup('file', 'objectives.yml') | from_yaml }}"
+    measurements:
+      create: {failed: 0}
+    objectives:
+      - id: failed-creations
+        sentence: Every service is created.
+        source: our service level
+        statistic: count
+        path: create.failed
+        unit: creations
+        direction: equal
+        limits: {target: 0}
     scale: small
     marks: [simulator, hollow]
   register: judgement
 
-- name: Only check changes to the objectives
+- name: Fail if the objective was missed
+  ansible.builtin.assert:
+    that: judgement.green
+    fail_msg: "{{ judgement.summary }}"
+
+- name: Validate an objective and an override, without judging
   warren.load.judge:
-    objectives: "{{ lookup('file', 'objectives.yml') | from_yaml }}"
+    objectives:
+      - id: api-latency-p99
+        sentence: Calls are fast.
+        source: our service level
+        statistic: p99
+        path: latency.response_time.p99
+        unit: ms
+        direction: below
+        limits: {target: 200, acceptable: 500}
     changes:
       - id: api-latency-p99
         limits: {target: 100}
-      - id: worker-memory
-        disabled: true
 """
 
 RETURN = r"""
 judgements:
-  description: One a row, in the order of O(objectives).
+  description: One judgement for each objective, in the order of O(objectives).
   returned: when O(measurements) is given
   type: list
   elements: dict

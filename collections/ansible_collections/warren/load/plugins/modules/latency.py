@@ -13,12 +13,12 @@ short_description: Measure the latency of Warren API calls
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Sends calls at moments that were drawn before the first one, whatever is outstanding, so that a stall of the
-    server is in the numbers of every call that was due during it.
-  - Send lag is from planned to sent, service time from sent to done, response time from planned to done. Send lag is
-    the generator's own delay, and waiting for a new connection, or until the server takes more calls at the same time.
-    Calls are clocked on raw bytes, nothing is decoded.
-  - Calls that fail are counted by their text. In the response times they are as slow as O(timeout) at least.
+  - Sends calls on a schedule that is fixed in advance, without waiting for replies (open loop). A server stall
+    therefore shows in every call that was due during it.
+  - Send lag is the time from planned to sent, service time from sent to done, and response time from planned to done.
+    Send lag includes the generator's own delay, reconnecting, and waiting for the server to accept more concurrent
+    calls. Replies are timed without being decoded.
+  - Failed calls are counted by error message. In the response times they count as at least O(timeout).
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -31,15 +31,15 @@ options:
     type: int
     default: 1000
   rate:
-    description: How many calls a second are planned, in the end where they become more. By default they take 60 s.
+    description: Calls per second; the final rate if the rate rises. By default the calls are spread over 60 s.
     type: float
     default: 16.7
   concurrency:
     description:
-      - V(0) sends by plan. Otherwise a closed loop with so many callers, each of which waits for its reply before it
-        calls again, and O(rate) and O(arrivals) do not count.
-      - A closed loop hides stalls, so it has no response times, which is what objectives judge. Use it to find out how
-        much a server can do.
+      - V(0) sends calls on schedule. Any other value is the number of callers in a closed loop, each of which waits for
+        a reply before its next call. O(rate) and O(arrivals) are then ignored.
+      - A closed loop hides stalls, so it reports no response times for objectives to judge. Use it to find a server's
+        capacity.
     type: int
     default: 0
 """
@@ -58,15 +58,14 @@ EXAMPLES = r"""
 RETURN = r"""
 measurements:
   description: >-
-    What was measured. Times are in ms, with 95 % intervals that do not take calls which follow each other for
-    independent (C(effective) says how many independent ones they are worth). C(methods) has the same for each method,
-    C(method) names all of them. Calls that failed, or were not sent as the server was silent, are in C(response_time)
-    as at least O(timeout). C(server_time) is the least that it can have been, without what the generator added.
-    C(window) says what the calls saw of the server's clock, C(stalls) with which period (s) calls had to wait, for how
-    long, how many times longer they took, and when that was first (s after C(started)), where it recurred.
-    C(calibration) has the times of calls to a server that does nothing, and in which share of the time the generator
-    stood still meanwhile. C(warm_up) has the calls that do not count. Where the rate rose, C(rates) has the same for
-    each method and each fifth of the time.
+    The measurements. Times are in ms, with 95 % intervals that allow for correlation between consecutive calls.
+    C(effective) is the effective sample size. C(methods) has the same figures for each method, and C(method) names all
+    methods. Calls that failed, or were not sent because the server was silent, count in C(response_time) as at least
+    O(timeout). C(server_time) is a lower bound without the generator's delay. C(window) says how many cycles of the
+    server's timers the calls covered. C(stalls) describes periodic stalls, with their period in seconds, duration,
+    slowdown factor and first occurrence in seconds after C(started). C(calibration) has the times of calls to a null
+    server, and the share of that time in which the generator was stalled. C(warm_up) has the warm-up calls, which do
+    not count. If the rate rose, C(rates) has the figures for each method and each fifth of the time.
   returned: always
   type: dict
   sample:
@@ -116,23 +115,23 @@ measurements:
         service_time: {p99: {value: 2.1, unit: ms, low: 1.8, high: 2.9, n: 1000}}
         response_time: {p99: {value: 2.3, unit: ms, low: 1.9, high: 3.0, n: 1000}}
 audit:
-  description: Whether the generator was fit to measure, with what explains it if it was not.
+  description: Whether the generator was fit to measure, and the likely causes if it was not.
   returned: always
   type: dict
   sample: {generator: {valid: true, reasons: [], send_lag_p99_ms: 0.4, run_delay_ms_per_s: 3.1}}
 stopped:
-  description: Why the phase ended before it was done, or what could not be written, as a clause of a sentence.
+  description: Why the phase ended early, or what it could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed
 problems:
-  description: Sentences about what went wrong beside the phase.
+  description: Messages about non-fatal problems.
   returned: always
   type: list
   elements: str
   sample: []
 retries:
-  description: How many calls failed and were repeated, by what they said.
+  description: Number of retried calls, by error message.
   returned: always
   type: dict
   sample: {}

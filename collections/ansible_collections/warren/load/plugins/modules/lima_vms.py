@@ -9,36 +9,36 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: lima_vms
-short_description: Lima's VMs of an inventory are up, or gone
+short_description: Create or remove the Lima VMs of an inventory
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Makes and starts VMs with C(limactl), one after another, and removes those that the same inventory made.
-  - A VM that is half-made, stopped, or I(Broken) is repaired. One that is up is left as it is.
-  - Whether a VM's SSH answers is not waited for. Use M(ansible.builtin.wait_for_connection).
+  - Creates and starts VMs with C(limactl), one at a time, or removes those that the same inventory created.
+  - Repairs a VM that is incomplete, stopped or I(Broken). A running VM is left unchanged.
+  - Does not wait for SSH. Use M(ansible.builtin.wait_for_connection).
   - Runs on the controller.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller
 attributes:
   check_mode:
-    description: Can run in check mode. Then it says what it would do.
+    description: In check mode it reports what it would do.
     support: full
 options:
   state:
     description:
-      - V(present) makes and starts O(vms). VMs that are not among them stay.
+      - V(present) creates and starts O(vms). Other VMs are kept.
       - V(absent) removes every VM with this O(mark).
-      - V(listed) only tells which VMs there are.
+      - V(listed) only lists the VMs.
     type: str
     choices: [present, absent, listed]
     default: present
   mark:
-    description: Whose the VMs are, such as the inventory's path. It is kept in C(env) of their C(lima.yaml).
+    description: The owner of the VMs, such as the inventory's path. It is stored in C(env) of their C(lima.yaml).
     type: str
     required: true
   vms:
-    description: The VMs that are to be. Needed for V(present).
+    description: The VMs to create. Required for V(present).
     type: list
     elements: dict
     default: []
@@ -64,7 +64,7 @@ options:
     type: str
   state_dir:
     description: >-
-      Where notes on VMs that are being made lie. By default C($XDG_STATE_HOME/warren-load) or
+      The folder that tracks VMs while they are created. By default C($XDG_STATE_HOME/warren-load) or
       C(~/.local/state/warren-load).
     type: str
   start_timeout:
@@ -77,16 +77,16 @@ options:
     default: 30
   clone_from:
     description: >-
-      From how many new VMs on one VM is made, booted once, stopped and cloned, which is faster. V(0) is never. Lima can
-      clone from 1.2 on.
+      With at least this many new VMs, one VM is booted, stopped and cloned, which is faster. V(0) disables cloning. It
+      needs Lima 1.2 or later.
     type: int
     default: 0
   golden:
-    description: That VM's name.
+    description: The name of the VM that is cloned.
     type: str
     default: warren-golden
   emulation:
-    description: Whether to go on without KVM, or for another architecture than this machine's.
+    description: Whether to allow VMs without KVM, or with another architecture than this machine's.
     type: bool
     default: false
   disk_each:
@@ -124,7 +124,7 @@ done:
   elements: str
   sample: [warren-manager-1 was made, warren-manager-1 was started]
 vms:
-  description: The VMs that there are, those of others too.
+  description: All VMs, including those of other owners.
   returned: with V(listed)
   type: list
   elements: dict
@@ -135,7 +135,7 @@ vms:
       type: str
       sample: warren-manager-1
     status:
-      description: Its status in Lima's words.
+      description: Its status as Lima reports it.
       returned: always
       type: str
       sample: Running
@@ -145,12 +145,12 @@ vms:
       type: str
       sample: manager
     mark:
-      description: Which inventory made it, empty for none.
+      description: Which inventory created it, empty for none.
       returned: always
       type: str
       sample: /home/me/warren/inventories/lima
     mine:
-      description: Whether that is O(mark).
+      description: Whether its mark equals O(mark).
       returned: always
       type: bool
       sample: true

@@ -9,21 +9,21 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: login
-short_description: Whether tasks on a host run as the right user, and where that user's files lie
+short_description: Check the login to a host and find its state folder
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
   - Runs one shell command on the host, with C(become) if that is set. The host needs no Python for it.
-  - A host that refuses is no failure here. Its reason is returned in RV(refused).
+  - A refused login does not fail the task. The reason is returned in RV(refused).
 extends_documentation_fragment:
   - warren.load.attributes
 attributes:
   check_mode:
-    description: A look. It is the same in check mode.
+    description: Only reads, so it also runs in check mode.
     support: full
   action:
-    description: An action plugin does it all.
+    description: Runs entirely in an action plugin.
     support: full
 options: {}
 """

@@ -6,16 +6,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: netns
-short_description: Make or remove hosts that are namespaces of this machine
+short_description: Create or remove hosts in network namespaces
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Each host has network, mount, pid, ipc and uts namespaces, its own C(/run), C(/var/lib/warren),
+  - Each host has its own network, mount, pid, ipc and uts namespaces, its own C(/run), C(/var/lib/warren),
     C(/var/lib/containerd), C(/var/lib/warren-load/host), C(/etc/hosts) and C(/etc/hostname), and an address on a bridge
-    that has no way out of the machine. All else in its file system is the machine's.
-  - All hosts are made by one call. What is half made is mended.
-  - A host is held by one sleeping process. All of a host ends with it, so that nothing is left behind by a crash.
+    without a route out of the machine. It shares the rest of the file system with the machine.
+  - One call creates all hosts and repairs incomplete ones.
+  - One sleeping process keeps each host alive. The whole host ends with it, so a crash leaves nothing behind.
 extends_documentation_fragment:
   - warren.load.attributes
 requirements:
@@ -24,29 +24,29 @@ attributes:
   platform:
     platforms: linux
   check_mode:
-    description: Tells what it would make or remove, and does neither.
+    description: Reports what it would create or remove, and does neither.
     support: full
 options:
   state:
     description:
-      - V(present) makes the hosts that are missing. Other hosts of the same network stay.
+      - V(present) creates missing hosts. Other hosts of the same network are kept.
       - V(absent) removes all hosts of the network, with what they wrote to their own folders.
-      - V(queried) tells which hosts there are in O(directory), whoever owns them, and changes nothing.
+      - V(queried) lists the hosts of all owners in O(directory), and changes nothing.
     type: str
     choices: [present, absent, queried]
     default: present
   name:
-    description: Name of the network that the hosts are on. The machine's interface is called C(wl-) and this.
+    description: Name of the hosts' network. The machine's interface has this name with the prefix C(wl-).
     type: str
     default: warren
   directory:
-    description: Where networks of hosts are recorded, and where the hosts' own folders lie.
+    description: The folder for the records of networks and for the hosts' own folders.
     type: path
     default: /var/lib/warren-load-netns
   owner:
     description:
-      - Whose the hosts are. A network that another owner has made is refused.
-      - Needed for V(present) and V(absent).
+      - The owner of the hosts. A network of another owner is refused.
+      - Required for V(present) and V(absent).
     type: str
   range:
     description: The hosts' network. Its last address is the machine's own.
@@ -71,7 +71,7 @@ options:
     type: float
     default: 0
   containers:
-    description: Whether the workers' hosts are to run containers. Needs control groups in C(/sys/fs/cgroup).
+    description: Whether the worker hosts will run containers. Needs cgroups in C(/sys/fs/cgroup).
     type: bool
     default: false
 seealso:
@@ -108,13 +108,13 @@ hosts:
       owner: /srv/inventories/netns
       running: true
 made:
-  description: Names of the hosts that were made.
+  description: Names of the hosts that were created.
   returned: success
   type: list
   elements: str
   sample: [manager-1]
 repaired:
-  description: Names of the hosts that were dead or half made, and were recreated or completed.
+  description: Names of the hosts that were dead or incomplete, and were recreated or completed.
   returned: success
   type: list
   elements: str

@@ -9,14 +9,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: new_run
-short_description: Begin a load test that nothing is left out of, and that no earlier one can be taken for
+short_description: Prepare a new load test run
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Fails where C(--limit), C(--tags) or C(--skip-tags) leave out what sends the load. Such a playbook would end with
-    exit code 0 and have tested nothing.
-  - Removes the link C(latest) and a C(junit.xml) of an earlier run from the folder of all results, so that a run which
-    is refused later is not taken for that one. The results of earlier runs stay.
+  - Fails if C(--limit), C(--tags) or C(--skip-tags) exclude the plays that send the load. The playbook would otherwise
+    test nothing and exit with code 0.
+  - Removes the link C(latest) and the previous C(junit.xml) from the results folder, so that they cannot be mistaken
+    for the results of this run if it is refused. The folders of earlier runs are kept.
   - Runs on the controller.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -43,7 +43,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 removed:
-  description: What was removed of an earlier run.
+  description: The files of an earlier run that were removed.
   returned: success
   type: list
   elements: str

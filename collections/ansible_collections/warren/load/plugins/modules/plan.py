@@ -9,12 +9,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: plan
-short_description: Print what a load test will do, before anything is created
+short_description: Print the plan of a load test
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Prints what will be created, on what, how long it should take given Warren's own timers, and how many samples each
-    percentile has.
+  - Prints what will be created and where, the expected duration given Warren's timers, and the number of samples for
+    each percentile.
   - Runs on the controller, touches no host and needs no running cluster.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -30,11 +30,11 @@ options:
     required: true
   work_dir:
     description:
-      - The run's folder on the generator. With it the plan is kept in C(begun.json) in the folder of the results until
-        they are there, so that M(warren.load.render) can report a run that was killed.
+      - The run's folder on the generator. If it is set, the plan is kept in C(begun.json) in the run's results folder
+        until the results are written, so that M(warren.load.render) can report a killed run.
     type: str
   results_dir:
-    description: The folder of all results. Those of this run go to a folder in it that is named like the run.
+    description: The folder of all results. This run's results go to a subfolder named after its id.
     type: path
     required: true
   cluster:
@@ -51,11 +51,11 @@ options:
     type: int
     required: true
   replicas:
-    description: How many containers each service asks for.
+    description: Number of containers for each service.
     type: int
     required: true
   containers:
-    description: How many containers that is, where services ask for different numbers of them.
+    description: The total number of containers, if services have different numbers of replicas.
     type: int
   image:
     description: The image of the services.
@@ -63,8 +63,8 @@ options:
     default: ""
   kinds:
     description: >-
-      Of a user's own workload a row for each kind of service, with C(services), C(image), C(replicas), and C(own) where
-      it has an environment or a command.
+      For a custom workload, one row for each kind of service, with C(services), C(image), C(replicas), and C(own) if it
+      has an environment or a command.
     type: list
     elements: dict
     default: []
@@ -82,7 +82,7 @@ options:
     type: str
     default: localhost
   marks:
-    description: What the run is not made of, as for M(warren.load.judge).
+    description: Caveats of the run, as in M(warren.load.judge).
     type: list
     elements: str
     choices: [simulator, hollow, shared-host]
@@ -93,7 +93,8 @@ options:
     choices: [auto, tasks, containers]
     default: auto
   scenario:
-    description: What kind of run it is. V(load) is the load test, the others are the playbooks of these names.
+    description: >-
+      The kind of run. V(load) is the standard load test. The other values match the playbooks of the same name.
     type: str
     choices: [load, api-throughput, scheduler-burst, leader-loss, worker-loss, soak, leak-detection]
     default: load
@@ -105,11 +106,11 @@ options:
     type: list
     elements: dict
   create_concurrency:
-    description: How many creates are outstanding at a time.
+    description: Maximum number of concurrent creates.
     type: int
     default: 1
   create_rate:
-    description: How many creates a second are planned, V(0) for as many as O(create_concurrency) allows.
+    description: Creates per second. V(0) sends as many as O(create_concurrency) allows.
     type: float
     default: 0.0
   await_deadline:
@@ -117,7 +118,7 @@ options:
     type: float
     default: 300.0
   latency_methods:
-    description: The RPCs whose latency is measured, each with its parts of the calls, such as V(ListServices:8).
+    description: The RPCs whose latency is measured, each with its weight, such as V(ListServices:8).
     type: list
     elements: str
     default: [ListServices]
@@ -126,28 +127,28 @@ options:
     type: int
     default: 1000
   latency_rate:
-    description: How many calls a second are planned, in the end where they become more.
+    description: Calls per second; the final rate if the rate rises.
     type: float
     default: 16.7
   latency_arrivals:
-    description: When they come, as M(warren.load.latency) takes it.
+    description: The arrival pattern, as in M(warren.load.latency).
     type: str
     choices: [poisson, constant, ramp, steps]
     default: poisson
   latency_calibration:
-    description: For how many seconds others go to a server that does nothing, before them.
+    description: Seconds of calibration calls to a null server before the measurement.
     type: float
     default: 0.0
   latency_warm_up:
-    description: For how many seconds others warm up the cluster, before them.
+    description: Seconds of warm-up calls before the measurement.
     type: float
     default: 0.0
   latency_window:
-    description: For how many seconds they have to be sent, so that nothing the server does regularly is missed.
+    description: Minimum seconds of measurement that cover all periodic work of the server.
     type: float
     default: 60.0
   latency_concurrency:
-    description: How many callers make them in a closed loop instead, V(0) for none.
+    description: Number of callers in a closed loop. V(0) sends calls on schedule.
     type: int
     default: 0
   hold:
@@ -155,15 +156,15 @@ options:
     type: float
     default: 3600.0
   churn:
-    description: How many percent of its services it replaces at a time.
+    description: Percentage of services that are replaced in each churn cycle.
     type: float
     default: 0.0
   churn_interval:
-    description: Seconds between two of these times.
+    description: Seconds between churn cycles.
     type: float
     default: 60.0
   churn_purge:
-    description: Whether the records that the replaced ones leave are removed.
+    description: Whether the container records of replaced services are purged.
     type: bool
     default: true
   settle:
@@ -171,21 +172,21 @@ options:
     type: float
     default: 1800.0
   rounds:
-    description: How often it creates and deletes its services.
+    description: How many times scenario V(leak-detection) creates and deletes its services.
     type: int
     default: 6
   clock_factor:
-    description: By what the simulator divides Warren's timers.
+    description: Speed-up factor of the simulator's timers.
     type: float
     default: 1.0
   real_workers:
     description:
-      - Whether workers run containers. How long that takes is told by the last runs on O(cluster) in O(results_dir), or
-        else assumed.
+      - Whether workers run containers. Their start time is estimated from the last runs on O(cluster) in
+        O(results_dir), or assumed if there are none.
     type: bool
     default: false
   image_at_hand:
-    description: Whether all of their hosts have the image. Left out where that is not known.
+    description: Whether all worker hosts already have the image. Omit it if that is unknown.
     type: bool
   heartbeats:
     description: Whether heartbeats of the workers carry all their containers, or only changes.
@@ -198,12 +199,12 @@ options:
     choices: [ideal, measured, real]
     default: real
   objectives:
-    description: The rows that will be judged.
+    description: The objectives that will be judged.
     type: list
     elements: dict
     default: []
   objective_changes:
-    description: Rows to lay over O(objectives), as module M(warren.load.judge) takes them.
+    description: Overrides for O(objectives), as in M(warren.load.judge).
     type: raw
   notes:
     description: Sentences to print with the plan.
@@ -212,16 +213,16 @@ options:
     default: []
   profiles:
     description:
-      - What is profiled - C(managers) and C(workers), how many, C(seconds) of CPU, and the C(interval) of the looks at
-        memory. Empty if nothing is.
+      - What is profiled. It has the number of C(managers) and C(workers), the C(seconds) of CPU profiling, and the
+        C(interval) of memory profiles. Empty without profiling.
     type: dict
     default: {}
   memory:
-    description: As M(warren.load.preflight) returns it.
+    description: The memory estimate that M(warren.load.preflight) returns.
     type: dict
     default: {}
   fault:
-    description: Of a run with a fault what it does and when, as the settings say.
+    description: The kind and timing of the run's fault, from the settings.
     type: dict
     default: {}
   keep:
@@ -250,7 +251,7 @@ lines:
   elements: str
   sample: ["Plan of run 20261123-120102-4f1a, scale small"]
 plan:
-  description: The same as data. Seconds are the shortest and the longest that Warren's timers allow for.
+  description: The plan as data. Durations are the shortest and longest that Warren's timers allow, in seconds.
   returned: always
   type: dict
   sample:

@@ -9,17 +9,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: preflight
-short_description: Look whether a cluster is fit for a load test
+short_description: Check that a cluster is ready for a load test
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Fails where no manager can be reached, TLS cannot be agreed on, there is no leader, too few workers
-    are ready, a manager of the inventory is in another cluster, services are there that no run of this collection made,
-    real workers could never pull the image, or a host lacks disk or open files. Each is one sentence with its remedy.
-  - What does not forbid a load test becomes a finding.
-  - With O(run_id) the cluster is claimed for that run. The claim is a service without replicas that names the run's
-    owner. Everybody who can reach the cluster sees it, and M(warren.load.cleanup) removes it. Fails where another run
-    has the cluster.
+  - Fails if no manager is reachable, the TLS handshake fails, there is no leader, too few workers are ready, a listed
+    manager belongs to another cluster, the cluster has foreign services, real workers could never pull the image, or a
+    host lacks disk space or file descriptors. Each message includes a remedy.
+  - Non-fatal problems are reported as findings.
+  - With O(run_id) it claims the cluster for that run, and fails if another run has claimed it. The claim is a service
+    without replicas that names the run's owner. Every client of the cluster can see it, and M(warren.load.cleanup)
+    removes it.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.connection
@@ -29,24 +29,25 @@ attributes:
     support: full
   action:
     description:
-      - Has an action plugin that makes a host which cannot be reached a failed task.
-      - It sets O(owner), and O(ended) where a claim's owner was on this controller and has ended, or its time is over
-        by the clocks of both the leader and the controller.
+      - Has an action plugin that fails the task if the host is unreachable.
+      - It sets O(owner). It also sets O(ended) if a claim's owner ran on this controller and has exited, or if the
+        claim has expired by the clocks of both the leader and the controller.
     support: full
 options:
   run_id:
     description: The run to claim the cluster for.
     type: str
   owner:
-    description: Who claims the cluster. C(owner) is for people; C(machine), C(pid) and C(start) name the process.
+    description: >-
+      The owner of the claim. C(owner) is a readable name; C(machine), C(pid) and C(start) identify the process.
     type: dict
     default: {}
   lasts:
-    description: How many seconds the run can take at most. After that, its claim binds nobody on other controllers.
+    description: Maximum duration of the run in seconds. After that, other controllers treat its claim as expired.
     type: float
     default: 3600.0
   ended:
-    description: Runs that have ended. Their claims bind nobody, and are removed.
+    description: Runs that have ended. Their claims are ignored and removed.
     type: list
     elements: str
     default: []
@@ -64,11 +65,12 @@ options:
     type: int
     default: 0
   hollow_prefix:
-    description: What the names of hollow workers begin with; a number follows. They pull no image.
+    description: The name prefix of hollow workers, which is followed by a number. They pull no image.
     type: str
     default: ""
   listed:
-    description: Whether O(managers) are those of an inventory, which is compared with the cluster, and not one address.
+    description: >-
+      Whether O(managers) is an inventory's full list, which is compared with the cluster, rather than a single address.
     type: bool
     default: false
   image:
@@ -80,24 +82,24 @@ options:
     type: int
     default: 0
   container_memory:
-    description: MB that a container of a real worker takes with its shim. V(0) compares nothing with what there is.
+    description: Memory of one real container with its shim, in MB. V(0) skips the memory check.
     type: float
     default: 0.0
   outstanding:
-    description: How many calls may be outstanding at a time.
+    description: Maximum number of concurrent calls.
     type: int
     default: 1
   hold:
-    description: For how many seconds the load will be held, V(0) for a load that is not.
+    description: Seconds to hold the load. V(0) if it is not held.
     type: float
     default: 0.0
   hosts:
-    description: What M(warren.load.host_info) returned of each host, or its name with C(unreachable).
+    description: The result of M(warren.load.host_info) for each host, or its name with C(unreachable).
     type: list
     elements: dict
     default: []
   allow_foreign:
-    description: Whether to go on where services are that no run of this collection made.
+    description: Whether to allow services that were not created by this collection.
     type: bool
     default: false
   leader_timeout:
@@ -121,7 +123,7 @@ leader:
   type: str
   sample: manager-1
 managers:
-  description: Every known manager, whether it answers, and how it proved who it is.
+  description: Every known manager, whether it answers, and how it was authenticated.
   returned: success
   type: list
   elements: dict
@@ -143,18 +145,18 @@ voter_addresses:
   type: dict
   sample: {manager-1: "10.0.0.1:7946"}
 voters:
-  description: The managers that the cluster itself counts, dead ones included.
+  description: The managers in the Raft configuration, including dead ones.
   returned: success
   type: list
   elements: str
   sample: [manager-1]
 dialect:
-  description: The names that the servers give to their RPCs.
+  description: The API dialect, which determines the names of the RPCs.
   returned: success
   type: str
   sample: containers
 security:
-  description: How the leader proved who it is. V(plaintext), V(ca file) or V(pinned).
+  description: How the leader was authenticated. One of V(plaintext), V(ca file) or V(pinned).
   returned: success
   type: str
   sample: ca file
@@ -170,7 +172,7 @@ nodes:
   type: dict
   sample: {ready: 2}
 services_foreign:
-  description: Names of services that no run of this collection made.
+  description: Names of services that were not created by this collection.
   returned: success
   type: list
   elements: str
@@ -186,32 +188,32 @@ container_records:
   type: int
   sample: 150
 retries:
-  description: How many calls failed and were repeated, by what they said.
+  description: Number of retried calls, by error message.
   returned: success
   type: dict
   sample: {}
 claims:
-  description: The run that has the cluster, with the fields that M(warren.load.cluster_info) returns.
+  description: The run that has claimed the cluster, with the fields that M(warren.load.cluster_info) returns.
   returned: when another run has the cluster
   type: list
   elements: dict
   sample: []
 time:
   description: >-
-    The time of the leader's clock as Unix time in seconds, some seconds late. V(0) if no node is registered. Also
-    returned where another run has the cluster.
+    The leader's clock as a Unix time, a few seconds behind. V(0) if no node is registered. Also returned if another run
+    has claimed the cluster.
   returned: success
   type: float
   sample: 1795430462.1
 memory:
   description: >-
-    The real worker on which Warren will place the containers, MB that they need there, and MB that there are. Empty
-    where workers are hollow or their hosts are not known.
+    The real worker on which Warren will place the containers, with the MB needed and available there. Empty if workers
+    are hollow or their hosts are unknown.
   returned: success
   type: dict
   sample: {name: worker-1, needed: 2250, available: 7310}
 findings:
-  description: Sentences that belong into the plan and the report.
+  description: Messages for the plan and the report.
   returned: success
   type: list
   elements: str

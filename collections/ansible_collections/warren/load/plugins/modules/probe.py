@@ -9,17 +9,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: probe
-short_description: See when a cluster can be written and read while a fault goes on
+short_description: Measure read and write outages during a fault
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Sends every manager O(rate) writes, reads and questions who leads a second, at planned times, whatever is answered.
-    The write deletes a secret that does not exist, which is one Raft commit and changes nothing.
-  - A time without an acknowledged write of any manager is an outage of writes, and one without an answered read of a
-    manager is an outage of that manager's reads. Both are known as finely as C(resolution) says.
-  - A connection that gives no answer is given up and opened again ten times a second.
+  - Sends every manager O(rate) writes, reads and leader lookups per second, on schedule and without waiting for
+    replies. The write deletes a secret that does not exist, which is one Raft commit and changes nothing.
+  - A write outage is a period in which no manager acknowledges a write. A read outage is a period in which one manager
+    answers no read. C(resolution) gives the precision of both.
+  - A connection that does not answer is reopened ten times a second.
   - Ends after O(seconds), or as soon as there is a file C(probe-end) in O(work_dir).
-  - To run beside another phase it needs a O(work_dir) of its own.
+  - To run concurrently with another phase, it needs its own O(work_dir).
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -27,23 +27,23 @@ extends_documentation_fragment:
   - warren.load.run
 options:
   seconds:
-    description: How long it asks.
+    description: How long to probe, in seconds.
     type: float
     required: true
   rate:
-    description: How many probes of each kind a manager gets a second, at least 10.
+    description: Probes per second of each kind to each manager, at least 10.
     type: float
     default: 20.0
   timeout:
-    description: After how many seconds a probe is given up.
+    description: Timeout of a probe in seconds.
     type: float
     default: 1.0
   least_outage:
-    description: How many seconds without an answer are an outage.
+    description: The shortest gap between answers that counts as an outage, in seconds.
     type: float
     default: 0.2
   shares_host_with:
-    description: What else runs on the host that sends, for the audit.
+    description: What else runs on the generator's host, for the audit.
     type: list
     elements: str
     default: []
@@ -64,12 +64,12 @@ EXAMPLES = r"""
 RETURN = r"""
 measurements:
   description: >-
-    What was seen. All times are Unix times of the generator. C(resolution) is the longest time between two probes of a
-    kind to a manager; each outage says with C(within) how long that was around it, in s: so finely it is known.
-    C(longest_outage) reaches from the last answer before to the first after, and its low end is twice that less. A time
-    in which the generator did not ask is no outage. An outage that goes on has no C(end), and C(recovered) is
-    false. C(terms) says whose writes were acknowledged from when to when. C(views) says when a manager began to name
-    another leader.
+    The measurements. Times are Unix times of the generator. C(resolution) is the longest gap between two probes of one
+    kind to one manager. Each outage has that gap around it in C(within), in seconds, which is its precision.
+    C(longest_outage) runs from the last answer before it to the first after it, and its lower bound is shorter by twice
+    that gap. Periods in which the generator sent nothing are not outages. An ongoing outage has no C(end), and
+    C(recovered) is false. C(terms) says which manager acknowledged writes in which period. C(views) says when each
+    manager first named another leader.
   returned: always
   type: dict
   sample:
@@ -105,23 +105,23 @@ measurements:
     views:
       - {time: 1763900030.94, manager: manager-2, leader: manager-2}
 audit:
-  description: Whether the generator was fit to measure, with what explains it if it was not.
+  description: Whether the generator was fit to measure, and the likely causes if it was not.
   returned: always
   type: dict
   sample: {generator: {valid: true, reasons: [], send_lag_p99_ms: 0.4, run_delay_ms_per_s: 3.1}}
 stopped:
-  description: Why the phase ended before it was done, as a clause of a sentence.
+  description: Why the phase ended early.
   returned: always
   type: str
   sample: the deadline of 300 s has passed
 problems:
-  description: Sentences about what went wrong beside the phase, such as a manager that did not answer at the start.
+  description: Messages about non-fatal problems, such as a manager that did not answer at the start.
   returned: always
   type: list
   elements: str
   sample: []
 retries:
-  description: How many calls failed and were repeated, by what they said.
+  description: Number of retried calls, by error message.
   returned: always
   type: dict
   sample: {}

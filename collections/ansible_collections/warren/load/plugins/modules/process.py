@@ -6,33 +6,33 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: process
-short_description: Keep a foreground program running on a node, or end it
+short_description: Start or stop a long-running program on a node
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Starts a program in a session of its own, waits until it is ready, and leaves it running after Ansible has gone.
-  - Finds it again by a pid file that names the very process, by its number and its start.
+  - Starts a foreground program in its own session, waits until it is ready, and leaves it running after Ansible exits.
+  - A pid file identifies the process by its pid and start time.
   - Warren cannot be restarted on a used data directory, hence O(wipe).
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.reaching
 options:
   name:
-    description: What messages call the program.
+    description: The name of the program in messages.
     type: str
     required: true
   state:
     description:
       - V(started) starts the program if it does not run.
       - V(stopped) ends it and removes O(wipe).
-      - V(queried) changes nothing and tells whether it runs.
+      - V(queried) reports whether it runs, and changes nothing.
       - V(signalled) sends it O(signal) if it runs.
     type: str
     choices: [started, stopped, queried, signalled]
     default: started
   argv:
-    description: Program and arguments. Needed for V(started).
+    description: Program and arguments. Required for V(started).
     type: list
     elements: str
   secrets:
@@ -45,94 +45,95 @@ options:
     type: dict
     default: {}
   chdir:
-    description: Directory the program starts in. Made if it is missing.
+    description: The working directory of the program. It is created if it is missing.
     type: path
   directories:
-    description: Directories to make before a start, for the caller's eyes only (mode 0700).
+    description: Directories to create with mode 0700 before a start.
     type: list
     elements: path
     default: []
   pid_file:
     description:
-      - JSON file that holds the process's number, its start, the boot, the hash of its arguments and O(labels).
+      - JSON file with the pid, start time and boot of the process, the hash of its arguments, and O(labels).
     type: path
     required: true
   log_file:
-    description: Where stdout and stderr go. The file of the start before is kept as C(.1). Needed for V(started).
+    description: >-
+      The file for stdout and stderr. The log of the previous start is kept as C(.1). Required for V(started).
     type: path
   identity:
-    description: Counts as a part of O(argv) when the module compares what runs with what is asked for.
+    description: >-
+      Extra text that is compared along with O(argv) to decide whether the running program is the requested one.
     type: str
     default: ""
   labels:
-    description: Words to keep in the pid file, for whoever looks at it later.
+    description: Labels to store in the pid file.
     type: dict
     default: {}
   only_labels:
     description:
-      - With V(stopped), do so only if the program was started with all of these labels. It need not run any more.
+      - With V(stopped), act only if the program was started with all of these labels, even if it has exited.
     type: dict
     default: {}
   on_change:
     description:
-      - What to do when the program runs with other arguments than asked for. Another environment alone is left alone.
+      - What to do if the program is running with other arguments. A change of the environment alone is ignored.
       - V(fail) refuses, V(restart) stops and starts it, V(keep) leaves it alone.
     type: str
     choices: [fail, restart, keep]
     default: fail
   kept_labels:
-    description: Labels that a program which is started again by O(on_change=restart) keeps from its start before.
+    description: Labels that are kept when O(on_change=restart) restarts the program.
     type: list
     elements: str
     default: []
   files:
     description:
       - Small files to write before a start, by path, their contents in base64. Only the caller can read them.
-      - They must lie in the directory of O(pid_file).
+      - They must be in the directory of O(pid_file).
     type: dict
     default: {}
   wipe:
     description:
       - Files and directories to remove before a start and after a stop.
-      - They must lie in the directory of O(pid_file). A directory that this module did not make is refused.
+      - They must be in the directory of O(pid_file). A directory that this module did not create is refused.
     type: list
     elements: path
     default: []
   unused:
     description:
-      - Directories that the program can only start without, such as a Warren manager's data.
-      - The module refuses to start the program where one is left after O(wipe), and removes them after a start that
-        failed.
+      - Directories that must not exist when the program starts, such as a Warren manager's data.
+      - The module refuses to start the program if one remains after O(wipe), and removes them after a failed start.
     type: list
     elements: path
     default: []
   wipe_labels:
     description:
-      - A program that was started with all of these labels has its O(unused) wiped, too, when it is stopped, or
-        started again after it died.
+      - If the program was started with all of these labels, O(unused) is also wiped when it is stopped, or restarted
+        after it died.
     type: dict
     default: {}
   free_ports:
     description:
-      - Addresses as C(host:port) or C(udp:host:port) besides O(ready_ports) that nothing may listen on before a start.
+      - Addresses that must be free before a start, in addition to O(ready_ports), as C(host:port) or C(udp:host:port).
     type: list
     elements: str
     default: []
   writes:
     description:
-      - Files and sockets elsewhere that the program makes or writes to, such as V(/var/run/warren.sock).
-      - The module refuses to start the program where it may not do so, or may not listen on one of its ports.
+      - Other files and sockets that the program creates or writes to, such as V(/var/run/warren.sock).
+      - The module refuses to start the program if it lacks permission to write these or to listen on its ports.
     type: list
     elements: path
     default: []
   port_remedies:
-    description: What else to do, as an end of the sentence, when something listens on one of these addresses.
+    description: Extra advice to append to the error message if one of these addresses is in use.
     type: dict
     default: {}
   unit:
     description:
-      - Name of a unit of systemd's, without C(.service), that keeps the program where systemd runs the host and the
-        task is root's. Elsewhere the program runs in a session of its own.
+      - Name of the systemd unit, without C(.service). It is used if the host runs systemd and the task runs as root.
+        Otherwise the program runs in its own session.
     type: str
     default: ""
   ready_pattern:
@@ -141,8 +142,8 @@ options:
   ready_ports:
     description:
       - Addresses as C(host:port) that accept connections when the program is ready.
-      - The module refuses to start the program when one of them does so before.
-      - With V(stopped), what listens there is ended, too, if its command line names the directory of O(pid_file).
+      - The module refuses to start the program if one of them is already in use.
+      - V(stopped) also stops any process that listens there, if its command line names the directory of O(pid_file).
     type: list
     elements: str
     default: []
@@ -153,7 +154,7 @@ options:
     type: float
     default: 30
   signal:
-    description: The signal for V(signalled), such as V(USR1). Needed for it.
+    description: The signal to send, such as V(USR1). Required for V(signalled).
     type: str
   stop_timeout:
     description: Seconds between SIGTERM and SIGKILL.
@@ -193,7 +194,7 @@ running:
   type: bool
   sample: true
 pid:
-  description: Its process number.
+  description: Its pid.
   returned: when it runs
   type: int
   sample: 4711

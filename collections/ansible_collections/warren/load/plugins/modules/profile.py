@@ -6,20 +6,20 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: profile
-short_description: Take profiles of the Go programs of a host
+short_description: Capture Go profiles on a host
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Takes profiles from Warren's managers and workers, on their own host, since they serve them on loopback alone. All
-    processes of a host are profiled at once.
-  - With O(state=taken), takes goroutines, heap, allocations, CPU, and mutexes and blocking where the program counts
-    them, now.
-  - With O(state=started), takes what there is before a load, and leaves a small program running that takes the rest.
-    O(state=load) tells it that the load begins, which is when it profiles the managers' CPU, and beside that all
-    memory. O(state=settled) takes goroutines and heap when that load is removed again. O(state=stopped) ends it when
-    the profile on its way is whole, takes what there is after the load, and returns all.
-  - A profile that is not whole is not kept. Files stay as they were served, so that C(go tool pprof) opens them.
+  - Profiles all Warren managers and workers of a host at once. It runs on their host, because they serve profiles only
+    on loopback.
+  - O(state=taken) captures goroutine, heap, allocation and CPU profiles now, and mutex and block profiles if the
+    program has them enabled.
+  - O(state=started) captures a baseline and starts a background collector. O(state=load) tells the collector that the
+    load begins, so it profiles the managers' CPU and the memory of all processes. O(state=settled) captures goroutines
+    and heap after that load is removed. O(state=stopped) waits for the profile in progress, stops the collector,
+    captures the final profiles and returns all of them.
+  - Incomplete profiles are discarded. Files are stored unchanged, so C(go tool pprof) can open them.
 extends_documentation_fragment:
   - warren.load.attributes
 options:
@@ -33,26 +33,26 @@ options:
     type: path
     required: true
   run_id:
-    description: The run that profiles are taken for. Needed for V(started); without it V(stopped) returns nothing.
+    description: The run that profiles are taken for. Required for V(started); without it V(stopped) returns nothing.
     type: str
   processes:
-    description: The processes, as M(warren.load.sampler) takes them. Needed for V(taken) and V(started).
+    description: The processes, in the format of M(warren.load.sampler). Required for V(taken) and V(started).
     type: list
     elements: dict
     default: []
   cpu_seconds:
-    description: How long CPU is profiled, in seconds. 0 is not at all.
+    description: Duration of the CPU profile in seconds. 0 disables it.
     type: float
     default: 30
   interval:
     description:
-      - With V(started), how many seconds lie between two looks at heap and goroutines. 0 is none.
-      - The first three are no more than 4, 8 and 16 seconds. It doubles after every ten, so that a long run has no more
-        than can be looked at.
+      - With V(started), seconds between heap and goroutine profiles. 0 disables them.
+      - The first three intervals are at most 4, 8 and 16 seconds. The interval doubles after every ten profiles, to
+        limit their number in long runs.
     type: float
     default: 0
   seconds:
-    description: With V(started), after how many seconds the program ends by itself.
+    description: With V(started), the collector exits after this many seconds.
     type: float
     default: 3600
   fetch_to:
@@ -82,12 +82,11 @@ EXAMPLES = r"""
 RETURN = r"""
 rows:
   description: >-
-    A row for each profile, with C(process), C(kind), C(pid), C(moment) (C(baseline), C(load), C(during), C(settled),
-    C(after) or C(now)), C(profile), C(url), C(began) in Unix seconds, C(seconds) that it took, C(bytes),
-    C(rss_before) and C(rss_after) of the process in bytes, C(cpu) that the process used meanwhile and C(cost), what of
-    it was for the profile, in seconds (null where that cannot be told), C(load) (C(services) and running
-    C(containers) when it began, as the manager's own page tells), C(file), and where it was fetched, C(top), the
-    function that has most.
+    One row for each profile, with C(process), C(kind), C(pid), C(moment) (C(baseline), C(load), C(during), C(settled),
+    C(after) or C(now)), C(profile), C(url), C(file), C(bytes), C(began) as a Unix time, and its duration in C(seconds).
+    C(rss_before) and C(rss_after) are the memory of the process in bytes. C(cpu) is the CPU seconds that the process
+    used meanwhile, and C(cost) the part due to profiling, or null if unknown. C(load) has the C(services) and running
+    C(containers) at the start, from the manager's metrics. A fetched profile also has C(top), its largest function.
   returned: with O(state=taken) and O(state=stopped)
   type: list
   elements: dict
@@ -100,7 +99,7 @@ rows:
       bytes: 18231
       file: manager-1-load-cpu.pb.gz
 unavailable:
-  description: A sentence for each profile that could not be had, also where the program that takes it was gone.
+  description: One message for each profile that could not be captured, including when the collector had died.
   returned: with O(state=taken) and O(state=stopped)
   type: list
   elements: str
@@ -108,7 +107,7 @@ unavailable:
     - "worker-1 has no profile: 127.0.0.1:6060 on node-2, nothing listens there; start the worker with --enable-pprof,
       which serves profiles on port 6060."
 pid:
-  description: The number of the process that was left running.
+  description: The pid of the collector.
   returned: with O(state=started)
   type: int
   sample: 4711
@@ -118,7 +117,7 @@ taken:
   type: int
   sample: 4
 ended:
-  description: The run whose program was ended, empty if none ran.
+  description: The run whose collector was stopped. Empty if none was running.
   returned: with O(state=started) and O(state=stopped)
   type: str
   sample: ""

@@ -9,13 +9,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: profile_report
-short_description: Say what the profiles of all hosts show
+short_description: Summarize the profiles of all hosts
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Puts what M(warren.load.profile) fetched from all hosts into one index, says what it shows in sentences, and draws
-    flame graphs beside the profiles.
+  - Indexes the profiles that M(warren.load.profile) fetched from all hosts, reports findings, and writes flame graphs
+    next to the profiles.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller
@@ -25,25 +25,26 @@ attributes:
     support: full
 options:
   results:
-    description: The C(results) of loops of M(warren.load.profile) over mappings with the C(host).
+    description: The C(results) of loops of M(warren.load.profile), whose items are dictionaries with the key C(host).
     type: list
     elements: dict
     default: []
   folder:
-    description: Where the profiles lie.
+    description: The folder with the profiles.
     type: path
     required: true
   services:
     description: >-
-      How many services were created and removed between baseline and end. With 0 these two are not compared, but what
-      was taken after each round of a load, or while it was held, is.
+      How many services were created and deleted between the baseline and the end. With 0 these two are not compared,
+      but profiles taken after each round or while the load was held still are.
     type: int
     default: 0
   held_from:
-    description: Since when a load was held, in Unix seconds. Heaps taken while it was are compared with each other.
+    description: >-
+      The Unix time at which holding the load began. Heap profiles from that period are compared with each other.
     type: float
   held_to:
-    description: Until when it was held.
+    description: The Unix time at which holding the load ended.
     type: float
   held_replaced:
     description: How many of its services were replaced meanwhile.
@@ -53,13 +54,13 @@ options:
     description: When the load began, in Unix seconds.
     type: float
   note:
-    description: A sentence on why there can be no profiles.
+    description: A message that explains why profiles are not available.
     type: str
     default: ""
   earlier:
     description:
-      - What the heaps and goroutines of now are compared with, where the process is the same - a folder of profiles,
-        or one of results, of whose runs and captures the latest is taken. Empty is nothing.
+      - A folder with earlier heap and goroutine profiles of the same processes, to compare with. For a results folder,
+        its latest run or capture is used. Empty disables the comparison.
     type: path
     default: ""
   show:
@@ -79,18 +80,18 @@ EXAMPLES = r"""
 RETURN = r"""
 profiles:
   description: >-
-    C(captures), the profiles as M(warren.load.profile) returns them, with C(host) and C(at), the seconds since the load
-    began; C(overhead) for each process; C(findings) with C(id), C(sentence) and C(because); C(growth), where heaps
-    grew, in KB for each service that came and went, and of a load that was held in KB/h; C(pages), the flame graphs;
-    C(unavailable), a sentence for each thing that is missing.
+    C(captures) has the rows of M(warren.load.profile), with C(host) and C(at), the seconds since the load began.
+    C(overhead) is the profiling cost for each process. C(findings) have C(id), C(sentence) and C(because). C(growth)
+    shows where heaps grew, in KB per created and deleted service, or in KB/h for a held load. C(pages) lists the flame
+    graphs. C(unavailable) has one message for each missing item.
   returned: always
   type: dict
   sample: {captures: [], overhead: [], findings: [], pages: [], unavailable: []}
 goroutine_stacks:
   description: >-
-    Where goroutines are more than before, at most 50 rows, each with C(process), C(function), what they were C(begun)
-    as, C(counts) of all moments, C(per_service) of those that came and went, and whether that C(grew) enough to be a
-    leak.
+    Up to 50 stacks whose number of goroutines rose. Each has C(process), C(function), the function that they started in
+    (C(begun)), C(counts) at all moments, the growth C(per_service) created and deleted, and whether it C(grew) enough
+    to be a leak.
   returned: always
   type: list
   elements: dict

@@ -9,14 +9,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: profile_view
-short_description: Show what a profile of a Go program says
+short_description: Print a Go profile
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Prints what C(go tool pprof) answers to C(-top), C(-top -cum), C(-list) and C(-peek), and the same by package and by
-    stack, with the same numbers. Go is not needed, nor the source; lines are named by their numbers.
-  - A heap profile is a sample. So each of its figures stands with its 95 % interval, and growth that is more than
-    chance is told. Of a profile less itself it is said that nothing changed.
+  - Prints the same numbers as C(go tool pprof) with C(-top), C(-top -cum), C(-list) and C(-peek), and can also group by
+    package or stack. It needs neither Go nor the source code, so lines are shown by number.
+  - A heap profile is a sample, so each figure has a 95 % interval and significant growth is marked. Subtracting a
+    profile from itself reports that nothing changed.
   - Runs on the controller, with Python's standard library alone.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -27,14 +27,14 @@ attributes:
     support: full
 options:
   file:
-    description: The profile, as M(warren.load.profile) fetched it or any Go program served it.
+    description: A profile from M(warren.load.profile) or from any Go program.
     type: path
     default: ""
   view:
     description:
-      - V(top) has the functions by what they took themselves, V(cum) by what they and all that they called took.
-      - V(packages) has the packages, V(stacks) the stacks, as for goroutines.
-      - V(list) has the lines of O(function), V(peek) its callers and what it calls.
+      - V(top) sorts functions by their own cost, and V(cum) by their cost including callees.
+      - V(packages) groups by package, and V(stacks) by stack, which suits goroutine profiles.
+      - V(list) shows the lines of O(function), and V(peek) its callers and callees.
     type: str
     choices: [top, cum, packages, list, peek, stacks]
     default: top
@@ -43,11 +43,11 @@ options:
     type: str
     default: ""
   base:
-    description: A profile of the same kind that is subtracted. Shares are of the difference, as with C(-base).
+    description: A profile of the same kind to subtract. Percentages refer to the difference, as with C(-base).
     type: path
     default: ""
   diff_base:
-    description: The same, with shares of this profile, as with C(-diff_base).
+    description: Like O(base), but percentages refer to the subtracted profile, as with C(-diff_base).
     type: path
     default: ""
   sample_type:
@@ -75,9 +75,9 @@ EXAMPLES = r"""
 RETURN = r"""
 rows:
   description: >-
-    All rows of the view, whole numbers in the sample type's unit. In those of a heap C(low) and C(high) are the
-    interval of C(flat) or C(value), C(cum_low) and C(cum_high) that of C(cum), and of what lives in two heaps
-    C(significant) says whether C(flat) grew by more than chance. View V(stacks) has C(labels).
+    All rows of the view, as integers in the unit of the sample type. For heaps, C(low) and C(high) bound C(flat) or
+    C(value), and C(cum_low) and C(cum_high) bound C(cum). When two live heaps are compared, C(significant) says whether
+    C(flat) grew by more than chance. View V(stacks) has C(labels).
   returned: success
   type: list
   elements: dict

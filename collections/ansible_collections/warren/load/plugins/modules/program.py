@@ -6,16 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: program
-short_description: A host has the Warren program, and what a node of it needs
+short_description: Install the Warren program on a host
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Puts the program for the host's architecture there unless the very same is there already, and asks it what it can
-    do.
+  - Copies the program for the host's architecture, unless an identical one is there, and detects its capabilities.
   - A program that was built for another architecture, or has another checksum, is refused before it runs.
-  - Can make the cluster's folder and look for a running node, too, since every module that starts takes its time on a
-    slow host.
+  - It can also create the cluster's folder and check for a running node, which saves module starts on slow hosts.
 extends_documentation_fragment:
   - warren.load.attributes
 options:
@@ -30,21 +28,21 @@ options:
     type: path
     required: true
   in_place:
-    description: Whether the host sees the controller's files, so that the program is used where it lies.
+    description: Whether the host shares the controller's files, so that the program is used without copying.
     type: bool
     default: false
   folder:
-    description: A folder that is made besides, as M(warren.load.state_folder) makes one.
+    description: A folder to create as well, as M(warren.load.state_folder) does.
     type: path
   pid_file:
-    description: The pid file of a node, of which RV(running) tells.
+    description: The pid file of the node that RV(running) reports on.
     type: path
   arrived:
     description: Used by the action plugin.
     type: path
 attributes:
   check_mode:
-    description: In check mode nothing is copied, and a program that is not there is not asked.
+    description: In check mode nothing is copied, and the capabilities of a missing program are not detected.
     support: full
   action:
     description: Has an action plugin that copies the program.
@@ -85,12 +83,12 @@ architecture:
   type: str
   sample: amd64
 dialect:
-  description: The names that its servers give to their RPCs. V(containers) comes with TLS.
+  description: The API dialect of the program. V(containers) implies TLS.
   returned: when it is there
   type: str
   sample: containers
 flags:
-  description: Those of C(--manager-only) and C(--external-containerd) that it knows.
+  description: Which of C(--manager-only) and C(--external-containerd) it supports.
   returned: when it is there
   type: list
   elements: str
@@ -101,12 +99,13 @@ running:
   type: bool
   sample: false
 version:
-  description: What it says of itself. Release programs say C(dev).
+  description: The version that it reports. Release builds report C(dev).
   returned: when it is there
   type: str
   sample: warren version v1.6.0
 writes:
-  description: Sockets elsewhere that its managers have to make. Where they may not, they end at once.
+  description: >-
+    Sockets outside the cluster's folder that its managers must create. They exit at once if they lack permission.
   returned: when it is there
   type: list
   elements: str

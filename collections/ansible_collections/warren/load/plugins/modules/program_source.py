@@ -9,19 +9,19 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: program_source
-short_description: Find a Warren program on the controller, or load it from where it is released
+short_description: Find or download a Warren program on the controller
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Tells which programs O(source) names, for which architecture each was built, and their checksums.
-  - What is loaded from a URL must have the checksum O(sha256), and is kept in O(dest) for the next time.
+  - Returns the programs that O(source) names, with their architectures and checksums.
+  - A download must match O(sha256), and is cached in O(dest).
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller
 attributes:
   check_mode:
-    description: A look at files. In check mode nothing is loaded from a URL.
+    description: In check mode it reads local files but downloads nothing.
     support: full
 options:
   source:
@@ -32,11 +32,11 @@ options:
     required: true
   sha256:
     description:
-      - Checksum of the file or of what lies at the URL, for which it is needed. With V({arch}) in O(source), a
-        dictionary of checksums by architecture; only those architectures are loaded.
+      - Checksum of the file or download. Required for a URL. If O(source) has V({arch}), give a dictionary of checksums
+        by architecture; only those architectures are downloaded.
     type: raw
   dest:
-    description: The folder on the controller that loaded programs are kept in.
+    description: The folder on the controller in which downloads are cached.
     type: path
     required: true
 """
@@ -52,7 +52,8 @@ EXAMPLES = r"""
 
 RETURN = r"""
 files:
-  description: By architecture (V(any) where the file does not tell), the program's C(path) and C(sha256).
+  description: >-
+    The C(path) and C(sha256) of each program, by architecture. The key is V(any) if the file has no known architecture.
   returned: success
   type: dict
   sample:

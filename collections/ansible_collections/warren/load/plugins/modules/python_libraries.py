@@ -6,13 +6,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: python_libraries
-short_description: A host has a Python with the libraries that sending load takes
+short_description: Install the Python libraries of the load generator on a host
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Finds a Python on the host that is new enough. Unless its libraries are there, the controller fetches the wheels
-    that fit it, once for all hosts of a kind, and copies them to the host in one archive.
+  - Finds a recent enough Python on the host. If it lacks the libraries, the controller downloads matching wheels, once
+    for each platform, and copies them to the host in one archive.
   - The host needs no compiler, no package index, no pip and no virtual environment.
   - Where the host is the controller and the playbook's own Python has the libraries, that one is used.
 extends_documentation_fragment:
@@ -75,7 +75,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 python:
-  description: What starts a Python with the libraries, as an interpreter for modules and programs.
+  description: A command that starts Python with the libraries. Use it as the interpreter for modules and programs.
   returned: when it is there
   type: str
   sample: /var/lib/warren-load/libraries/9f86d081884c7d65/python

@@ -9,17 +9,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: recovery
-short_description: See what a fault does to workers and containers, until all is well again
+short_description: Measure how workers and containers recover from a fault
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Looks at nodes and container records from before a fault until every replica runs again, or until that is not to be
-    hoped for, as no worker is ready any more.
-  - Containers on a worker that is gone do not count as running, whatever their records say.
-  - It ends once there are the files C(load-over) and C(fault-over) in O(beside), and not before Warren can know of a
-    worker that is gone. C(fault-over) is JSON, and says with C(lost) which workers stay away, and with C(silent)
-    whether nothing was heard of those that were hit. When each was hit tells the time of a file C(hit-NAME) there.
-  - To run beside another phase it needs a O(work_dir) of its own.
+  - Polls nodes and container records from before a fault until every replica runs again, or until recovery is
+    impossible because no worker is ready.
+  - Containers on a lost worker do not count as running, whatever their records say.
+  - It ends only after the files C(load-over) and C(fault-over) exist in O(beside), and Warren has had time to detect a
+    lost worker. C(fault-over) is JSON, in which C(lost) lists the workers that will not return and C(silent) says
+    whether the targets stopped reporting. The timestamp of a file C(hit-NAME) there is when that node was hit.
+  - To run concurrently with another phase, it needs its own O(work_dir).
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -27,7 +27,7 @@ extends_documentation_fragment:
   - warren.load.run
 attributes:
   check_mode:
-    description: Changes nothing, also without check mode.
+    description: Changes nothing, with or without check mode.
     support: full
 options:
   beside:
@@ -35,11 +35,11 @@ options:
     type: path
     required: true
   interval:
-    description: Seconds between two looks, at least.
+    description: Minimum seconds between checks.
     type: float
     default: 1.0
   clock_factor:
-    description: By what Warren's timers are divided, as the simulator does it.
+    description: Speed-up factor of the simulator's timers.
     type: float
     default: 1.0
 """
@@ -59,12 +59,12 @@ EXAMPLES = r"""
 RETURN = r"""
 measurements:
   description: >-
-    What was seen. Times are Unix times of the generator, each known within C(resolution) seconds. C(running) of
-    C(expected) containers run, C(settled) if all do, else C(why) it ended. C(touched) services had a container on a
-    worker that went down, and all of theirs ran again at C(restored_at). C(replaced) counts the records beyond those
-    that the services asked for, the last one seen at C(last_replaced), C(placed_on_lost) the records that the
-    scheduler gave to a worker that was gone, as far as a look since then had not seen them yet. C(changes) are those of
-    the nodes' status.
+    The measurements. Times are Unix times of the generator, accurate to C(resolution) seconds. C(running) of
+    C(expected) containers run. C(settled) is true if all do, and otherwise C(why) says why the phase ended. C(touched)
+    counts services with a container on a worker that went down, and C(restored_at) is when all their containers ran
+    again. C(replaced) counts records beyond the requested replicas, the last of which was seen at C(last_replaced).
+    C(placed_on_lost) counts records that the scheduler placed on a lost worker, if a poll after the fault had not yet
+    seen them. C(changes) lists the status changes of nodes.
   returned: always
   type: dict
   sample:
@@ -90,23 +90,23 @@ measurements:
     ready_end: 1
     changes: [{time: 1763900095.1, node: worker-1, status: down}]
 audit:
-  description: Nothing here, as for every phase but M(warren.load.latency).
+  description: Empty. This phase does not audit the generator; see M(warren.load.latency).
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: Why the phase ended before it was done, as a clause of a sentence.
+  description: Why the phase ended early.
   returned: always
   type: str
   sample: the deadline of 300 s has passed
 problems:
-  description: Sentences about what went wrong beside the phase, such as looks that were not answered.
+  description: Messages about non-fatal problems, such as unanswered polls.
   returned: always
   type: list
   elements: str
   sample: []
 retries:
-  description: How many calls failed and were repeated, by what they said.
+  description: Number of retried calls, by error message.
   returned: always
   type: dict
   sample: {}

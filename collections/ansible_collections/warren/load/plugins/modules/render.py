@@ -9,34 +9,35 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: render
-short_description: Regenerate the reports of a load test, or make those of one that was killed
+short_description: Regenerate the reports of a finished or killed run
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Reads C(results.json) of a run, writes C(report.txt) and C(report.md) beside it, and prints the banner.
-  - The verdict is that of the results; nothing is measured or judged again.
-  - A run that was killed before it had results gets them now, marked as incomplete, from its journal and its samples,
-    which are fetched from the task's host. Its verdict is V(error).
-  - Writes C(junit.xml) only where there is none. That of the run knows more, such as hosts that were away.
-  - Runs on the controller, with Python's standard library alone, and needs no cluster.
-    Delegate it to the generator, where the run can have been killed.
+  - The verdict comes from the stored results. Nothing is measured or judged again.
+  - For a run that was killed before it had results, they are built from its journal and samples, which are fetched from
+    the task's host. They are marked as incomplete, with the verdict V(error).
+  - Writes C(junit.xml) only if there is none, because the run's own has more information, such as unreachable hosts.
+  - Runs on the controller, needs only Python's standard library, and needs no cluster. If the run may have been killed,
+    delegate the task to the generator.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller
 attributes:
   check_mode:
-    description: Can run in check mode. Then it prints and writes nothing.
+    description: In check mode it prints its output but writes no files.
     support: full
 options:
   run:
     description:
-      - The run, by its id, as V(latest) or V(previous) (the one before the latest), or as a path of its folder or its
+      - The run. Give its id, V(latest), V(previous) (the run before the latest), or the path of its folder or
         C(results.json).
     type: str
     default: latest
   results_dir:
-    description: The folder of all results. By default C(results) beside the playbooks of the checkout, else in the
-      current directory.
+    description: >-
+      The folder of all results. By default C(results) next to the playbooks in a checkout, otherwise in the current
+      directory.
     type: path
 """
 

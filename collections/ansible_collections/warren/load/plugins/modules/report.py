@@ -9,25 +9,25 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: report
-short_description: Write the results of a load test and print its banner
+short_description: Write the results of a load test and print a summary
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Writes C(results.json) (schema in C(docs/results.schema.json)), C(report.txt) and C(report.md) (a comment for a
-    pull request) to a folder of the run's own, fetches the raw samples and the journal from the generator, points the
-    link C(latest) at the folder, and then prints the banner. Where the callback P(warren.load.junit#callback) is not
-    enabled, it writes C(junit.xml), too.
-  - Values of variables that are named like a secret (C(ansible_password), for example) are taken out of all of them,
-    and so is what looks like a join token, a private key or a password.
-  - Results of more than 1 MB are cut; C(results.json) and a finding say what.
-  - Runs on the controller, with Python's standard library alone. Of the generator it only copies files.
-  - A run that failed its objectives is not a failed task, see RV(green).
+  - Writes C(results.json) (schema in C(docs/results.schema.json)), C(report.txt) and C(report.md) (for a pull request
+    comment) to the run's results folder. It fetches the samples and the journal from the generator, points the link
+    C(latest) at the folder, and prints a summary. It also writes C(junit.xml), unless the callback
+    P(warren.load.junit#callback) is enabled.
+  - Secrets are masked in all files. That covers variables with secret-like names, such as C(ansible_password), and
+    anything that looks like a join token, a private key or a password.
+  - Results larger than 1 MB are truncated. C(results.json) and a finding say what was cut.
+  - Runs on the controller and needs only Python's standard library. It uses the generator only to copy files.
+  - A failed objective does not fail the task; check RV(green).
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller
 attributes:
   check_mode:
-    description: Can run in check mode. Then it prints and writes nothing.
+    description: In check mode it prints its output but writes no files.
     support: full
 options:
   run:
@@ -38,15 +38,15 @@ options:
     type: dict
     required: true
   results_dir:
-    description: The folder of all results. Those of this run go to a folder in it that is named like the run.
+    description: The folder of all results. This run's results go to a subfolder named after its id.
     type: path
     required: true
   measurements:
-    description: What the phases returned, one key a phase.
+    description: The measurements of the run, with one key for each phase.
     type: dict
     default: {}
   audit:
-    description: What the generator says about itself.
+    description: The generator's audit of itself.
     type: dict
     default: {}
   judgement:
@@ -55,13 +55,13 @@ options:
     default: {}
   environment:
     description:
-      - Which program was tested, on what.
-      - V(program) is its V(name), V(sha256), V(version) and whether it is the V(simulator), V(hosts) a list of what
-        each host is, as M(warren.load.host_info) says.
+      - The tested program and its hosts.
+      - V(program) has V(name), V(sha256), V(version) and whether it is the V(simulator). V(hosts) lists the hosts as
+        M(warren.load.host_info) returns them.
     type: dict
     default: {}
   marks:
-    description: What the run was not made of, as for M(warren.load.judge).
+    description: Caveats of the run, as in M(warren.load.judge).
     type: list
     elements: str
     choices: [simulator, hollow, shared-host]
@@ -87,19 +87,37 @@ options:
     type: dict
     default: {}
   work_dir:
-    description: The run's folder on the generator. Samples and journal are fetched from there. Without it nothing is.
+    description: >-
+      The run's folder on the generator, from which samples and the journal are fetched. If it is omitted, nothing is
+      fetched.
     type: str
 """
 
 EXAMPLES = r"""
-- name: Write the results and print the banner
+- name: Judge a measurement against an objective
+  warren.load.judge:
+    measurements:
+      create: {failed: 0}
+    objectives:
+      - id: failed-creations
+        sentence: Every service is created.
+        source: our service level
+        statistic: count
+        path: create.failed
+        unit: creations
+        direction: equal
+        limits: {target: 0}
+    scale: small
+    marks: [simulator, hollow]
+  register: judgement
+
+- name: Write the results and print a summary
   warren.load.report:
     run: {id: 20261123-120102-4f1a, scale: small, services: 50, replicas: 3}
-    measurements: "{{ measurements }}"
-    audit: "{{ audit }}"
+    measurements:
+      create: {failed: 0}
     judgement: "{{ judgement }}"
     results_dir: results
-    work_dir: "{{ work_dir }}"
     marks: [simulator, hollow]
 """
 
@@ -110,7 +128,7 @@ results_path:
   type: str
   sample: /home/me/warren/results/20261123-120102-4f1a
 verdict:
-  description: The overall verdict. V(error) where no objective was missed, but a phase failed.
+  description: The overall verdict. It is V(error) if a phase failed and no objective was missed.
   returned: always
   type: str
   sample: pass
@@ -125,7 +143,7 @@ summary:
   type: str
   sample: "fail: Manager memory is 612 MB (limit < 512 MB)"
 findings:
-  description: What the run has evidence for, most serious first.
+  description: The findings of the run, most serious first.
   returned: always
   type: list
   elements: str

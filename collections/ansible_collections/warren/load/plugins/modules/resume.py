@@ -13,11 +13,11 @@ short_description: Resume a killed load test
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Returns what the phases of the run measured before it was killed, so that it can go on with the next one. Run this
-    on the generator.
-  - Fails where this or another run holds the cluster, or where the run cannot go on because it was killed before all
-    its containers ran, or after it had begun to remove them.
-  - Stops what is left of the run's own engine. Whether its services are still there is for the caller to see.
+  - Returns the results of the phases that finished before the run was killed, so that it can continue with the next
+    one. Run this on the generator.
+  - Fails if this or another run still holds the cluster, or if the run was killed before all its containers ran or
+    after its cleanup began.
+  - Stops any load engine that the run left behind. It does not check that the run's services still exist.
 extends_documentation_fragment:
   - warren.load.attributes
 attributes:
@@ -38,7 +38,7 @@ options:
     type: path
     required: true
   scenario:
-    description: What the run is to be now.
+    description: The scenario of the resumed run.
     type: str
     default: load
   steps:
@@ -46,11 +46,11 @@ options:
     type: list
     elements: dict
   services:
-    description: How many services it is to have.
+    description: Number of services of the resumed run.
     type: int
     required: true
   replicas:
-    description: How many containers each of them is to have.
+    description: Number of containers for each service.
     type: int
     required: true
   image:

@@ -6,13 +6,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: run_lock
-short_description: One load test at a time on a cluster
+short_description: Acquire or release the lock on a cluster
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Takes or gives up a lock on a cluster. The lock is a file on the task's host that names its owner and expires.
-  - A lock whose owner has ended, or whose time is over, is taken over, and the result says so.
+  - Allows only one load test at a time on a cluster. The lock is a file on the task's host that names its owner and
+    expires.
+  - Takes over a lock that has expired or whose owner has exited, and reports that.
 extends_documentation_fragment:
   - warren.load.attributes
 options:
@@ -21,25 +22,24 @@ options:
     type: path
     required: true
   cluster:
-    description: The cluster's name in messages. Needed for V(present).
+    description: The cluster's name in messages. Required for V(present).
     type: str
   run_id:
     description:
-      - The run that takes the lock, or gives it up. Needed for V(present).
-      - With V(absent), no run removes the lock of any run that has ended, and fails when the lock is in use.
+      - The run that acquires or releases the lock. Required for V(present).
+      - If it is omitted with V(absent), the lock of any ended run is removed, and the task fails if the lock is in use.
     type: str
   runs_dir:
     description:
       - The folder of the runs' work folders.
-      - Engines there that nobody waits for any more are made to stop when a stale lock is taken over, and with
-        V(absent) and no O(run_id).
+      - Abandoned load engines there are stopped when a stale lock is taken over, and with V(absent) and no O(run_id).
     type: path
   expiry:
-    description: Seconds after which the lock binds nobody.
+    description: Seconds after which the lock expires.
     type: float
     default: 3600
   silence:
-    description: Seconds for which an owner on another host may give no sign of life, as while images are pulled.
+    description: Seconds that an owner on another host may stay silent, for example while images are pulled.
     type: float
     default: 600
   force:
@@ -53,13 +53,13 @@ options:
     description: A run whose owner has ended. The action plugin sets it.
     type: str
   state:
-    description: Whether the lock is to be held.
+    description: Whether to acquire or release the lock.
     type: str
     choices: [present, absent]
     default: present
 attributes:
   check_mode:
-    description: Tells whether it would take or give up the lock, and does neither.
+    description: Reports whether it would acquire or release the lock, and does neither.
     support: full
   action:
     description: Has an action plugin that looks for the owner on the controller, and fails for an unreachable host.
@@ -77,7 +77,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 note:
-  description: Whose lock was taken over or removed, and why that was right. Empty if there was none.
+  description: Whose lock was taken over or removed, and why. Empty if there was none.
   returned: always
   type: str
   sample: "The lock of run 20261123-110000-aaaa was taken over: its owner root@host:4711 has ended."
@@ -87,7 +87,7 @@ owner:
   type: str
   sample: root@host:4711
 holder:
-  description: The lock that is in the way, with C(run_id) and C(owner).
+  description: The conflicting lock, with C(run_id) and C(owner).
   returned: when another run holds the lock
   type: dict
   sample: {run_id: 20261123-110000-aaaa, owner: "root@host:4711"}

@@ -6,23 +6,23 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: sampler
-short_description: Watch what the processes of a host use while a load test runs
+short_description: Sample the resource usage of processes during a load test
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - With O(state=started), leaves a small program running that samples memory, CPU, open files and threads of
-    processes, and what their own pages tell, until it is stopped or O(seconds) are over. It needs nobody to be alive
-    for that, uses less than 1 % of a core, and replaces the sampler of an earlier run.
-  - With O(state=stopped) and O(run_id), ends it and returns what it saw, in a size that does not grow with time. The
-    series themselves stay in O(dir), packed, and are fetched to O(fetch_to) on the controller.
-  - A process is found by its pid file, or by its command line. One that ended, or was started again, is noticed.
-  - Linux has all of it in C(/proc). Elsewhere C(ps) is asked, every 10 s, and open files and threads are not known.
+  - O(state=started) starts a background sampler, which records the memory, CPU, open files, threads and metrics of
+    processes until it is stopped or O(seconds) have passed. It runs independently of Ansible, uses less than 1 % of a
+    core, and replaces the sampler of an earlier run.
+  - O(state=stopped) with O(run_id) stops it and returns a summary whose size does not depend on the duration. The
+    compressed time series stay in O(dir), and are fetched to O(fetch_to) on the controller.
+  - A process is found by its pid file or its command line. Exits and restarts are detected.
+  - On Linux it reads C(/proc). Elsewhere it runs C(ps) every 10 s, and open files and threads are unknown.
 extends_documentation_fragment:
   - warren.load.attributes
 options:
   state:
-    description: Whether the sampler is to run.
+    description: Whether to start or stop the sampler.
     type: str
     choices: [started, stopped]
     default: started
@@ -32,20 +32,21 @@ options:
     required: true
   run_id:
     description:
-      - The run that the sampler works for. Needed for V(started).
-      - With V(stopped), says whose samples to return. Without it the sampler of any run ends, and nothing is returned.
+      - The run that the sampler works for. Required for V(started).
+      - With V(stopped), the run whose samples to return. If it is omitted, any sampler is stopped and nothing is
+        returned.
     type: str
   processes:
-    description: The processes to watch. Needed for V(started).
+    description: The processes to watch. Required for V(started).
     type: list
     elements: dict
     suboptions:
       name:
-        description: What results call the process.
+        description: The name of the process in the results.
         type: str
         required: true
       kind:
-        description: Where results list it.
+        description: The group under which the results list the process.
         type: str
         choices: [manager, worker, other]
         default: manager
@@ -53,27 +54,29 @@ options:
         description: The pid file that M(warren.load.process) keeps, or the C(status.json) of an engine.
         type: path
       match:
-        description: Regular expression on the command line. It must fit one process alone.
+        description: A regular expression that matches the command line of exactly one process.
         type: str
       listens:
-        description: Where the process listens, as C(host:port), which decides where several fit the regular expression.
+        description: >-
+          The listening address of the process, as C(host:port). It decides if several processes match the regular
+          expression.
         type: str
       metrics_url:
         description:
-          - The manager's own page, C(http://127.0.0.1:9090/metrics) with Warren.
-          - It tells goroutines and Warren's metrics. It is the only source where the process cannot be found.
+          - The manager's metrics endpoint. Warren's is C(http://127.0.0.1:9090/metrics).
+          - It provides the goroutine count and Warren's metrics, and is the only source if the process cannot be found.
         type: str
       pprof_url:
         description: >-
-          A page whose first line tells the number of goroutines, such as
-          C(http://127.0.0.1:6060/debug/pprof/goroutine?debug=1) of a worker with C(--enable-pprof).
+          A URL whose first line has the goroutine count, such as C(http://127.0.0.1:6060/debug/pprof/goroutine?debug=1)
+          on a worker with C(--enable-pprof).
         type: str
       log_file:
         description:
           - Where the process logs. Without it, the file that its standard output goes to.
         type: path
       transient:
-        description: It comes and goes with the phases of a run. That it ends says nothing.
+        description: Whether the process starts and exits with the phases of a run, so that its exit is not a crash.
         type: bool
         default: false
   interval:
@@ -81,7 +84,7 @@ options:
     type: float
     default: 1.0
   scrape:
-    description: Seconds between two looks at the processes' pages.
+    description: Seconds between scrapes of the processes' HTTP endpoints.
     type: float
     default: 5.0
   seconds:
@@ -90,29 +93,29 @@ options:
     default: 3600
   images:
     description:
-      - The images that Warren's containers run. With them, the containers' beginnings and ends are watched in
-        containerd, too, which takes a C(ctr) that waits for events. Containers of others are not looked at.
+      - The images of Warren's containers. If it is set, a C(ctr) process also follows their start and exit events in
+        containerd. Other containers are ignored.
     type: list
     elements: str
     default: []
   steady_from:
-    description: Since when the load was steady, in Unix seconds. Growth of memory is judged from then on.
+    description: The Unix time at which the load became steady. Memory growth is judged from then on.
     type: float
   steady_to:
     description: Until when the load was steady.
     type: float
   shortest:
     description:
-      - Of how many seconds of steady load, at least, a trend of memory is told. Go collects its garbage every 2
-        minutes at the latest, and less than two and a half of its cycles look like growth.
-      - Trends of open files and goroutines are told from 90 s on, or earlier if this is less.
+      - Minimum seconds of steady load for a memory trend. Go collects garbage at least every 2 minutes, and fewer than
+        two and a half cycles look like growth.
+      - Trends of open files and goroutines need 90 s, or this value if it is lower.
     type: float
     default: 300.0
   fetch_to:
     description: The folder on the controller that the packed series are fetched to. Without it none are.
     type: path
   label:
-    description: What the names of fetched files end with, such as the host's name.
+    description: A suffix for the names of fetched files, such as the host's name.
     type: str
     default: host
 attributes:
@@ -146,7 +149,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 pid:
-  description: The sampler's process number.
+  description: The pid of the sampler.
   returned: when it was started
   type: int
   sample: 4711
@@ -162,17 +165,17 @@ ended:
   sample: 20261123-110000-aaaa
 rows:
   description: >-
-    A row for each process that was seen, with C(name), C(kind), C(host), C(pid), C(source), C(rss) and C(rss_peak) in
-    MB (1 MB = 1 MiB, as in the guide), C(rss_peak_at) (Unix time), C(cpu) in s while it was watched, C(cpu_share) and
-    C(cpu_share_peak) in % of a core, C(open_files), C(threads) and C(goroutines) at the end, each with C(_peak),
-    C(restarts), C(ended) (whether it is gone), C(log) (lines since the start, with the first of each: C(error),
-    C(warning), and C(refused), what a follower tried to write), C(growth) of memory while the load was steady,
-    C(open_files_growth) and C(goroutines_growth) a minute (null where that was too short), C(metrics) of managers
-    (C(start), C(end), C(max) by name), C(disturbed) of managers (for how many ms of each second they
-    waited for a CPU that other programs used; null where that is not known), C(stolen) of managers (the same for
-    steal time of the hypervisor), and C(containers) of workers (C(count),
-    C(count_peak), and in MB C(memory_peak) of their processes and C(shims_peak) of containerd's shims, shared pages
-    counted once; null where none ran).
+    One row for each process, with C(name), C(kind), C(host), C(pid) and C(source). C(rss) and C(rss_peak) are in MB (1
+    MB = 1 MiB), and C(rss_peak_at) is a Unix time. C(cpu) is the CPU seconds used while it was watched, and
+    C(cpu_share) and C(cpu_share_peak) are in % of a core. C(open_files), C(threads) and C(goroutines) are final values,
+    each also with C(_peak). C(restarts) counts restarts, and C(ended) says whether it is gone. C(log) counts log lines
+    since the start and has the first of each kind, which are C(error), C(warning) and C(refused) (writes that a
+    follower attempted). C(growth), C(open_files_growth) and C(goroutines_growth) are the growth per minute of memory,
+    files and goroutines under steady load, or null if that was too short. Managers have C(metrics) (C(start), C(end)
+    and C(max) by name), C(disturbed) (ms per second spent waiting for a CPU that other programs used, or null if
+    unknown) and C(stolen) (the same for hypervisor steal time). Workers have C(containers), or null if none ran, with
+    C(count), C(count_peak), and the peak MB of their processes (C(memory_peak)) and of containerd's shims
+    (C(shims_peak)), with shared pages counted once.
   returned: with O(state=stopped) and O(run_id)
   type: list
   elements: dict
@@ -205,14 +208,14 @@ containerd:
     lives: [[4f1a, 1795430462.1, null, null, false]]
 sampler:
   description: >-
-    What the sampler itself cost, with C(samples), C(interval), C(cpu_share), C(rss), C(scrapes), C(scrape_time) and
-    C(scrapes_failed), when it C(began) and C(ended) to look (Unix times), and how many times slower than an ordinary
-    host this one is (C(slowness)).
+    The sampler's own cost, with C(samples), C(interval), C(cpu_share), C(rss), C(scrapes), C(scrape_time) and
+    C(scrapes_failed). C(began) and C(ended) are Unix times. C(slowness) is how many times slower this host is than an
+    ordinary one.
   returned: with O(state=stopped) and O(run_id)
   type: dict
   sample: {host: node-1, samples: 42, cpu_share: {value: 0.3, unit: "%", low: null, high: null, n: 42}}
 unavailable:
-  description: A sentence for each thing that cannot be told.
+  description: One message for each value that is not available.
   returned: with O(state=stopped) and O(run_id)
   type: list
   elements: str

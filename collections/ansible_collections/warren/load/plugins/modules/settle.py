@@ -9,12 +9,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: settle
-short_description: Delete the services of a run as a user does, wait, and count what is left of them
+short_description: Delete the services of a run and count what remains
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Deletes every service of a run with Warren's own call, and nothing else. Then it waits, and counts the services and
-    the container records that are left.
+  - Deletes every service of a run with Warren's own call, as a user would, and purges nothing. Then it waits, and
+    counts the remaining services and container records.
   - M(warren.load.cleanup) removes what is left.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -27,11 +27,11 @@ options:
     type: float
     required: true
   interval:
-    description: Seconds between two looks at what is left.
+    description: Seconds between checks of what is left.
     type: float
     default: 5.0
   outstanding:
-    description: How many deletes are outstanding at a time.
+    description: Maximum number of concurrent deletes.
     type: int
     default: 16
 """
@@ -50,9 +50,9 @@ EXAMPLES = r"""
 RETURN = r"""
 measurements:
   description: >-
-    What was left. C(records_left) counts container records of the run, those of earlier rounds included, C(orphans)
-    those whose service is gone, C(running) those that run, and should by what their record says, C(states) all by
-    their state.
+    What remains. C(records_left) counts the run's container records, including those of earlier rounds. C(orphans)
+    counts those whose service is gone, C(running) those whose actual and desired state is running, and C(states) all of
+    them by state.
   returned: always
   type: dict
   sample:
@@ -65,23 +65,23 @@ measurements:
     states: {running: 150}
     duration: 300.4
 audit:
-  description: Nothing here, as for every phase but M(warren.load.latency).
+  description: Empty. This phase does not audit the generator; see M(warren.load.latency).
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: Why the phase ended before it was done, or what could not be written, as a clause of a sentence.
+  description: Why the phase ended early, or what it could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed
 problems:
-  description: Sentences about what went wrong beside the phase.
+  description: Messages about non-fatal problems.
   returned: always
   type: list
   elements: str
   sample: []
 retries:
-  description: How many calls failed and were repeated, by what they said.
+  description: Number of retried calls, by error message.
   returned: always
   type: dict
   sample: {}

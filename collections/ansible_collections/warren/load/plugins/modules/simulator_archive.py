@@ -6,12 +6,12 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: simulator_archive
-short_description: Put the simulator of Warren on a host, as one file
+short_description: Install the Warren simulator on a host
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Packs the simulator's managers and hollow workers, and what they need of this collection, into one file
-    that a Python runs (C(python warren-simulator.pyz --help)).
+  - Packs the simulated managers, the hollow workers and their dependencies from this collection into one Python archive
+    (C(python warren-simulator.pyz --help)).
   - The same sources always give the same bytes, so a second run changes nothing.
   - The Python that runs it needs grpcio, protobuf and cryptography; the role P(warren.load.generator#role)
     provides one.
@@ -26,7 +26,7 @@ attributes:
     support: full
 options:
   dest:
-    description: Where the file goes. A missing folder is made as M(warren.load.state_folder) makes one.
+    description: The destination of the file. A missing folder is created as M(warren.load.state_folder) does.
     type: path
     required: true
   own_folder:

@@ -6,15 +6,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: state_folder
-short_description: A folder for programs and records that no other user can touch
+short_description: Create or remove a private state folder
 version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Makes a folder for the eyes of the task's user only, and marks it as made by this collection.
-  - Refuses a folder that another user owns or can write to, and one that is reached over such a folder or over another
-    user's link.
-  - Removes only a folder that was made by this collection.
+  - Creates a folder that only the task's user can access, and marks it as created by this collection.
+  - Refuses a folder that another user owns or can write to, and one whose path leads through such a folder or through
+    another user's link.
+  - Removes only a folder that was created by this collection.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.reaching
@@ -24,7 +24,7 @@ options:
     type: path
     required: true
   state:
-    description: Whether the folder is to be there.
+    description: Whether the folder should exist.
     type: str
     choices: [present, absent]
     default: present

@@ -13,15 +13,15 @@ short_description: Measure the throughput of the Warren API
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - The API Throughput Test of Warren's load testing guide. First two closed loops, O(calls) calls with O(concurrency)
-    outstanding on one connection (the guide's C(ab -n 1000 -c 10)), and O(clients) connections with O(calls_each) calls
-    one after another on each (its shell loop). Then one or two loops with more and more calls outstanding, as long as
-    that reaches more. Each of these lasts for a tick of Warren's scheduler (5 s), as a server can reach more in a
-    moment than it can hold. The highest rate that they held is the highest rate, and it is told whose limit it was.
-  - Then calls at planned moments, at half of the highest rate and for O(seconds), on one connection.
-  - A closed loop asks less while the server stalls, so that its times hide the stall (coordinated omission). They are
-    reported, and objectives judge the response times of the planned calls.
-  - Calls that fail are counted by their text and are in no rate and no percentile.
+  - Runs the API Throughput Test of Warren's load testing guide. It starts with two closed loops. One makes O(calls)
+    calls on one connection, O(concurrency) at a time (the guide's C(ab -n 1000 -c 10)). The other makes O(calls_each)
+    sequential calls on each of O(clients) connections (the guide's shell loop). One or two more loops then raise the
+    concurrency while the rate keeps rising. Each lasts one tick of Warren's scheduler (5 s), because a server can
+    exceed its sustained rate briefly. The result is the highest sustained rate and what limited it.
+  - Finally it sends calls on schedule at half that rate, for O(seconds) on one connection.
+  - A closed loop sends less while the server stalls, so its times hide the stall (coordinated omission). They are
+    reported, but objectives judge the response times of the scheduled calls.
+  - Failed calls are counted by error message, and excluded from rates and percentiles.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -30,11 +30,11 @@ extends_documentation_fragment:
   - warren.load.calls
 options:
   calls:
-    description: How many calls are made with O(concurrency) outstanding.
+    description: Number of calls in the first closed loop.
     type: int
     default: 1000
   concurrency:
-    description: How many of them are outstanding at a time.
+    description: Number of concurrent calls in the first closed loop.
     type: int
     default: 10
   clients:
@@ -69,11 +69,11 @@ EXAMPLES = r"""
 RETURN = r"""
 measurements:
   description: >-
-    What was measured. C(highest_rate) is the highest rate that one of C(wider) held, in answered calls a second.
-    C(limit.of) says whose limit that is - that of the C(generator), of the C(server), of the C(streams) that the server
-    takes on a connection, or of the C(callers), where more of them may reach more. C(generator_cpu) is what the
-    generator used of a CPU, of which it has no more than one, and C(generator_waited) in which share of the time it
-    waited for one. C(planned) is what M(warren.load.latency) returns, or null where no call was answered.
+    The measurements. C(highest_rate) is the highest rate that a loop in C(wider) sustained, in answered calls per
+    second. C(limit.of) names the bottleneck, which is the C(generator), the C(server), the C(streams) that the server
+    allows on a connection, or the C(callers) if more of them might reach more. C(generator_cpu) is the generator's use
+    of its single CPU, and C(generator_waited) the share of time that it waited for one. C(planned) is the result of
+    M(warren.load.latency) for the scheduled calls, or null if no call was answered.
   returned: always
   type: dict
   sample:
@@ -116,12 +116,12 @@ measurements:
       response_time: {p99: {value: 2.3, unit: ms, low: 1.9, high: 3.0, n: 1000}}
     duration: 60.5
 audit:
-  description: Whether the generator was fit to measure, with what explains it if it was not.
+  description: Whether the generator was fit to measure, and the likely causes if it was not.
   returned: always
   type: dict
   sample: {generator: {valid: true, reasons: [], send_lag_p99_ms: 0.4, run_delay_ms_per_s: 3.1}}
 stopped:
-  description: Why the phase ended before it was done, as a clause of a sentence.
+  description: Why the phase ended early.
   returned: always
   type: str
   sample: the deadline of 300 s has passed
@@ -132,7 +132,7 @@ problems:
   elements: str
   sample: []
 retries:
-  description: How many calls failed and were repeated, by what they said.
+  description: Number of retried calls, by error message.
   returned: always
   type: dict
   sample: {}

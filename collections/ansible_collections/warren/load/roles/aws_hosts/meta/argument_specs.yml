@@ -1,18 +1,20 @@
 ---
 argument_specs:
   main:
-    short_description: The hosts are there
+    short_description: Create the cloud hosts
     description:
-      - Shows which hosts are missing and what they cost, asks, and makes them with their network and rules.
-      - How many, of which type, where and until when is up to the settings, see role P(warren.load.cluster#role), and to the inventory's file.
+      - Shows the missing hosts and their cost, asks for confirmation, and creates them with their network and firewall
+        rules.
+      - The settings (see role P(warren.load.cluster#role)) and the inventory file determine their number, type,
+        location and expiry.
     options: {}
   list:
     short_description: Show all hosts
     description:
-      - Shows the hosts of all names on AWS, and marks those that have expired.
+      - Lists the hosts of all clusters on AWS, and marks expired ones.
     options: {}
   down:
-    short_description: The hosts are gone
+    short_description: Remove the cloud hosts
     description:
-      - Asks, and removes the hosts of this inventory's name and everything that was made with them.
+      - Asks for confirmation, then removes this inventory's hosts and everything that was created with them.
     options: {}

@@ -509,19 +509,20 @@ argument_specs:
   status:
     short_description: Print tables of managers, leader, nodes and containers
     description:
-      - Prints tables of managers (leader, memory, version) and nodes (role, status, age of the heartbeat, memory, containers by state). What
-        entry point C(look) saw on the hosts is in them.
+      - Prints tables of managers (leader, memory, version) and nodes (role, status, heartbeat age, memory, containers
+        by state). They include the results of entry point C(look).
     options: {}
   look:
-    short_description: See what runs on this host of the cluster, and what it says
+    short_description: Inspect a host of the cluster
     description:
-      - Looks at the processes, logs, ports and disk of this host, for the entry points C(status) and C(diagnose).
-      - With C(cluster_evidence_dir) it brings logs, metrics, goroutines and disk state along, secrets masked.
+      - Inspects the processes, logs, ports and disk of this host, for the entry points C(status) and C(diagnose).
+      - With C(cluster_evidence_dir) it also fetches logs, metrics, goroutines and disk state, with secrets masked.
     options: {}
   diagnose:
-    short_description: Say what is wrong with the cluster, how that is known, and what to do
+    short_description: Diagnose the problems of the cluster
     description:
-      - Runs the checks of module M(warren.load.diagnose) on what entry point C(look) saw, and fails if something is wrong.
+      - Runs the checks of module M(warren.load.diagnose) on the results of entry point C(look), and fails if it finds a
+        problem.
     options: {}
   claims:
     short_description: Look for runs in progress
@@ -535,14 +536,14 @@ argument_specs:
       - Fails if another run holds the lock, unless C(refuse) is false.
     options: {}
   unused:
-    short_description: Ask before a cluster is stopped that somebody tests
+    short_description: Confirm stopping a cluster that is under test
     description:
-      - Ask before a cluster is stopped that somebody tests. Where there is no terminal to ask on, the answer is no.
+      - Asks before stopping a cluster on which a load test is running. Without a terminal the answer is no.
     options: {}
   answered:
-    short_description: Name the hosts that stayed silent
+    short_description: Report new hosts that are unreachable
     description:
-      - Names the hosts that did not answer by SSH after they were made, and fails if the rest is no cluster.
+      - Names the new hosts that do not answer by SSH, and fails if the others cannot form a cluster.
     options: {}
   wiped:
     short_description: Remove the sandbox's directory
@@ -550,24 +551,24 @@ argument_specs:
       - Remove the sandbox's directory.
     options: {}
   stopped:
-    short_description: Say where something may still run
+    short_description: Report nodes that may still be running
     description:
       - After processes were stopped, fails if some could not be, or if a host could not be reached.
     options: {}
   foreign:
-    short_description: Name a cluster that is left alone
+    short_description: Report a cluster that somebody else started
     description:
-      - After a cluster was taken down, names what still answers there, since somebody else started it.
+      - After a cluster was stopped, names the nodes that still answer because somebody else started them.
     options: {}
   provider:
-    short_description: Check the settings of hosts that are to be made
+    short_description: Check the settings for creating hosts
     description:
-      - Fails with one sentence if a setting makes no sense, or if the inventory has no O(main:warren_load_provider).
+      - Fails if a setting is invalid, or if the inventory has no O(main:warren_load_provider).
     options: {}
   confirmed:
-    short_description: Ask before something goes
+    short_description: Confirm a removal
     description:
-      - Ask before something goes. Where there is no terminal to ask on, the answer is no.
+      - Asks before something is removed. Without a terminal the answer is no.
     options:
       cluster_question:
         description: What would happen, as a sentence, and the question, such as C(Remove them).
@@ -583,6 +584,6 @@ argument_specs:
             type: str
             required: true
           kept:
-            description: What a no means, such as C(Nothing was removed).
+            description: The message if the answer is no, such as C(Nothing was removed).
             type: str
             required: true

@@ -1,10 +1,10 @@
 ---
 argument_specs:
   main:
-    short_description: A worker's host has containerd, and images
+    short_description: Set up containerd and images on a worker host
     description:
-      - In a host that is a network namespace, starts a containerd of its own. On other hosts it starts the service of the
-        distribution, if that does not run.
+      - On a network namespace host, starts a separate containerd. On other hosts it starts the distribution's service
+        if that is not running.
       - Installs the distribution's containerd and runc if they are missing and C(warren_load_install_runtime) allows it.
       - If C(warren_load_image_archive) is set, starts a registry on the host's loopback that serves the images of that archive.
     options:
@@ -13,7 +13,7 @@ argument_specs:
         type: int
         default: 5000
   stopped:
-    short_description: Containers and containerd are gone
+    short_description: Stop the registry, containers and containerd
     description:
       - Ends the registry, and in a host that is a network namespace also Warren's containers and containerd.
     options: {}

@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: The host can send load or run hollow workers
+    short_description: Prepare a host to send load or run hollow workers
     description:
       - Sets the fact C(generator_python) to a Python of the host with grpcio, protobuf, hpack and jmespath, which come from the controller if they are not
         there.

@@ -6,7 +6,7 @@ argument_specs:
       - Starts one process with C(warren_load_workers) hollow workers and waits until all have registered.
     options:
       hollow_workers_for_run:
-        description: V(yes) for a fleet that a run starts for itself and that ends with it.
+        description: V(yes) if a run starts the workers for itself and stops them when it ends.
         type: str
         default: ""
       hollow_workers_ready_timeout:
@@ -23,6 +23,6 @@ argument_specs:
       - Stops the hollow workers.
     options:
       hollow_workers_keep_log:
-        description: Whether their log stays.
+        description: Whether to keep their log.
         type: bool
         default: false

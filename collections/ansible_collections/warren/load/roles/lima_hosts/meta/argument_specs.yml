@@ -1,19 +1,22 @@
 ---
 argument_specs:
   main:
-    short_description: The VMs run
+    short_description: Create and start Lima VMs
     description:
-      - Makes and starts Lima VMs, C(warren-manager-1) and so on, as many as O(warren.load.cluster#role:main:warren_load_manager_hosts) and
-        O(warren.load.cluster#role:main:warren_load_worker_hosts) say. What is there and runs is left as it is, what is half-made or Broken
-        is repaired.
-      - The VMs are plain ones on network C(user-v2), without mounts and without port forwards but that for SSH.
-      - Wants Lima 1.0 or later, and on Linux QEMU and KVM.
+      - Creates and starts Lima VMs named C(warren-manager-1) and so on.
+        O(warren.load.cluster#role:main:warren_load_manager_hosts) and
+        O(warren.load.cluster#role:main:warren_load_worker_hosts) set their number. Running VMs are left unchanged, and
+        incomplete or broken ones are repaired.
+      - The VMs are plain VMs on network C(user-v2), without mounts. Only the SSH port is forwarded.
+      - Requires Lima 1.0 or later, and on Linux QEMU and KVM.
     options:
       lima_hosts_limactl:
-        description: The program, as a path or a name. By default what E(WARREN_LOAD_LIMACTL) says, as for the inventory, else C(limactl).
+        description: >-
+          The program, as a path or a name. As in the inventory, it defaults to E(WARREN_LOAD_LIMACTL), or else
+          C(limactl).
         type: str
       lima_hosts_prefix:
-        description: What the VMs' names begin with. The file of the inventory names it too.
+        description: The prefix of the VM names. It must match the inventory file.
         type: str
         default: warren-
       lima_hosts_image:
@@ -23,7 +26,7 @@ argument_specs:
         type: raw
         default: ubuntu-24.04
       lima_hosts_vm_type:
-        description: How VMs run, V(qemu) or V(vz). By default as Lima does it here, which is V(vz) on macOS.
+        description: The VM type, V(qemu) or V(vz). By default Lima chooses, which means V(vz) on macOS.
         type: str
       lima_hosts_arch:
         description: The VMs' architecture, V(x86_64) or V(aarch64). By default this machine's.
@@ -37,15 +40,15 @@ argument_specs:
         type: str
         default: 2GiB
       lima_hosts_disk:
-        description: The size of each VM's disk. It takes from this machine's only what is written to it.
+        description: The size of each VM's disk. Only written data takes space on this machine.
         type: str
         default: 10GiB
       lima_hosts_manager:
-        description: C(cpus), C(memory) or C(disk) of managers, where they are to have others.
+        description: Overrides C(cpus), C(memory) or C(disk) for managers.
         type: dict
         default: {}
       lima_hosts_worker:
-        description: C(cpus), C(memory) or C(disk) of workers, where they are to have others.
+        description: Overrides C(cpus), C(memory) or C(disk) for workers.
         type: dict
         default: {}
       lima_hosts_packages:
@@ -54,12 +57,13 @@ argument_specs:
         elements: str
         default: []
       lima_hosts_definition:
-        description: More for the C(lima.yaml) of each VM, merged into it.
+        description: Extra settings to merge into the C(lima.yaml) of each VM.
         type: dict
         default: {}
       lima_hosts_clone_from:
         description: >-
-          From how many new VMs on one is made, booted once, stopped and cloned, C(warren-golden). V(0) is never. Wants Lima 1.2.
+          With at least this many new VMs, the VM C(warren-golden) is booted, stopped and cloned. V(0) disables cloning.
+          Requires Lima 1.2.
         type: int
         default: 5
       lima_hosts_start_timeout:
@@ -67,20 +71,20 @@ argument_specs:
         type: raw
         default: 600
       lima_hosts_emulation:
-        description: Whether to go on where VMs would be emulated, some 20 times slower.
+        description: Whether to allow emulated VMs, which are about 20 times slower.
         type: bool
         default: false
       lima_hosts_disk_used:
-        description: How much of this machine's disk a VM is expected to take, for the check before any is made.
+        description: Expected disk use of one VM on this machine, for the check before any is created.
         type: str
         default: 3GiB
   down:
-    short_description: The VMs of this inventory are gone
+    short_description: Remove the VMs of this inventory
     description:
-      - Removes the VMs that C(main) made for this inventory, and no other, once that is confirmed.
+      - Removes the VMs that C(main) created for this inventory, and no other, once that is confirmed.
     options: {}
   list:
     short_description: List the VMs
     description:
-      - Prints a table of all VMs that C(main) made, also for other inventories.
+      - Prints a table of all VMs that C(main) created, also for other inventories.
     options: {}

@@ -19,9 +19,9 @@ argument_specs:
     description: Gather facts about a host of the test.
     options: {}
   watch:
-    short_description: Start the samplers of the hosts in load_watches, without which all are meant
+    short_description: Start the resource samplers
     description:
-      - Start the samplers of the hosts in C(load_watches), without which all are meant.
+      - Starts the samplers of the hosts in C(load_watches), by default of all hosts.
     options: {}
   measure:
     short_description: Run the phases and clean up, without failing
@@ -29,37 +29,37 @@ argument_specs:
       - Run the phases and clean up, without failing. With C(load_watched_apart) the samplers run already.
     options: {}
   prepare:
-    short_description: All that comes before the load
+    short_description: Prepare the load test
     description:
-      - Preflight, plan, and what is watched. What fails is remembered.
+      - Runs the preflight checks, prints the plan and starts monitoring. A failure is recorded for the verdict.
     options: {}
   phases:
     short_description: Run this host's steps of the scenario
     description: A failure is remembered for the verdict, and does not end the play.
     options: {}
   fault_asked:
-    short_description: Ask this host whether the fault can be done to those on it
+    short_description: Check that this host supports the fault
     description:
-      - Ask this host whether the fault can be done to those on it, and whether another one goes on.
+      - Checks that the fault can be injected on this host's nodes, and whether another fault is active.
     options: {}
   companions:
     short_description: Add a host for each step that runs beside another
     description: The hosts stand for the generator. Run C(phases) on all of them in a play with the free strategy.
     options: {}
   loading:
-    short_description: Another name for entry point phases
+    short_description: Run this host's steps (alias of phases)
     description: Another name for entry point phases.
     options: {}
   probing:
-    short_description: Another name for entry point phases
+    short_description: Run this host's steps (alias of phases)
     description: Another name for entry point phases.
     options: {}
   faulting:
-    short_description: Another name for entry point phases
+    short_description: Run this host's steps (alias of phases)
     description: Another name for entry point phases.
     options: {}
   recovering:
-    short_description: Another name for entry point phases
+    short_description: Run this host's steps (alias of phases)
     description: Another name for entry point phases.
     options: {}
   audited:
@@ -67,44 +67,44 @@ argument_specs:
     description: Collect the errors of all steps.
     options: {}
   restorable:
-    short_description: See whether what a fault took away has to come back
+    short_description: Check whether nodes need restoring after a fault
     description:
-      - See whether what a fault took away has to come back.
+      - Checks whether nodes that a fault took down need to be restored.
     options: {}
   cleaned:
     short_description: Remove what the run created
     description:
-      - Remove what the run created. What fails is remembered.
+      - Removes what the run created. A failure is recorded for the verdict.
     options: {}
   resources:
-    short_description: Stop the samplers that this host started, and collect what they saw
+    short_description: Stop the samplers and collect their results
     description:
       - Stop the samplers that this host started, and collect what they saw.
     options: {}
   conclude:
-    short_description: Judge, and write the results, without failing
+    short_description: Judge the run and write the results, without failing
     description:
       - Judge, and write the results, without failing.
     options: {}
   run:
-    short_description: C(measure), C(resources) and C(conclude), without failing
+    short_description: Run the load test, without failing
     description:
-      - C(measure), C(resources) and C(conclude), without failing.
+      - Runs the entry points C(measure), C(resources) and C(conclude), without failing.
     options: {}
   verdict:
-    short_description: Fail if the run before found an objective missed
+    short_description: Fail if the run missed an objective
     description:
-      - Fail if the run before found an objective missed.
+      - Fails if the preceding run missed an objective.
     options: {}
   ended:
-    short_description: Make sure that no run goes on
+    short_description: Check that no run is in progress
     description:
-      - Fails while a run goes on. Otherwise it removes the lock that a dead one left, and stops the engine of that.
+      - Fails if a run is in progress. Otherwise it removes the lock of a dead run and stops its load engine.
     options: {}
   unwatched:
-    short_description: The sampler of this host has ended
+    short_description: Stop this host's sampler
     description:
-      - The sampler of this host has ended.
+      - Stops this host's sampler.
     options: {}
   capture:
     short_description: Take the profiles of this host's managers and workers now
@@ -112,22 +112,22 @@ argument_specs:
       - Take the profiles of this host's managers and workers now, and fetch them to C(load_capture_dir).
     options: {}
   captured:
-    short_description: Show what was captured on all hosts
+    short_description: Report the profiles of all hosts
     description:
-      - Show what was captured on all hosts, and where it lies. Fails if nothing was.
+      - Prints the captured profiles and their location. Fails if there are none.
     options: {}
   undone:
-    short_description: The faults of this host are undone
+    short_description: Revert this host's faults
     description:
-      - The faults of this host are undone.
+      - Reverts this host's faults.
     options: {}
   journaled:
-    short_description: Which containers earlier runs had is known
+    short_description: List the containers of earlier runs
     description:
-      - Reads it from the journals of the runs, for C(swept).
+      - Reads their ids from the journals of the runs, for C(swept).
     options: {}
   swept:
-    short_description: Containers of earlier runs are gone from this host
+    short_description: Remove the containers of earlier runs from this host
     description:
       - Ends and removes, on a worker's host, the containers of earlier runs, and finds those of unknown origin.
     options: {}

@@ -4,10 +4,10 @@ argument_specs:
     short_description: Start the managers
     description:
       - Starts each manager that does not run, the first one by C(cluster init), the others by C(manager join).
-      - Which program, ports, dialect and certificates is up to the settings, see role P(warren.load.cluster#role).
+      - The settings determine the program, ports, dialect and certificates; see role P(warren.load.cluster#role).
     options:
       manager_for_run:
-        description: V(yes) for a manager that a run starts for itself and that ends with it.
+        description: V(yes) if a run starts the manager for itself and stops it when it ends.
         type: str
         default: ""
   stopped:
@@ -16,6 +16,6 @@ argument_specs:
       - Stops the manager.
     options:
       manager_keep_log:
-        description: Whether the log of a sandbox's manager stays when the rest of its directory goes.
+        description: Whether to keep the log of a sandbox's manager when its directory is removed.
         type: bool
         default: false

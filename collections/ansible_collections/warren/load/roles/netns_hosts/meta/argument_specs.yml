@@ -1,16 +1,17 @@
 ---
 argument_specs:
   main:
-    short_description: Hosts in network namespaces come up
+    short_description: Create hosts in network namespaces
     description:
-      - Makes the hosts that are missing, and mends those that are half made, by one call of the module C(warren.load.netns).
+      - Creates missing hosts and repairs incomplete ones, with one call of the module C(warren.load.netns).
       - Needs Linux and root.
-      - What it makes is said by C(warren_load_manager_hosts), C(warren_load_worker_hosts) and the C(warren_load_netns) variables.
+      - C(warren_load_manager_hosts), C(warren_load_worker_hosts) and the C(warren_load_netns) variables configure the
+        hosts.
     options: {}
   down:
-    short_description: Hosts in network namespaces go
+    short_description: Remove the hosts in network namespaces
     description:
-      - Removes all hosts of the network, after a question unless C(warren_load_confirm) is set.
+      - Removes all hosts of the network. It asks first, unless C(warren_load_confirm) is set.
     options: {}
   list:
     short_description: List the hosts in network namespaces

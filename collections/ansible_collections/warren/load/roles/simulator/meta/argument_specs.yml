@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: The simulator is in place
+    short_description: Install the simulator
     description:
       - Puts the simulator, which is also the program of the hollow workers, into the cluster's directory.
     options: {}

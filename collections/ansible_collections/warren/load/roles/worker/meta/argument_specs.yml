@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: A real worker runs
+    short_description: Start a real worker
     description:
       - Starts C(worker start) of the program in C(warren_load_binary) against the leader. It needs containerd and root.
     options:
