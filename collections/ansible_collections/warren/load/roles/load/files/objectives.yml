@@ -705,7 +705,7 @@
   label: Lost or doubled writes
   sentence: After the fault every acknowledged create is there once, and no refused one is.
   junit_name: After the fault every acknowledged create is there once, and no refused one is.
-  source: "design: acknowledged-write audit; Warren's docs/concepts/high-availability.md: acknowledged writes survive a failover"
+  source: "Warren's docs/concepts/high-availability.md: acknowledged writes survive a failover"
   statistic: count
   path: audit_writes.broken
   unit: creations
@@ -794,7 +794,7 @@
   label: Read outage elsewhere
   sentence: Managers that were not hit answer reads throughout.
   junit_name: Managers that were not hit answer reads throughout.
-  source: "facts of Warren: reads are local on any manager; Warren's docs/concepts/high-availability.md"
+  source: "Warren's docs/concepts/high-availability.md; every manager answers reads from its own state"
   statistic: max
   path: failover.read_outage
   samples: outages
@@ -814,7 +814,7 @@
   label: Losses not detected
   sentence: A worker that is silent for long is taken for down.
   junit_name: A worker that is silent for long is taken for down.
-  source: "facts of Warren: nodes are down 30 to 40 s after their last heartbeat"
+  source: "Warren's reconciler: nodes are down 30 to 40 s after their last heartbeat"
   statistic: count
   path: loss.undetected
   unit: nodes
