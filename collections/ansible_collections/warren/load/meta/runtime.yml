@@ -43,7 +43,8 @@ plugin_routing:
     phases.wiring: {redirect: warren.load.phases.runner}
 import_redirection:
   ansible_collections.warren.load.plugins.module_utils.engine.audit: {redirect: ansible_collections.warren.load.plugins.module_utils.engine.generator_audit}
-  ansible_collections.warren.load.plugins.module_utils.objectives.shape: {redirect: ansible_collections.warren.load.plugins.module_utils.objectives.measurement_schema}
+  ansible_collections.warren.load.plugins.module_utils.objectives.shape:
+    redirect: ansible_collections.warren.load.plugins.module_utils.objectives.measurement_schema
   ansible_collections.warren.load.plugins.module_utils.objectives.units: {redirect: ansible_collections.warren.load.plugins.module_utils.units}
   ansible_collections.warren.load.plugins.module_utils.phases.claim: {redirect: ansible_collections.warren.load.plugins.module_utils.ownership.claim}
   ansible_collections.warren.load.plugins.module_utils.phases.claims: {redirect: ansible_collections.warren.load.plugins.module_utils.ownership.claims}
@@ -73,14 +74,16 @@ import_redirection:
   ansible_collections.warren.load.plugins.plugin_utils.profile_lines: {redirect: ansible_collections.warren.load.plugins.plugin_utils.profiles.profile_lines}
   ansible_collections.warren.load.plugins.plugin_utils.profile_views: {redirect: ansible_collections.warren.load.plugins.plugin_utils.profiles.profile_views}
   ansible_collections.warren.load.plugins.plugin_utils.progress: {redirect: ansible_collections.warren.load.plugins.plugin_utils.actions.progress}
-  ansible_collections.warren.load.plugins.plugin_utils.public_variables: {redirect: ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables}
+  ansible_collections.warren.load.plugins.plugin_utils.public_variables:
+    redirect: ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables
   ansible_collections.warren.load.plugins.plugin_utils.redaction: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.redaction}
   ansible_collections.warren.load.plugins.plugin_utils.reports: {redirect: ansible_collections.warren.load.plugins.plugin_utils.report.reports}
   ansible_collections.warren.load.plugins.plugin_utils.rounds: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.rounds}
   ansible_collections.warren.load.plugins.plugin_utils.sampled: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.sampled}
   ansible_collections.warren.load.plugins.plugin_utils.screen: {redirect: ansible_collections.warren.load.plugins.plugin_utils.report.screen}
   ansible_collections.warren.load.plugins.plugin_utils.services_file: {redirect: ansible_collections.warren.load.plugins.plugin_utils.settings.services_file}
-  ansible_collections.warren.load.plugins.plugin_utils.simulator_archive: {redirect: ansible_collections.warren.load.plugins.plugin_utils.deploy.simulator_archive}
+  ansible_collections.warren.load.plugins.plugin_utils.simulator_archive:
+    redirect: ansible_collections.warren.load.plugins.plugin_utils.deploy.simulator_archive
   ansible_collections.warren.load.plugins.plugin_utils.tested_hosts: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.tested_hosts}
   ansible_collections.warren.load.plugins.plugin_utils.timeline: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.timeline}
   ansible_collections.warren.load.plugins.plugin_utils.unfinished: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.unfinished}

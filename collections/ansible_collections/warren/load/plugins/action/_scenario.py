@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError
@@ -20,7 +21,7 @@ ONE_HOST_AT_A_TIME = ("pause", "add_host")  # Ansible's free strategy refuses th
 
 
 class ActionModule(ControllerAction):
-    sentences = (ScenarioError, ObjectiveError)
+    sentences = (ScenarioError,)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         context = (task_vars, self._templar, self._loader)
@@ -36,7 +37,8 @@ class ActionModule(ControllerAction):
         self._check_tasks(scenario, side_by_side=lanes > 1)
         typed = cluster_lookup.typed(*context)
         warnings = [*selection.unused(scenario, typed, from_file=not run.var("load_scenario"))]
-        warnings += run.unused_in_files(typed)
+        with contextlib.suppress(ObjectiveError):  # the next tasks report it, together with other problems
+            warnings += run.unused_in_files(typed)
         return {"changed": False, "scenario": prepared, "warnings": warnings}
 
     def _check_tasks(self, scenario: Scenario, *, side_by_side: bool) -> None:

@@ -85,7 +85,10 @@ def test_steps_repeat_run_side_by_side_and_return_measurements(sandbox):
     assert {"create", "reads", "await", "own"} <= cases
 
 
-UNREACHABLE = "- {command: 'true', delegate_to: 127.0.0.1, vars: {ansible_connection: ssh, ansible_port: 1}}\n- fail: {msg: it went on}"
+UNREACHABLE = """
+- {command: 'true', delegate_to: 127.0.0.1, vars: {ansible_connection: ssh, ansible_port: 1}}
+- fail: {msg: it went on}
+"""
 
 
 @pytest.mark.parametrize(

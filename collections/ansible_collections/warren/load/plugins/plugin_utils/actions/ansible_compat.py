@@ -16,8 +16,8 @@ from collections.abc import Iterable, Iterator
 
 from ansible.errors import AnsibleError
 from ansible.inventory.manager import IGNORED
-from ansible.parsing.vault import EncryptedString as EncryptedString  # noqa: PLC0414, a !vault value
 from ansible.parsing.splitter import split_args as split_args  # noqa: PLC0414, how -e is split into words
+from ansible.parsing.vault import EncryptedString as EncryptedString  # noqa: PLC0414, a !vault value
 from ansible.playbook.play import Play
 from ansible.plugins.action import ActionBase
 from ansible.template import Templar
