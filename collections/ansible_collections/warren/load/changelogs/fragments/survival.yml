@@ -2,7 +2,7 @@
 minor_changes:
   - >-
     A run that is interrupted (Ctrl-C, SIGTERM) or whose ``ansible-playbook`` is killed takes its engine with it within a second or two; the
-    lease of 30 s is left for what kills both.
+    lease of 90 s is left for what kills both.
   - >-
     ``cleanup.yml`` also stops what a dead run had started for itself, its sandbox and its hollow workers, and stops and removes nothing while a
     run goes on.

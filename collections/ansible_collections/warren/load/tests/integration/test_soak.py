@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import gzip
 import json
 from pathlib import Path
 from typing import Any
@@ -119,6 +120,9 @@ def test_what_each_deleted_service_leaves_is_found_and_named(sandbox: Sandbox) -
     assert failed(verdicts) == ["leaked-records", *LEAKS]
     leaks = results["measurements"]["leaks"]
     assert leaks["rounds"] == 3
+    for key in ("create", "create-2", "create-3"):  # every round keeps its samples
+        samples = gzip.decompress((sandbox.results / f"latest/samples/{key}-samples.csv.gz").read_bytes())
+        assert len(samples.splitlines()) == 1 + 100
     assert 290 <= leaks["churned"] <= 300
     assert leaks["container_records"]["value"] == pytest.approx(1, abs=0.05)
     assert 60 < leaks["heap"]["low"] < leaks["heap"]["high"] < 80  # KB: of 64, and what a thread takes

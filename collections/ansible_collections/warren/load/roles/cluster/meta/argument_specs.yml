@@ -258,8 +258,9 @@ argument_specs:
         type: raw
       warren_load_latency_seconds:
         description: >-
-          How long to measure latency. By default 60 s at scale V(small) and 120 s otherwise, divided by C(warren_load_clock_factor). That is at least four
-          cycles of every timer in Warren. A shorter measurement can miss periodic stalls, so its p99 can fail but not pass. Duration in seconds, 1 or more.
+          How long to measure latency. By default 60 s at scale V(small) and 120 s otherwise, divided by C(warren_load_clock_factor). That is four cycles
+          of Warren's 15 s metrics timer at scale V(small), and of its 30 s health check otherwise. A shorter measurement can miss periodic stalls, so its
+          p99 can fail but not pass. Duration in seconds, 1 or more.
         type: raw
       warren_load_latency_rate:
         description: >-
