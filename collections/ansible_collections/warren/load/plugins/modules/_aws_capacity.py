@@ -75,7 +75,9 @@ except ImportError:
 else:
     HAS_BOTO3 = True
 
-ON_DEMAND_QUOTA, SPOT_QUOTA = "L-1216C47A", "L-34B43A08"  # vCPUs of the Standard instance families
+# vCPUs of the Standard instance families
+ON_DEMAND_QUOTA = "L-1216C47A"
+SPOT_QUOTA = "L-34B43A08"
 
 
 def describe(ec2: t.Any, what: str, key: str, filters: dict[str, list[str]], **options: str) -> list[t.Any]:

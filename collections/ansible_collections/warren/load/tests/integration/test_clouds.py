@@ -321,7 +321,7 @@ def test_hetzner_waits_out_throttling_and_hosts_down_goes_on_past_errors(
 
     throttle_first_attempt("POST /v1/servers")
     assert cloud.follow("hetzner", "hosts-up", workers=1, hetzner_hosts_at_a_time=1).returncode == 0
-    protected, throttled, _ = api.there["servers"].values()
+    protected, throttled, _other = api.there["servers"].values()
 
     protected["protection"]["delete"] = True
     throttle_first_attempt(f"DELETE /v1/servers/{throttled['id']}")

@@ -16,13 +16,16 @@ from collections.abc import Iterable, Iterator
 
 from ansible.errors import AnsibleError
 from ansible.inventory.manager import IGNORED
-from ansible.parsing.splitter import split_args as split_args  # noqa: PLC0414, how -e is split into words
-from ansible.parsing.vault import EncryptedString as EncryptedString  # noqa: PLC0414, a !vault value
+from ansible.parsing.splitter import split_args
+from ansible.parsing.vault import EncryptedString
 from ansible.playbook.play import Play
 from ansible.plugins.action import ActionBase
 from ansible.template import Templar
-from ansible.utils.vars import load_extra_vars as load_extra_vars  # noqa: PLC0414, the variables given with -e
+from ansible.utils.vars import load_extra_vars
 from ansible.vars.hostvars import HostVars
+
+# Passed on as they are: a !vault value, the variables given with -e, and how -e is split into words.
+__all__ = ["EncryptedString", "load_extra_vars", "split_args"]
 
 
 class QuotedAsyncPython(ActionBase):

@@ -87,7 +87,7 @@ class Aws(Provider):
         capacity = facts["capacity"]
         if not capacity:
             return found
-        new = [facts["types"][role] for role in ROLES for _ in range(missing[role])]
+        new = [facts["types"][role] for role in ROLES for _host in range(missing[role])]
         unavailable = sorted({name for name in new if not capacity["types"].get(name, {}).get("zones")})
         if unavailable:
             found.errors.append(

@@ -227,7 +227,7 @@ def _reported(path: str) -> Tally:
     damaged = tally.of(sampling.UNREADABLE_FILE)
     for line in _lines(path, damaged):
         try:
-            source, name, count, example = next(csv.reader([line]))
+            source, name, count, example = next(csv.reader([line]), [])
             tally.add(source, example, name, int(count))
         except (ValueError, csv.Error):
             damaged(line)
@@ -297,7 +297,7 @@ def _metric_lines(
             continue
         try:
             # Line by line: a quote that was left open would swallow the lines after it.
-            when, name, metric, value = next(csv.reader([line]))
+            when, name, metric, value = next(csv.reader([line]), [])
             yield _finite(when), name, metric, None if (metric, value) == (sampling.GOROUTINES, "") else _finite(value)
         except (ValueError, csv.Error):
             unreadable(line)

@@ -88,7 +88,7 @@ def test_choices_are_those_that_the_code_knows() -> None:
 
 
 def test_a_declared_setting_reaches_the_lookup_without_code() -> None:
-    (setting,) = declarations.read("""
+    setting = declarations.read("""
 argument_specs:
   main:
     options:
@@ -96,7 +96,7 @@ argument_specs:
       warren_load_pause:
         description: Pause between calls. Duration in milliseconds, 1 to 5000. Short name C(pause).
         default: 10
-""").values()
+""")["pause"]
     assert (setting.section, setting.short, setting.default, setting.parse("1.5s")) == ("Latency", "pause", 10, 1500)
     with pytest.raises(ValueError, match="from 1 millisecond to 5000 milliseconds"):
         setting.parse("6s")
