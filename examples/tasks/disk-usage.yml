@@ -8,5 +8,5 @@
 
 - name: Return its size
   ansible.builtin.set_fact:
-    step_measurements:
+    load_step_measurements:
       size: {value: "{{ disk_usage.stdout.split()[0] }}", unit: KB}

@@ -73,7 +73,7 @@ class ActionModule(ReachingAction):
         try:
             result = {"measurements": {"duration": round(time.monotonic() - began, 3), **_checked(measurements)}}
         except ValueError as error:
-            return {"failed": True, "msg": f"{step['tasks']}: step_measurements {error}"}
+            return {"failed": True, "msg": f"{step['tasks']}: load_step_measurements {error}"}
         self._journal(step, event=ENDED, result=result)
         return result
 
@@ -102,7 +102,7 @@ def _pause(seconds: float) -> None:
 
 
 def _checked(given: t.Any) -> dict[str, t.Any]:
-    """The user's measurements as numbers. ValueError completes a sentence about step_measurements."""
+    """The user's measurements as numbers. ValueError completes a sentence about load_step_measurements."""
     if not isinstance(given, dict) or len(given) > MOST_MEASUREMENTS:
         raise ValueError(f"must be a mapping of at most {MOST_MEASUREMENTS} numbers, such as {{size: 12.5}}.")
     found: dict[str, t.Any] = {}

@@ -35,7 +35,7 @@ options:
     description: One of the steps that M(warren.load._scenario) returns.
     type: dict
   measurements:
-    description: What the task file has set in C(step_measurements).
+    description: What the task file has set in C(load_step_measurements).
     type: raw
 """
 

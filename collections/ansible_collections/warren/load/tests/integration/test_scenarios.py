@@ -63,7 +63,9 @@ def test_steps_repeat_run_side_by_side_and_return_measurements(sandbox):
     objectives:
     - {id: own-size, path: steps.own.size, unit: MB, limits: {target: 11.5}}
     """
-    tasks = "- set_fact: {step_measurements: {size: {value: '{{ load_step.vars.base + load_step.round }}', unit: MB}}}"
+    tasks = (
+        "- set_fact: {load_step_measurements: {size: {value: '{{ load_step.vars.base + load_step.round }}', unit: MB}}}"
+    )
     code, said = play(sandbox, scenario, tasks)
     assert code == 2
     assert "Own size (own-2) is 12 MB" in said
@@ -98,7 +100,9 @@ UNREACHABLE = """
         pytest.param(
             "- {name: Break, fail: {msg: on purpose}}", 'failed in task "Break": on purpose', marks=pytest.mark.long
         ),
-        pytest.param("- set_fact: {step_measurements: {size: big}}", "has no number for size", marks=pytest.mark.long),
+        pytest.param(
+            "- set_fact: {load_step_measurements: {size: big}}", "has no number for size", marks=pytest.mark.long
+        ),
         pytest.param("- meta: end_host", "Step own did not finish", marks=pytest.mark.long),
         pytest.param("- wait_for: {timeout: 60}", "Timed out after 5", marks=pytest.mark.long),
     ],

@@ -1,7 +1,7 @@
 ---
 - name: Reset the measurements of the step
   ansible.builtin.set_fact:
-    step_measurements: {}  # noqa: var-naming[no-role-prefix], the user's tasks set it
+    load_step_measurements: {}
 
 - name: Run the task file of the step
   ansible.builtin.include_tasks:
@@ -19,5 +19,5 @@
   warren.load._step:
     state: recorded
     step: "{{ load_step }}"
-    measurements: "{{ step_measurements }}"
+    measurements: "{{ load_step_measurements }}"
   register: load_step_result

@@ -17,7 +17,7 @@
   always:
     - name: Return the faults
       ansible.builtin.set_fact:
-        step_measurements: {rows: "{{ load_fault_rows }}"}
+        load_step_measurements: {rows: "{{ load_fault_rows }}"}
 
     # A killed process does not come back by itself.
     - name: Record that the faults are over

@@ -27,4 +27,4 @@
 
 - name: Remember the footprint of the processes
   ansible.builtin.set_fact:
-    step_measurements: {hosts: "{{ load_footprint.results }}"}
+    load_step_measurements: {hosts: "{{ load_footprint.results }}"}
