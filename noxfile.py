@@ -35,6 +35,13 @@ def pytest(session: nox.Session, *arguments: str) -> None:
     session.run("python", "-m", "pytest", *junit, *quiet, *hung, *arguments, *session.posargs)
 
 
+# It runs alone: its clusters have a fast clock, and lose their leader if they wait long for a CPU.
+@nox.session(python=False, tags=["test"], allow_parallel=False)
+def contract(session: nox.Session) -> None:
+    """What the simulator must have in common with Warren; with WARREN_BINARY=PATH against the real program too."""
+    pytest(session, f"{TESTS}/contract", "-m=not long")
+
+
 @nox.session(python=False, tags=["test"])
 def survival(session: nox.Session) -> None:
     """Runs that meet failures: killed processes, full disks, interrupted controllers."""
@@ -48,12 +55,6 @@ def integration(session: nox.Session) -> None:
     spread = ["-n4", "--dist=loadfile", "--no-loadscope-reorder"]
     names = [str(file.relative_to(ROOT)) for file in files]
     pytest(session, *spread, *names, "-m=not long", "--basetemp=.cache/integration")
-
-
-@nox.session(python=False, tags=["test"])
-def contract(session: nox.Session) -> None:
-    """What the simulator must have in common with Warren; with WARREN_BINARY=PATH against the real program too."""
-    pytest(session, f"{TESTS}/contract", "-m=not long")
 
 
 @nox.session(python=False, tags=["test"])

@@ -31,7 +31,7 @@ import nox.registry
 ROOT = Path(__file__).resolve().parent.parent
 LOGS = ROOT / ".cache/logs"
 ALLOWED_SKIPS = ROOT / ".ci/allowed-skips.txt"
-SIDE_BY_SIDE = 3  # sessions, of which some mostly wait
+SIDE_BY_SIDE = 2  # sessions; most have several workers, and more would starve the clusters under test
 LINES = 60  # of each failure that are shown
 ALL_LINES = 1000  # of all failures; the others are named
 NAMES = 300  # of failures under the summary
