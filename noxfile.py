@@ -72,7 +72,8 @@ LONG_SCENARIOS = ("interrupted", "verdict-flips")
 def molecule(scenario: str) -> None:
     tags = ["long"] if scenario in LONG_SCENARIOS else ["test", "molecule"]
 
-    @nox.session(name=f"molecule-{scenario}", python=False, tags=tags)
+    # load-small must meet the latency targets, which it cannot while other tests take the CPUs.
+    @nox.session(name=f"molecule-{scenario}", python=False, tags=tags, allow_parallel=scenario != "load-small")
     def session_of_scenario(session: nox.Session) -> None:
         command = ["molecule", "-c", ".config/molecule/config.yml", "test", "--scenario-name", scenario]
         session.run(*command)
