@@ -35,14 +35,14 @@ def pytest(session: nox.Session, *arguments: str) -> None:
     session.run("python", "-m", "pytest", *junit, *quiet, *hung, *arguments, *session.posargs)
 
 
-# It runs alone: its clusters have a fast clock, and lose their leader if they wait long for a CPU.
+# This and survival run alone: their clusters have a fast clock, and miss deadlines if they wait long for a CPU.
 @nox.session(python=False, tags=["test"], allow_parallel=False)
 def contract(session: nox.Session) -> None:
     """What the simulator must have in common with Warren; with WARREN_BINARY=PATH against the real program too."""
     pytest(session, f"{TESTS}/contract", "-m=not long")
 
 
-@nox.session(python=False, tags=["test"])
+@nox.session(python=False, tags=["test"], allow_parallel=False)
 def survival(session: nox.Session) -> None:
     """Runs that meet failures: killed processes, full disks, interrupted controllers."""
     pytest(session, "-n3", "--dist=worksteal", f"{TESTS}/survival", "-m=not long", "--basetemp=.cache/survival")
