@@ -109,7 +109,7 @@ def test_stacks_that_differ_in_their_labels_are_told_apart():
 def test_all_rows_can_be_asked_for_in_the_playbook():
     """rows=0 is no missing value."""
     *_checks, play = yaml.safe_load((PLAYBOOKS / "profile_view.yml").read_text(encoding="utf-8"))
-    asked = trust_as_template(play["tasks"][0]["warren.load.profile_view"]["rows"])
+    asked = trust_as_template(play["tasks"][-1]["warren.load.profile_view"]["rows"])
     assert Templar(variables={"rows": 0}).template(asked) == 0
 
 

@@ -156,7 +156,7 @@ def test_the_deadline_ends_it_and_the_rest_is_counted(run_phase, cluster):
 def test_a_cleanup_that_makes_progress_is_not_ended_by_its_deadline(run_phase, cluster, monkeypatch):
     """Each step takes two thirds of the deadline, by a clock that only steps move."""
     clock = [1000.0]
-    monkeypatch.setattr(status.Lease.__init__, "__defaults__", (lambda: clock[0],))
+    monkeypatch.setattr(status.Lease.__init__, "__defaults__", (lambda: clock[0], None))
     fill(cluster)
 
     def on_look(_looks):
