@@ -19,7 +19,8 @@ UNIT = f"warren-load-test-{os.getpid()}"
 PROGRAM = f"echo 'Scheduler error: before'; mkfifo /run/{UNIT}; exec cat <>/run/{UNIT}"
 LOOK = """
 import json, subprocess, sys, tarfile, tempfile
-from ansible_collections.warren.load.plugins.module_utils.node import evidence, journal, log_lines
+from ansible_collections.warren.load.plugins.module_utils.node import evidence, journald
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import log_lines
 
 pid, pipe = int(sys.argv[1]), sys.argv[2]
 place = log_lines.place(None, pid, "manager")
@@ -33,7 +34,7 @@ def say(*lines):
 say("started")
 # The last entry at the mark is another program's.
 subprocess.run(["systemd-cat", "--identifier=echo", "echo", pipe, "other"], check=True)
-while f"{pipe} other" not in subprocess.check_output([*journal.READ, "--identifier=echo", "--lines=9"], text=True):
+while f"{pipe} other" not in subprocess.check_output([*journald.READ, "--identifier=echo", "--lines=9"], text=True):
     pass
 begin = log_lines.mark(place)
 unused = log_lines.mark("journal:never-logged.service")
