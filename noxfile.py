@@ -1,7 +1,7 @@
 """The checks and tests of this repository.
 
-`make test` runs those with the tag `test` side by side (scripts/run_sessions.py). Those that wait stand first, and
-those that only compute stand last, so that no core is idle at the end.
+`make test` runs those with the tag `test` (scripts/run_sessions.py). Sessions that put load on a cluster run alone,
+because their clusters miss deadlines if they wait long for a CPU. The others run side by side.
 """
 
 from __future__ import annotations
@@ -35,7 +35,6 @@ def pytest(session: nox.Session, *arguments: str) -> None:
     session.run("python", "-m", "pytest", *junit, *quiet, *hung, *arguments, *session.posargs)
 
 
-# This and survival run alone: their clusters have a fast clock, and miss deadlines if they wait long for a CPU.
 @nox.session(python=False, tags=["test"], allow_parallel=False)
 def contract(session: nox.Session) -> None:
     """What the simulator must have in common with Warren; with WARREN_BINARY=PATH against the real program too."""
@@ -48,11 +47,11 @@ def survival(session: nox.Session) -> None:
     pytest(session, "-n3", "--dist=worksteal", f"{TESTS}/survival", "-m=not long", "--basetemp=.cache/survival")
 
 
-@nox.session(python=False, tags=["test"])
+@nox.session(python=False, tags=["test"], allow_parallel=False)
 def integration(session: nox.Session) -> None:
     """Whole playbooks."""
     files = sorted((ROOT / TESTS).glob("integration/test_*.py"), key=lambda file: (file.stem not in SLOW_FILES, file))
-    spread = ["-n4", "--dist=loadfile", "--no-loadscope-reorder"]
+    spread = ["-n3", "--dist=loadfile", "--no-loadscope-reorder"]
     names = [str(file.relative_to(ROOT)) for file in files]
     pytest(session, *spread, *names, "-m=not long", "--basetemp=.cache/integration")
 
@@ -72,7 +71,6 @@ LONG_SCENARIOS = ("interrupted", "verdict-flips")
 def molecule(scenario: str) -> None:
     tags = ["long"] if scenario in LONG_SCENARIOS else ["test", "molecule"]
 
-    # load-small must meet the latency targets, which it cannot while other tests take the CPUs.
     @nox.session(name=f"molecule-{scenario}", python=False, tags=tags, allow_parallel=scenario != "load-small")
     def session_of_scenario(session: nox.Session) -> None:
         command = ["molecule", "-c", ".config/molecule/config.yml", "test", "--scenario-name", scenario]

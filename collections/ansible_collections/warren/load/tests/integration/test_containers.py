@@ -118,6 +118,7 @@ def test_what_runs_on_without_its_worker_or_its_containerd(hosts: Hosts, tmp_pat
         assert hosts.run(busy, f"{CTR} containers list --quiet; ps -C containerd-shim -o args=") == ""
 
 
+@pytest.mark.long
 def test_images_that_do_not_run_beside_the_containers_of_others(plays: Plays, hosts: Hosts) -> None:
     def running() -> list[str]:
         return sorted(re.findall(r"(\S+) +\d+ +RUNNING", hosts.run("worker-1", f"{CTR} tasks list")))
