@@ -11,6 +11,16 @@ import dataclasses
 # name: (default number, what it does with the number)
 DEFECTS: dict[str, tuple[float, str]] = {
     "slow-list": (300, "ListServices takes this many ms longer"),
+    "list-lock": (800, "a create holds a lock for this many ms, and ListServices waits for it"),
+    "delete-lock": (800, "a delete holds a lock for this many ms, and ListServices waits for it"),
+    "double-read": (0, "ListServices reads the store twice"),
+    "empty-list": (10, "every Nth ListServices reply is empty"),
+    "short-list": (10, "every Nth ListServices reply lacks its last service"),
+    "wrong-field": (10, "every Nth ListServices reply has one replica too many in each service"),
+    "scheduler-tick": (20, "the scheduler runs every N seconds"),
+    "reconciler-tick": (30, "the reconciler runs every N seconds"),
+    "node-down": (60, "a node is down after N seconds without a heartbeat"),
+    "periodic-stop": (1000, "everything stands still for this many ms every 15 s"),
     "leak": (4, "memory grows by this many MiB a second"),
     "leak-threads": (1, "this many threads a second are started that never end"),
     "leak-files": (1, "this many files a second are opened and never closed"),
@@ -35,6 +45,7 @@ DEFECTS: dict[str, tuple[float, str]] = {
 REPAIRS: dict[str, str] = {
     "placement": "replicas spread over the nodes, where Warren puts all of one tick on one",
     "orphans": "DeleteService shuts its containers down, where Warren leaves them for ever",
+    "records": "DeleteService removes its container records, where Warren keeps them",
     "register-crash": "RegisterNode without resources is refused, where Warren's process dies",
 }
 
@@ -53,6 +64,10 @@ class Defects:
         """The number that goes with the defect ``name``."""
         return self.switches[name]
 
+    def timer(self, name: str, default: float) -> float:
+        """The seconds of the timer ``name``, or ``default`` if no switch changes it."""
+        return self.switches.get(name, default)
+
     def hits(self, name: str, count: int) -> bool:
         """Whether the defect ``name`` strikes the ``count``-th (from 1) occasion."""
         return name in self.switches and count % max(1, int(self.switches[name])) == 0
@@ -69,6 +84,8 @@ def parse_defects(texts: list[str], repairs: list[str]) -> Defects:
             switches[name] = float(number) if equals else DEFECTS[name][0]
         except ValueError:
             raise ValueError(f"--defect {text}: {number!r} is not a number") from None
+        if name.endswith("-tick") and not switches[name] > 0:
+            raise ValueError(f"--defect {text}: the period must be more than 0")
     unknown = sorted(set(repairs) - REPAIRS.keys())
     if unknown:
         raise ValueError(f"--repair {unknown[0]}: there is no such repair; choose from {', '.join(sorted(REPAIRS))}")

@@ -104,6 +104,6 @@ class Manager:
         except CommitError:
             pass  # then it is not the only manager, or it never leads
 
-    async def freeze(self) -> None:
+    async def freeze(self, defect: str = "freeze") -> None:
         """Stand still: everything, as a stopped process would."""
-        time.sleep(self.defects.number("freeze") / 1000)  # noqa: ASYNC251 - that is the defect
+        time.sleep(self.defects.number(defect) / 1000)  # noqa: ASYNC251 - that is the defect

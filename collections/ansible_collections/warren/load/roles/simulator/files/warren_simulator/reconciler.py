@@ -74,7 +74,7 @@ class Reconciler:
         manager = self._manager
         start = time.perf_counter()
         if manager.replica.is_leader:
-            down_after = manager.clock.real(NODE_DOWN_AFTER)
+            down_after = manager.clock.real(manager.defects.timer("node-down", NODE_DOWN_AFTER))
             if "unnoticed" not in manager.defects:
                 await manager.try_commit_all(plan_nodes(manager.store, time.time_ns(), down_after))
             await manager.costs.scan(2 * len(manager.store.containers), loop=True)

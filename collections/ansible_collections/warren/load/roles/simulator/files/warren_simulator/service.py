@@ -59,7 +59,8 @@ class Service:
         self.manager = manager
         self.store = manager.store
         self.noun = "task" if manager.dialect is Dialect.TASKS else "container"
-        self.creates = self.updates = self.deletes = 0
+        self.creates = self.updates = self.deletes = self.lists = 0
+        self._lock = asyncio.Lock()  # of the defects list-lock and delete-lock
         self._undead: set[str] = set()
         self._background: set[asyncio.Task[None]] = set()
 
@@ -86,6 +87,11 @@ class Service:
         if record is None:
             raise Refused(f"{noun} not found: {noun} not found: {record_id}")
         return record
+
+    async def _hold_lock(self, defect: str) -> None:
+        if defect in self.manager.defects:
+            async with self._lock:
+                await asyncio.sleep(self.manager.defects.number(defect) / 1000)
 
     def _crash(self, address: int = 0) -> None:
         self.manager.crash(
@@ -203,6 +209,7 @@ class Service:
         defects = self.manager.defects
         try:
             self._require_leader()
+            await self._hold_lock("list-lock")
             service = self._stored_service(request)
             encoded = service.SerializeToString()
             self.creates += 1
@@ -246,12 +253,16 @@ class Service:
         start = time.perf_counter()
         try:
             self._require_leader()
+            await self._hold_lock("delete-lock")
             service = self.store.services.get(request.id)
             await self._commit(("delete", "services", request.id), "delete service")
             if service is not None:
                 self.manager.leaks.deleted_service()
                 self._perhaps_undead(service)
-            if "orphans" in self.manager.defects.repairs:
+            if "records" in self.manager.defects.repairs:
+                records = self.store.containers.of_service(request.id)
+                await self.manager.try_commit_all([("delete", "containers", each.id) for each in records])
+            elif "orphans" in self.manager.defects.repairs:
                 orphans = self.store.containers.of_service(request.id)
                 await self.manager.try_commit_all([("steer", each.id, "shutdown", "", "") for each in orphans])
         finally:
@@ -291,8 +302,22 @@ class Service:
     async def list_services(self, _request: t.Any) -> bytes:
         if "slow-list" in self.manager.defects:
             await asyncio.sleep(self.manager.defects.number("slow-list") / 1000)
-        await self.manager.costs.scan(len(self.store.services))
-        return self.store.services.list()
+        defects, services = self.manager.defects, self.store.services
+        if "list-lock" in defects or "delete-lock" in defects:
+            async with self._lock:
+                pass
+        await self.manager.costs.scan(len(services) * (2 if "double-read" in defects else 1))
+        self.lists += 1
+        if defects.hits("empty-list", self.lists):
+            return b""
+        if defects.hits("short-list", self.lists):
+            return services.join(list(services)[:-1])
+        if defects.hits("wrong-field", self.lists):
+            reply = message("ListServicesResponse")(services=list(services))
+            for service in reply.services:
+                service.replicas += 1
+            return t.cast(bytes, reply.SerializeToString())
+        return services.list()
 
     async def update_service_image(self, request: t.Any) -> bytes:
         self._require_leader()

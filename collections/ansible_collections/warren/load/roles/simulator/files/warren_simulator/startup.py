@@ -47,6 +47,7 @@ JOIN_TIMEOUT = 30.0
 STATE_FILE = "raft-log.db"  # its presence says that a data directory is in use, as with Warren
 STOP_GRACE = 2.0
 FREEZE_PERIOD = 5.0  # of the defect
+STOP_PERIOD = 15.0  # of the defect periodic-stop
 RULE = "━" * 51
 
 
@@ -187,12 +188,14 @@ async def _run(manager: Manager, identity: certificates.Identity | None) -> None
 
     every = manager.clock.every
     loops = [
-        every(timers.SCHEDULER_TICK, Scheduler(manager).tick),
-        every(timers.RECONCILER_TICK, Reconciler(manager).tick),
+        every(manager.defects.timer("scheduler-tick", timers.SCHEDULER_TICK), Scheduler(manager).tick),
+        every(manager.defects.timer("reconciler-tick", timers.RECONCILER_TICK), Reconciler(manager).tick),
         every(timers.METRICS_TICK, collect),
     ]
     if "freeze" in manager.defects:
         loops.append(every(FREEZE_PERIOD, manager.freeze))
+    if "periodic-stop" in manager.defects:
+        loops.append(every(STOP_PERIOD, lambda: manager.freeze("periodic-stop")))
     if manager.leaks.with_time:
         loops.append(every(manager.clock.factor, manager.leaks.second))  # each real second
     if not options.leader:

@@ -241,6 +241,55 @@ def test_lost_and_duplicate_writes():
     assert len(twice.manager.store.services) == 8
 
 
+@pytest.mark.parametrize(("defect", "second"), [("empty-list", []), ("short-list", [2]), ("wrong-field", [3, 3])])
+def test_wrong_lists(defect, second):
+    world = World(defects=Defects({defect: 2}))
+    for name in "ab":
+        world.call("CreateService", name=name, replicas=2)
+    lists = [[one.replicas for one in world.call("ListServices").services] for _call in range(3)]
+    assert lists == [[2, 2], second, [2, 2]]
+
+
+def test_double_read_scans_the_store_twice():
+    world, scanned = World(defects=Defects({"double-read": 0})), []
+
+    async def scan(records):
+        scanned.append(records)
+
+    world.call("CreateService", name="a")
+    world.manager.costs = types.SimpleNamespace(scan=scan)
+    assert len(world.call("ListServices").services) == 1
+    assert scanned == [2]
+
+
+@pytest.mark.parametrize(
+    ("defect", "write", "request_type"),
+    [
+        ("list-lock", "create_service", "CreateServiceRequest"),
+        ("delete-lock", "delete_service", "DeleteServiceRequest"),
+    ],
+)
+def test_a_list_waits_for_the_lock_of_a_write(defect, write, request_type):
+    async def race():
+        service = Service(FakeManager(defects=Defects({defect: 20})))
+        writing = asyncio.create_task(getattr(service, write)(message(request_type)()))
+        await asyncio.sleep(0)
+        await service.list_services(None)
+        return writing.done()
+
+    assert asyncio.run(race())
+
+
+def test_the_repair_records_deletes_container_records_with_their_service():
+    world = World(defects=Defects(repairs=frozenset({"records"})))
+    made = world.call("CreateService", name="a").service
+    for name, service in (("own", made.id), ("other", "elsewhere")):
+        record = message("Container")(id=name, service_id=service)
+        world.manager.store.apply(("put", "containers", record.SerializeToString()))
+    world.call("DeleteService", id=made.id)
+    assert [one.id for one in world.manager.store.containers] == ["other"]
+
+
 def test_refused_writes():
     refusing = World(defects=Defects({"refused-create": 3, "refused-update": 2}))
     first = refusing.call("CreateService", name="a").service
