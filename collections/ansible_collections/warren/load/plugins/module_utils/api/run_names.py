@@ -14,6 +14,7 @@ PREFIX = "wl-"
 _RUN_ID = r"[0-9]{8}-[0-9]{6}-[0-9a-f]{4}"
 _SERVICE = re.compile(rf"{PREFIX}({_RUN_ID})-([0-9]{{4,}})")
 _CLAIM = re.compile(rf"{PREFIX}({_RUN_ID})-claim")
+_PROBE = re.compile(rf"{PREFIX}({_RUN_ID})-probe-[0-9]{{4,}}")
 
 
 def new_run_id(now: datetime.datetime | None = None) -> str:
@@ -43,8 +44,24 @@ def claiming_run(name: str) -> str | None:
     return match.group(1) if match else None
 
 
+def probe_name(run_id: str, index: int) -> str:
+    """The name of a run's probe service number ``index`` (from 1): ``wl-20261123-120102-4f1a-probe-0001``."""
+    return f"{PREFIX}{run_id}-probe-{index:04d}"
+
+
+def probing_run(name: str) -> str | None:
+    """The run that a probe service belongs to; None for any other service. Probes come and go during a measurement."""
+    match = _PROBE.fullmatch(name)
+    return match.group(1) if match else None
+
+
+def owning_run(name: str) -> str | None:
+    """The run that has to remove a service and its containers, whether it is part of the load or a probe."""
+    return run_id_of(name) or probing_run(name)
+
+
 def run_id_of(name: str) -> str | None:
-    """The run that a service name belongs to; None for a name that no run of ours gave."""
+    """The run whose load a service is part of; None for a probe, a claim, or a name that no run of ours gave."""
     match = _SERVICE.fullmatch(name)
     return match.group(1) if match else None
 
