@@ -78,10 +78,12 @@ def limit(row: dict[str, t.Any], level: str) -> str:
     return "; ".join([words(value), *others])
 
 
-def _judged() -> list[tuple[list[str], list[str]]]:
+def _judged(*, advisory: bool = False) -> list[tuple[list[str], list[str]]]:
     """For each objective, in the order of objectives.yml, its scenarios (empty: all) and its cells."""
     found = []
     for row in yaml.safe_load((ROLES / "load/files/objectives.yml").read_text(encoding="utf-8")):
+        if row.get("advisory", False) != advisory:
+            continue
         source = row["source"].removeprefix("load testing guide, ")
         limits = [limit(row, level) for level in ("target", "acceptable", "critical")]
         found.append((row.get("scenarios") or [], [f"`{row['id']}`", row["statistic"], *limits, plain(source)]))
@@ -92,6 +94,12 @@ def objectives() -> str:
     """A row for each objective of the load test."""
     rows = [cells for scenarios, cells in _judged() if not scenarios or "load" in scenarios]
     return table(["objective", "statistic", "target", "acceptable", "critical", "source"], rows)
+
+
+def advisory_objectives() -> str:
+    """A row for each objective that counts only on request."""
+    rows = [[*cells[:3], cells[-1]] for _scenarios, cells in _judged(advisory=True)]
+    return table(["objective", "statistic", "target", "source"], rows)
 
 
 def scenario_objectives() -> str:
@@ -106,7 +114,11 @@ def scenario_objectives() -> str:
 
 TABLES: dict[Path, dict[str, t.Callable[[], str]]] = {
     COLLECTION / "docs/settings.md": {"settings": settings},
-    COLLECTION / "docs/objectives.md": {"objectives": objectives, "scenario-objectives": scenario_objectives},
+    COLLECTION / "docs/objectives.md": {
+        "objectives": objectives,
+        "advisory-objectives": advisory_objectives,
+        "scenario-objectives": scenario_objectives,
+    },
 }
 
 

@@ -72,7 +72,7 @@ class _Check:
         names = {name for scope in scopes for name in scope if name not in referenced}
         typed = {name: value for name, value in self.typed.items() if name in names}
         given = {name: self.public.given(name) for name in SETTINGS}
-        critical = {"objectives_file", "fail_at"}
+        critical = {"objectives_file", "fail_at", "all_targets"}
         if self.playbook in ("run", "cluster-up") and not given["endpoint"]:
             critical |= {"binary", "endpoint"} if self.public.get("sandbox") else {"binary"}
         yield from mistyped.cut_short(context.CLIARGS.get("extra_vars") or ())

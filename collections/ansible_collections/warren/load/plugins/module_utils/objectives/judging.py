@@ -121,6 +121,9 @@ def judge(
         row.id: _judge_row(row, measured, own_audit, scale=scale, fail_at=fail_at, marks=marks)
         for row, measured, own_audit in apart
     }
+    for row in rows:
+        if row.advisory:
+            _make_advisory(judged[row.id])
     others = [judged[row.id] for row in rows if not row.size]
     for row in rows:
         if row.size:
@@ -352,6 +355,8 @@ class _Side:
             best = measured.value if best is None else best
         if measured.at_least and row.direction == "below":
             worst = None
+        if measured.at_least and row.direction == "above":
+            best = math.inf
         if not self.fails(worst):
             return "pass", by
         if worst is None and row.direction == "below" and not measured.at_least and not self.fails(measured.largest):
@@ -444,6 +449,8 @@ def _more_samples(row: Row, judgement: Judgement, measured: Measured) -> str:
     limit: float = judgement["limit"]
     count = measured.n or 0
     shown = quantity(limit, row.unit)
+    if measured.at_least and row.direction == "above":
+        return f"it is only known to be at least {quantity(measured.value, row.unit)}"
     if measured.at_least and row.direction == "below":
         return f"it is only known to be at least {quantity(measured.value, row.unit)}: longer than that was not waited"
     if (measured.high if row.direction == "below" else measured.low) is None:
@@ -468,6 +475,19 @@ def _more_samples(row: Row, judgement: Judgement, measured: Measured) -> str:
     wanted = math.ceil(count * (width / distance) ** 2 * 1.1)
     more = _round_up(max(wanted - count, 1))
     return f"{reason}; needs about {more} more {row.samples}"
+
+
+def _make_advisory(judgement: Judgement) -> None:
+    """Keep the value, and under ``advisory`` the verdict that it would get, but do not let it count."""
+    judgement.pop("required", None)
+    judgement["advisory"] = verdict = judgement["verdict"]
+    if verdict != "not judged":
+        limit = limit_text(
+            judgement["limit"], judgement["unit"], judgement["direction"], inclusive=judgement["inclusive"]
+        )
+        outcome = {"pass": "meets", "fail": "misses"}.get(verdict, "may or may not meet")
+        note = f"{judgement['shown']} {outcome} {limit}; it counts with warren_load_all_targets=true"
+        judgement.update(verdict="not judged", level=None, failing=False, note=note, advice=[])
 
 
 def _judge_size(judgement: Judgement, others: list[Judgement]) -> None:

@@ -509,8 +509,16 @@ MEASUREMENTS = Fields(
                 "unavailable": Items(Leaf()),
             }
         ),
+        "published": Fields(
+            {
+                **{name: Leaf("%") for name in ("busiest_worker", "manager_cpu", "worker_cpu")},
+                **{name: Leaf("s") for name in ("raft_apply_p99", "reconciliation_p99")},
+                "request_rate": Leaf("1/s"),
+            }
+        ),
         "cleanup": Fields(
             {
+                "delete_time": _spread("ms"),
                 "services_found": Leaf("services"),
                 "services_deleted": Leaf("services"),
                 "services_left": Leaf("services"),

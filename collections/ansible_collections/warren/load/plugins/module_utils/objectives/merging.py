@@ -97,6 +97,8 @@ def _scaled(value: t.Any, factor: float) -> t.Any:
 
 def _changed(row: dict[str, t.Any], change: dict[str, t.Any]) -> dict[str, t.Any]:
     whole = {**row, **change}
+    if "advisory" not in change:
+        whole.pop("advisory", None)  # a row that the user names counts
     if "sentence" in change and "junit_name" not in change:
         whole.pop("junit_name", None)  # the user's own sentence names the case
     for key in _MERGED:

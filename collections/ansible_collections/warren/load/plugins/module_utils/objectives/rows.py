@@ -35,6 +35,7 @@ A row (keys with a * are required)::
     if_missing  reason to give where the path yields nothing
     scenarios   the runs that the row is judged in (default: all)
     required    the run is not green if the row cannot be judged (default no; yes for a row that the user adds)
+    advisory    the value is reported, and counts only with warren_load_all_targets or if the user changes the row
     origin      the file and line of the row, for error messages
     disabled    the row is named and not judged (default no)
 """
@@ -83,7 +84,7 @@ _TEXTS = (
     "origin",
     "measured_in",
 )
-_FLAGS = ("inclusive", "timed", "exact", "size", "disabled", "required")
+_FLAGS = ("inclusive", "timed", "exact", "size", "disabled", "required", "advisory")
 _OTHERS = ("scales", "advice", "marks", "not_judged_with", "scenarios", "timers")
 _KEYS = (*REQUIRED, *(key for key in (*_TEXTS, *_FLAGS, *_OTHERS) if key not in REQUIRED))
 _LIMITS = ("target", "acceptable", "critical")
@@ -130,6 +131,7 @@ class Row:
     junit_name: str = ""
     required: bool = False
     measured_in: str = ""
+    advisory: bool = False
 
     def limits_at(self, scale: str) -> dict[str, Limit]:
         """The limits that hold at a scale."""
@@ -263,6 +265,7 @@ def _row(entry: t.Any, position: int, shape: Fields) -> Row:
         size=entry.get("size", False),
         disabled=entry.get("disabled", False),
         required=entry.get("required", False),
+        advisory=entry.get("advisory", False),
         samples=entry.get("samples", "calls"),
         best=entry.get("best", ""),
         measured_in=entry.get("measured_in", ""),

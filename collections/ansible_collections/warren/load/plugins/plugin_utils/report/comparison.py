@@ -60,6 +60,7 @@ _SETTINGS = (
     ("churn", "measurements.hold.churn.percent"),
     ("rounds", "measurements.leaks.rounds"),
     ("level from which on a run fails", "run.fail_at"),
+    ("measuring method", "run.method"),
     ("warren.load", "environment.controller.collection"),
 )
 

@@ -29,6 +29,7 @@ from .anatomy import anatomy
 from .timeline import timeline
 
 SCHEMA = 1
+METHOD = 2  # of measuring: raise it when a value changes its meaning. Results without run.method have method 1.
 LIMIT = 1_000_000  # bytes of results.json
 _LONG_TEXT = 2000  # characters of one text in it
 
@@ -56,6 +57,7 @@ def assemble(options: dict[str, t.Any], secrets: Secrets = NOTHING_KNOWN) -> dic
     run["duration"] = None if lasted is None or lasted < 0 else round(lasted, 3)
     if isinstance(run.get("services"), int) and isinstance(run.get("replicas"), int):
         run.setdefault("containers", run["services"] * run["replicas"])
+    run.setdefault("method", METHOD)
     run["marks"] = list(options["marks"])
     run["phases"] = list(options["phases"])
     measurements = dict(options["measurements"])
@@ -152,6 +154,8 @@ def load(path: Path) -> dict[str, t.Any]:
             f"{path} has schema {document['schema']}, and this version of warren.load reads schema {SCHEMA}: use the "
             "version that wrote it."
         )
+    if isinstance(document.get("run"), dict):
+        document["run"].setdefault("method", 1)
     kinds = {"run": dict, "environment": dict, "measurements": dict, "findings": list, "judgement": dict}
     missing = [name for name, kind in kinds.items() if not isinstance(document.get(name), kind)]
     if missing or not isinstance(document["judgement"].get("objectives"), list):

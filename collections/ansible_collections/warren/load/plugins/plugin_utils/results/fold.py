@@ -15,7 +15,7 @@ from collections.abc import Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASES, phase_of
 
-from . import container_lives, sampled, timeline
+from . import container_lives, published_targets, sampled, timeline
 from .leaks import leaks
 from .rounds import over_rounds
 
@@ -60,6 +60,7 @@ def fold(
         measurements["resources"] = sampled.located(seen.resources, measurements)
     found = {
         "hollow": seen.hollow,
+        "published": published_targets.measured(measurements),
         "profiles": seen.profiles.get("profiles"),
         "leaks": _leaks(steps, records, seen),
         "containers": container_lives.measured(
@@ -100,7 +101,9 @@ def by_phase(steps: Sequence[Data], records: Mapping[str, Data]) -> dict[str, Da
     results = {"preflight": records.get("preflight", {})}
     for name in dict.fromkeys(step["phase"] for step in steps if phase_of(step).module):
         merge = PHASES[name].merge
-        own = _records(steps, records, lambda step, name=name, merge=merge: step["phase"] == name and (step["merged"] or not merge))
+        own = _records(
+            steps, records, lambda step, name=name, merge=merge: step["phase"] == name and (step["merged"] or not merge)
+        )
         measured = [result for result in own if "measurements" in result]
         results[name] = merge(measured) if merge and measured else (measured or own or [{}])[-1]
     return results | {"cleanup": records.get("cleanup", {})}
@@ -137,12 +140,17 @@ def _rows(
     results: dict[str, list[Data]] = {"preflight": [records.get("preflight", {})], "lock": [], "plan": []}
     for step in (one for one in steps if phase_of(one).reported):
         results.setdefault(step["id"], []).append(records.get(step["key"], {}))
-    results |= {"cleanup": [records.get("cleanup", {})], "resources": [{"measurements": {}} if "resources" in measurements else {}]}
+    results |= {
+        "cleanup": [records.get("cleanup", {})],
+        "resources": [{"measurements": {}} if "resources" in measurements else {}],
+    }
     passed = set(itertools.takewhile(lambda name: name not in broken, BEFORE))
     rows = []
     for name in [*(name for name in broken if name not in results), *results]:
         rounds = [one for one in results.get(name, []) if "measurements" in one]
-        result = over_rounds([{**one, "measurements": {"duration": one["measurements"].get("duration")}} for one in rounds])
+        result = over_rounds(
+            [{**one, "measurements": {"duration": one["measurements"].get("duration")}} for one in rounds]
+        )
         error = broken.get(name, result.get("stopped") or "")
         row = {
             "name": name,

@@ -33,6 +33,7 @@ RESERVED = ("preflight", "lock", "plan", "resources", "cleanup", "judge", "repor
 SETTINGS = sorted(
     {name for phase in PHASES.values() for name in (*phase.settings, *phase.run_settings)}
     | {"scale", ROUNDS, "image", "services_file", "objectives_file", "fail_at", "fault_target", "cleanup_deadline"}
+    | {"all_targets"}
     | {"profile", "profile_seconds", "profile_interval", "memory_profile_rate"}
 )
 DEEPEST = 3  # groups within groups

@@ -81,7 +81,10 @@ class RunState:
 
     @cached
     def objectives(self) -> list[Data]:
-        return merge(self._built_in_objectives, self.scenario["objectives"])
+        rows = self._built_in_objectives
+        if self.cluster["all_targets"]:
+            rows = [{key: value for key, value in row.items() if key != "advisory"} for row in rows]
+        return merge(rows, self.scenario["objectives"])
 
     @cached
     def objective_changes(self) -> list[Data] | None:

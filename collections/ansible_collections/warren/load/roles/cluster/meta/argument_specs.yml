@@ -228,6 +228,12 @@ argument_specs:
           Mildest level that fails the run. An objective without a critical limit fails at V(missed) in any case. One of V(acceptable), V(missed), V(critical).
         type: str
         default: missed
+      warren_load_all_targets:
+        description: >-
+          Whether Warren's other published targets count towards the verdict: spread over workers, request rate, delete latency, CPU, Raft apply and
+          reconciliation. They are reported either way.
+        type: bool
+        default: false
       warren_load_objectives_file:
         description: A file that changes, adds or switches off objectives by their id. The README of role C(load) has an example.
         type: str

@@ -889,3 +889,127 @@
   advice:
     - Warren's workers know one manager for their life, so after the loss of their leader all go down, and this row is missed by every Warren so far.
     - "To judge the election alone, switch this row off in warren_load_objectives_file: - {id: replicas-missing, disabled: true}"
+
+# Warren's other published targets.
+- id: worker-spread
+  label: Busiest worker
+  sentence: Containers are spread over the workers.
+  junit_name: Containers are spread over the workers.
+  source: "Warren's test/e2e/load_test.go: at most 60 % on one node"
+  statistic: max
+  path: published.busiest_worker
+  unit: "%"
+  direction: below
+  limits: {target: 60}
+  advisory: true
+  inclusive: true
+  timed: false
+  scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
+  if_missing: no container was placed
+  advice:
+    - Check how the scheduler breaks ties, and whether it counts the containers that it has just placed.
+
+- id: request-rate
+  label: Request rate
+  sentence: The API answers enough requests per second.
+  junit_name: The API answers enough requests per second.
+  source: "performance benchmarking guide: > 100 requests/s"
+  statistic: rate
+  path: published.request_rate
+  unit: 1/s
+  direction: above
+  limits: {target: 100}
+  advisory: true
+  scenarios: [api-throughput]
+  if_missing: no throughput was measured
+  advice:
+    - Profile the manager's CPU during the throughput step.
+
+- id: delete-p99
+  label: Delete p99
+  sentence: Nearly all deletes are acknowledged quickly.
+  junit_name: Nearly all deletes are acknowledged quickly.
+  source: "performance benchmarking guide: service delete p99 < 1 s"
+  statistic: p99
+  path: cleanup.delete_time.p99
+  unit: ms
+  direction: below
+  limits: {target: 1000}
+  advisory: true
+  exact: true
+  samples: deletes
+  scenarios: [load, api-throughput, scheduler-burst, soak]
+  if_missing: no service was deleted
+  advice:
+    - Check the leader's disk, and what else DeleteService does before it replies.
+
+- id: manager-cpu
+  label: Manager CPU
+  sentence: The mean CPU use of every manager is within its target.
+  junit_name: The mean CPU use of every manager is within its target.
+  source: "performance benchmarking guide: manager CPU < 50 %"
+  statistic: mean
+  path: published.manager_cpu
+  unit: "%"
+  direction: below
+  limits: {target: 50}
+  advisory: true
+  timed: false
+  scenarios: [load, soak]
+  if_missing: no manager's process was read
+  advice:
+    - Run with -e profile=true, and read the CPU profile of the leader.
+
+- id: worker-cpu
+  label: Worker CPU
+  sentence: The mean CPU use of every worker, without its containers, is within its target.
+  junit_name: The mean CPU use of every worker, without its containers, is within its target.
+  source: "performance benchmarking guide: worker CPU < 30 %"
+  statistic: mean
+  path: published.worker_cpu
+  unit: "%"
+  direction: below
+  limits: {target: 30}
+  advisory: true
+  timed: false
+  scenarios: [load, soak]
+  marks: [hollow]
+  not_judged_with:
+    hollow: hollow workers are not Warren's program
+  if_missing: no worker's process was read
+  advice:
+    - Run with -e profile=true, and read the worker's CPU profile.
+
+- id: raft-apply-p99
+  label: Raft apply p99
+  sentence: Nearly all Raft log entries are applied quickly.
+  junit_name: Nearly all Raft log entries are applied quickly.
+  source: "performance benchmarking guide: Raft apply p99 < 200 ms"
+  statistic: p99
+  path: published.raft_apply_p99
+  unit: ms
+  direction: below
+  limits: {target: 200}
+  advisory: true
+  timed: false
+  scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
+  if_missing: no manager reported warren_raft_apply_duration_seconds
+  advice:
+    - Check the fsync latency of the managers' disks.
+
+- id: reconciliation-p99
+  label: Reconciliation p99
+  sentence: Nearly all reconciliation cycles finish quickly.
+  junit_name: Nearly all reconciliation cycles finish quickly.
+  source: "performance benchmarking guide: reconciliation cycle p99 < 20 s"
+  statistic: p99
+  path: published.reconciliation_p99
+  unit: s
+  direction: below
+  limits: {target: 20}
+  advisory: true
+  timed: false
+  scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
+  if_missing: no manager reported warren_reconciliation_duration_seconds
+  advice:
+    - Run with -e profile=true, and look for the reconciler in the CPU profile of the leader.

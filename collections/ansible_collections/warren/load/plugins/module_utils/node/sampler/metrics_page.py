@@ -29,7 +29,11 @@ SAMPLE = re.compile(
 IDLE = re.compile(r"[ \t]*(?:#|\r?$)|.*[ \t}](?:NaN|[+-]?Inf)(?:[ \t]+-?\d+)?[ \t]*\r?$")
 GOROUTINES = re.compile(r"^goroutine profile: total (\d+)\r?\n")
 # Buckets are most of a page, and what its runtime counts besides is Go's own business.
-NOISE = re.compile(r"_bucket\{|^go_(?!goroutines|threads|memstats_(heap_(alloc|inuse)|sys)_bytes)|^promhttp_")
+# The buckets of two histograms are kept, because Warren publishes targets for their p99.
+NOISE = re.compile(
+    r"^(?!warren_(raft_apply|reconciliation)_duration_seconds_bucket\{)[\w:]*_bucket\{"
+    r"|^go_(?!goroutines|threads|memstats_(heap_(alloc|inuse)|sys)_bytes)|^promhttp_"
+)
 
 
 def get(url: str, timeout: float, *, first_line: bool = False, largest: int = LARGEST) -> str:

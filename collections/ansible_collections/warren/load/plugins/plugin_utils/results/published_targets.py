@@ -1,0 +1,93 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Measurements for the targets that Warren publishes outside its load testing guide. Pure. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import math
+import re
+import typing as t
+from collections.abc import Mapping, Sequence
+
+from ansible_collections.warren.load.plugins.module_utils.units import many
+
+Data = Mapping[str, t.Any]
+Number = dict[str, t.Any]
+
+
+def measured(measurements: Data) -> dict[str, Number]:
+    """``measurements.published``: those of the values that the run has evidence for."""
+    resources = measurements.get("resources") or {}
+    managers = resources.get("managers") or []
+    found = {
+        "busiest_worker": _busiest_worker(measurements.get("await") or {}),
+        "request_rate": _request_rate(measurements.get("throughput") or {}),
+        "manager_cpu": _cpu(managers, resources.get("manager_rss_max")),
+        "worker_cpu": _cpu(resources.get("workers") or [], resources.get("worker_rss_max")),
+        "raft_apply_p99": _slowest_p99(managers, "warren_raft_apply_duration_seconds", "log entry", "log entries"),
+        "reconciliation_p99": _slowest_p99(managers, "warren_reconciliation_duration_seconds", "cycle", "cycles"),
+    }
+    return {name: value for name, value in found.items() if value}
+
+
+def _busiest_worker(awaited: Data) -> Number | None:
+    """The share of the run's containers on the worker that has the most."""
+    counts = list((awaited.get("placement") or {}).values())
+    if not counts:
+        return None
+    workers = max(len(counts), awaited.get("nodes_ready") or 0)
+    found = {"value": 100 * max(counts) / sum(counts), "unit": "%", "coverage": many(workers, "worker")}
+    if workers < 2:
+        found["unjudged"] = "the cluster has one worker"
+    return found
+
+
+def _request_rate(throughput: Data) -> Number | None:
+    """The highest rate of correct answers. It is a lower bound unless the server was the limit."""
+    rate = throughput.get("highest_rate") or {}
+    if rate.get("value") is None:
+        return None
+    limit = (throughput.get("limit") or {}).get("of")
+    if limit in ("server", "streams"):
+        return dict(rate)
+    return {**rate, "at_least": True, "high": None, "coverage": f"limited by the {limit}"}
+
+
+def _cpu(processes: Sequence[Data], watched: Data | None) -> Number | None:
+    """The mean CPU use of the busiest process. ``watched``: a total that says whether all of them were seen."""
+    shares = [value for row in processes if (value := (row.get("cpu_share") or {}).get("value")) is not None]
+    if not shares:
+        return None
+    complete = len(shares) == len(processes) and (watched or {}).get("complete", True)
+    coverage = "of one core" if complete else "of one core, not every process was watched"
+    return {"value": max(shares), "unit": "%", "coverage": coverage, "complete": complete}
+
+
+def _slowest_p99(managers: Sequence[Data], metric: str, *noun: str) -> Number | None:
+    """The highest p99 that a manager's own histogram shows for the time of the run."""
+    known = [found for row in managers if (found := _p99(row.get("metrics") or {}, metric, *noun))]
+    return max(known, key=lambda found: found["value"], default=None)
+
+
+def _p99(metrics: Data, metric: str, *noun: str) -> Number | None:
+    """Interpolated as Prometheus does. Its interval is the bucket; past the last bucket it is a lower bound."""
+    series = {name: values for name, values in metrics.items() if name.startswith(f"{metric}_")}
+    if any(values["end"] < values["max"] for values in series.values()):
+        return None  # the process restarted, and its counters with it
+    gained = {name: values["end"] - values["start"] for name, values in series.items()}
+    pattern = re.compile(rf'{metric}_bucket\{{le="(\+Inf|\d+(?:\.\d*)?(?:e[+-]?\d+)?)"\}}')
+    buckets = sorted((float(match[1]), count) for name, count in gained.items() if (match := pattern.fullmatch(name)))
+    if not buckets or buckets[-1][0] != math.inf or buckets[-1][1] <= 0:
+        return None
+    total = buckets[-1][1]
+    rank, low, below = math.ceil(0.99 * total), 0.0, 0.0
+    found = {"unit": "s", "coverage": many(int(total), *noun)}
+    for high, count in buckets[:-1]:
+        if count >= rank:
+            value = low + (high - low) * (rank - below - 0.5) / (count - below)
+            return {**found, "value": value, "low": low, "high": high}
+        low, below = high, count
+    if rank == total:  # the p99 is the maximum, which is at least the mean of the last bucket
+        low = max(low, (gained.get(f"{metric}_sum", 0.0) - low * below) / (total - below))
+    return {**found, "value": low, "low": low, "high": None, "at_least": True}
