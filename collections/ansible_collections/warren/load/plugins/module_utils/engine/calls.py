@@ -18,13 +18,16 @@ from __future__ import annotations
 import array
 import asyncio
 import contextlib
+import dataclasses
 import struct
 import time
 import typing as t
 from collections import Counter
 
+from .replies import Replies
+
 if t.TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Awaitable, Callable, Collection, Iterator, Sequence
+    from collections.abc import AsyncIterator, Awaitable, Callable, Collection, Iterator, Mapping, Sequence
 
     Call = Callable[[int], Awaitable[object]]
 
@@ -62,6 +65,7 @@ class Recording:
         self.sending = 0.0  # seconds until the last call was sent
         self.duration = 0.0
         self.queued: list[float] = []  # index, sent and done of answered calls of a closed loop, until flush()
+        self.replies = Replies()  # of the lean client's answered calls
         self._positions: dict[str, int] = {}
 
     def add(
@@ -76,18 +80,25 @@ class Recording:
         """Call number ``index``; ``failure`` None where it was answered, ``ready`` None where it was sent at once."""
         if self.queued:
             self.flush()
-        position = 0
-        if failure is not None:
-            self.failed += 1
-            position = self._positions.setdefault(failure, len(self.texts))
-            if position == len(self.texts):
-                self.texts.append(failure)
+        position = 0 if failure is None else self._count_failure(failure)
         self.index.append(index)
         self.intended.append(intended)
         self.ready.append(sent if ready is None else ready)
         self.sent.append(sent)
         self.done.append(done)
         self.outcome.append(position)
+
+    def _count_failure(self, failure: str) -> int:
+        self.failed += 1
+        position = self._positions.setdefault(failure, len(self.texts))
+        if position == len(self.texts):
+            self.texts.append(failure)
+        return position
+
+    def reject(self, failures: Mapping[int, str]) -> None:
+        """Turn answered calls into failed ones. The keys are rows of the columns, not call numbers."""
+        for row, failure in failures.items():
+            self.outcome[row] = self._count_failure(failure)
 
     def flush(self) -> None:
         """Move the queued calls to the columns. That is much faster for many calls than add() is for each."""
@@ -188,6 +199,7 @@ def merged(parts: Sequence[Recording], each: int, duration: float) -> Recording:
     """
     whole = Recording()
     whole.sending = whole.duration = duration
+    whole.origin = min((part.origin for part in parts), default=0.0)
     rows = [
         (done, first + index, intended, sent, failure)
         for first, part in zip(range(0, len(parts) * each, each), parts, strict=True)
@@ -195,6 +207,9 @@ def merged(parts: Sequence[Recording], each: int, duration: float) -> Recording:
     ]
     for done, index, intended, sent, failure in sorted(rows):
         whole.add(index, intended, sent, done, failure or None)
+    for first, part in zip(range(0, len(parts) * each, each), parts, strict=True):
+        for reply in part.replies.kept:
+            whole.replies.add(dataclasses.replace(reply, calls=array.array("l", (first + at for at in reply.calls))))
     whole.unanswered = [one for part in parts for one in part.unanswered]
     whole.refused = sum(part.refused for part in parts)
     whole.left_out = sum(part.left_out for part in parts)
@@ -269,6 +284,7 @@ class _Clocked:
         once and are answered. To wake this task for each would cost a turn of the loop.
         """
         call, clock, start, queued = self._call, self._clock, self._start, self._recording.queued
+        keep_reply = self._recording.replies.keep
         ready = clock() - start
         reply: t.Any = None
         failure: str | None = None
@@ -280,6 +296,7 @@ class _Clocked:
             if reply.error is None and reply.sent_at is None and (after := next(numbers, None)) is not None:
                 now = clock() - start
                 queued.extend((index, ready, now))
+                keep_reply(index, reply)
                 index, ready = after, now
                 try:
                     then, reply = reply.then, call(index)
@@ -311,6 +328,8 @@ class _Clocked:
             sent_at = getattr(reply, "sent_at", None)
             sent = ready if sent_at is None else min(sent_at - self._start, done)
             self._recording.add(index, sent if intended is None else intended, sent, done, failure, ready)
+            if failure is None and hasattr(reply, "request"):
+                keep_reply(index, reply)
 
 
 async def open_loop(

@@ -110,12 +110,13 @@ def describe(error: BaseException) -> str:
 
 async def encoded_requests(client: Client, run_id: str, mix: Mix) -> dict[str, list[bytes]]:
     """Requests for a mix, about the services of the run; ValueError where a method needs one and there is none."""
-    services = (await client.call("ListServices")).services
-    encoded = requests(run_id, [one for one in services if run_id_of(one.name) == run_id])
-    for name in mix:
-        if not encoded[name]:
-            raise ValueError(f"methods: {name} needs a service of run {run_id}; create one first, or leave it out")
-    return encoded
+    for _attempt in range(TRIES):  # one wrong list must not end the phase that is there to count wrong lists
+        services = (await client.call("ListServices")).services
+        encoded = requests(run_id, [one for one in services if run_id_of(one.name) == run_id])
+        lacking = [name for name in mix if not encoded[name]]
+        if not lacking:
+            return encoded
+    raise ValueError(f"methods: {lacking[0]} needs a service of run {run_id}; create one first, or leave it out")
 
 
 async def _tried(call: Callable[[], Awaitable[t.Any]], retries: Retries) -> t.Any:

@@ -1,0 +1,94 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a run's journal says about its services: when each was acknowledged, changed and deleted, and with which fields.
+
+PRIVATE to the collection. Times are Unix times, and infinite for what has not happened.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import math
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of
+from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS
+
+from .workload import Kind, Workload, workload
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping
+
+UPDATING_PHASES = ("scale", "rolling_update")
+FAULT_PHASES = ("fault_target", "recovery")
+
+
+@dataclasses.dataclass
+class Service:
+    """One acknowledged service. ``fields`` are those that the journal knows; ``env`` holds names only.
+
+    ``command`` is never among them: Warren accepts it and does not store it. ``resent``: the create was sent more than
+    once, so a second service of this name may be our own doing.
+    """
+
+    name: str
+    id: str
+    fields: dict[str, t.Any]
+    acknowledged: float
+    resent: bool = False
+    delete_sent: float = math.inf
+    deleted: float = math.inf
+
+
+class Expected:
+    """``services`` by id. From ``updates_began`` on their fields may differ. ``faults``: the run injects some."""
+
+    def __init__(self, events: Iterable[Mapping[str, t.Any]]) -> None:
+        self.services: dict[str, Service] = {}
+        self.updates_began = math.inf
+        self.faults = False
+        self._asked: dict[str, dict[str, t.Any]] = {}
+        self._options: dict[str, list[tuple[range | None, Workload]]] = {}
+        for event in events:
+            try:
+                self._take(event)
+            except (KeyError, TypeError, ValueError):
+                continue  # a damaged event proves nothing
+        self.by_name = {service.name: service for service in self.services.values()}
+
+    def _take(self, event: Mapping[str, t.Any]) -> None:
+        kind, phase, when = event["event"], event["phase"], float(event["t"])
+        self.faults = self.faults or phase in FAULT_PHASES
+        if phase in UPDATING_PHASES:
+            self.updates_began = min(self.updates_began, when)
+        if kind == BEGINS and phase in ("create", "hold"):
+            self._options.setdefault(phase, []).append(_workload(event["options"]))
+        elif kind == "create":
+            self._asked[event["service"]] = self._fields(event)
+        elif kind in ("created", "found") and event["id"]:
+            name, resent = event["service"], event.get("attempts", 1) > 1
+            self.services[event["id"]] = Service(name, event["id"], self._asked.pop(name, {}), when, resent)
+        elif kind in ("delete", "deleted"):
+            for service in filter(None, map(self.services.get, event["ids"])):
+                service.delete_sent = min(service.delete_sent, when)
+                if kind == "deleted":
+                    service.deleted = min(service.deleted, when)
+
+    def _fields(self, event: Mapping[str, t.Any]) -> dict[str, t.Any]:
+        fields = {key: event[key] for key in ("replicas", "image") if key in event}
+        number = index_of(event["service"])
+        for numbers, work in reversed(self._options.get(event["phase"], [])):
+            if number and (numbers is None or number in numbers):
+                kind = work.of(number)
+                return {"image": kind.image, "mode": "replicated", "env": sorted(kind.env), **fields}
+        return fields
+
+
+def _workload(options: Mapping[str, t.Any]) -> tuple[range | None, Workload]:
+    """The service numbers that a phase creates (None for any), and their kinds."""
+    numbers = range(options["first"], options["first"] + options["services"]) if "first" in options else None
+    kinds = options.get("kinds") or ""
+    if isinstance(kinds, str):
+        return numbers, workload(kinds, options["image"], options["replicas"])
+    return numbers, Workload([Kind(**kind) for kind in kinds])

@@ -1,0 +1,234 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Checks the content of replies against what the run knows to be true. PRIVATE to the collection.
+
+    checks = ReplyChecks(cluster, manager, reporter)
+    recording = await open_loop(call, ...)  # calls of the lean client; the engine keeps their replies
+    await checks.apply(recording)  # before any statistics: wrong replies become failed calls
+    measurements["replies"] = checks.summary()
+
+There are two sources of truth. The journal says which services were acknowledged and deleted. And ids are never
+reused, so whatever a manager lists both before and after a call, it must list in that call too. A write that was in
+flight during a call may or may not show in its reply.
+"""
+
+from __future__ import annotations
+
+import math
+import typing as t
+from collections import Counter
+
+from ansible_collections.warren.load.plugins.module_utils.api.client import decoded
+from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, message
+from ansible_collections.warren.load.plugins.module_utils.engine import journal
+from ansible_collections.warren.load.plugins.module_utils.units import many
+
+from .expected_services import Expected, Service
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
+    from ansible_collections.warren.load.plugins.module_utils.engine.replies import Reply
+    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+
+WRONG = "wrong reply"  # how the error text of such a call begins
+CLOCK_SLACK = 0.05  # seconds by which the journal's clock and the calls' may disagree
+FOLLOWER_LAG = 5.0  # seconds that a follower may be behind the leader
+LEADER_TIMEOUT = 1.0  # seconds
+EXAMPLES = 5
+LISTS = {
+    "ListServices": "service",
+    "ListContainers": "container",
+    "ListNodes": "node",
+    "ListSecrets": "secret",
+    "ListVolumes": "volume",
+}
+
+
+class Defect(t.NamedTuple):
+    """Why a reply is wrong for calls that were sent later than ``after`` and ended earlier than ``before``."""
+
+    kind: str
+    detail: str
+    after: float = -math.inf
+    before: float = math.inf
+
+
+class ReplyChecks:
+    """Checks the replies of one manager, in any number of recordings, and adds up the outcome."""
+
+    def __init__(self, cluster: Cluster, manager: str, reporter: Reporter) -> None:
+        self._cluster = cluster
+        self._manager = manager
+        self._journal = reporter.journal.path
+        self._answered = self._checked = 0
+        self._kinds = Counter[str]()
+        self._examples: dict[str, str] = {}
+        self._lag = 0.0
+
+    async def apply(self, recording: Recording) -> None:
+        """Turn the calls with wrong replies into failed calls. It decodes: call it when no call is being timed."""
+        expected = Expected(journal.read(self._journal))
+        # Under a fault a manager may be cut off for any time, or replay its log.
+        lag = math.inf if expected.faults else 0.0 if await self._leads() else FOLLOWER_LAG
+        self.check(recording, expected, lag)
+
+    def check(self, recording: Recording, expected: Expected, lag: float) -> None:
+        """apply() for a manager that may be ``lag`` seconds behind."""
+        self._lag = max(self._lag, lag)
+        self._answered += len(recording) - recording.failed
+        replies, recording.replies.kept = recording.replies.kept, []
+        self._checked += sum(len(reply.calls) for reply in replies)
+        times = _Times(recording)
+        wrong: dict[int, str] = {}
+        for reply, defects in _defects(replies, times, expected, lag):
+            for row in times.rows(reply) if defects else ():
+                sent, done = times.of(row)
+                found = [one for one in defects if one.after < sent and done < one.before]
+                if found:
+                    kind = f"{reply.method} {found[0].kind}"
+                    wrong[row] = f"{WRONG}: {kind}"
+                    self._kinds[kind] += 1
+                    self._examples.setdefault(kind, f"{reply.method} {found[0].detail}")
+        recording.reject(wrong)
+
+    def summary(self) -> dict[str, t.Any]:
+        """``replies`` of a phase's measurements. ``wrong`` is None if no reply was checked."""
+        return {
+            "answered": self._answered,
+            "checked": self._checked,
+            "wrong": self._kinds.total() if self._checked else None,
+            "lag_allowed": self._lag if math.isfinite(self._lag) else None,
+            "examples": [self._examples[kind] for kind, _count in self._kinds.most_common(EXAMPLES)],
+        }
+
+    async def _leads(self) -> bool:
+        try:
+            return (await self._cluster.leader(LEADER_TIMEOUT))[0] == self._manager
+        except WarrenError:
+            return False
+
+
+class _Times:
+    """When the calls of a recording were sent and done, in Unix time."""
+
+    def __init__(self, recording: Recording) -> None:
+        self._recording = recording
+        self._rows: dict[int, int] = {}
+
+    def rows(self, reply: Reply) -> list[int]:
+        """The rows of the calls that got this reply."""
+        self._rows = self._rows or {index: row for row, index in enumerate(self._recording.index)}
+        return [self._rows[index] for index in reply.calls]
+
+    def of(self, row: int) -> tuple[float, float]:
+        recording = self._recording
+        return recording.origin + recording.sent[row], recording.origin + recording.done[row]
+
+    def span(self, reply: Reply) -> tuple[float, float]:
+        """From the end of the first call with this reply to the start of the last one, less the slack."""
+        recording, rows = self._recording, self.rows(reply)
+        first, last = min(map(recording.done.__getitem__, rows)), max(map(recording.sent.__getitem__, rows))
+        return recording.origin + first + CLOCK_SLACK, recording.origin + last - CLOCK_SLACK
+
+
+def _defects(
+    replies: Sequence[Reply], times: _Times, expected: Expected, lag: float
+) -> Iterator[tuple[Reply, list[Defect]]]:
+    """Each reply with its defects."""
+    lists: dict[tuple[str, bytes], list[tuple[Reply, list[Defect], set[str]]]] = {}
+    keys: dict[str, str] = {}  # so that all sets share their strings
+    for reply in replies:
+        try:
+            content = decoded(reply.method, reply.data)
+        except WarrenError:
+            yield reply, [Defect("cannot be decoded", f"returned {many(len(reply.data), 'byte')} that do not decode")]
+            continue
+        if reply.method in LISTS:
+            items = getattr(content, f"{LISTS[reply.method]}s")
+            defects = list(_list_defects(reply.method, items, expected, lag + CLOCK_SLACK))
+            listed = {keys.setdefault(key, key) for key in (_key(reply.method, item) for item in items)}
+            lists.setdefault((reply.method, reply.request), []).append((reply, defects, listed))
+        elif reply.method in ("GetService", "UpdateService"):
+            yield reply, list(_single_defects(reply, content.service, expected, lag + CLOCK_SLACK))
+    for (method, _request), versions in lists.items():
+        spans: dict[str, tuple[float, float]] = {}
+        if math.isfinite(lag) and len(versions) > 1:
+            everywhere = set.intersection(*(listed for _reply, _found, listed in versions))
+            for reply, _found, listed in versions:
+                first, last = times.span(reply)
+                for key in listed - everywhere:
+                    since, until = spans.get(key, (first, last))
+                    spans[key] = min(since, first), max(until, last)
+        noun = LISTS[method]
+        for reply, defects, listed in versions:
+            for key, (since, until) in spans.items():
+                if since < until and key not in listed:
+                    detail = f"returned {many(len(listed), noun)} without {key.partition(' ')[0]}"
+                    defects.append(
+                        Defect(f"lacks a {noun}", f"{detail}, which it listed before and after", since, until)
+                    )
+            yield reply, defects
+
+
+def _key(method: str, item: t.Any) -> str:
+    """An identity that never comes back once it is gone. A node can register again under its id."""
+    if method == "ListNodes":
+        return f"{item.id} {item.created_at.seconds}.{item.created_at.nanos}"
+    return str(item.id)
+
+
+def _list_defects(method: str, items: Sequence[t.Any], expected: Expected, lag: float) -> Iterator[Defect]:
+    noun, ids = LISTS[method], Counter(item.id for item in items)
+    for item_id, count in ids.items():
+        if count > 1:
+            yield Defect(f"repeats a {noun}", f"returned {noun} {item_id} {count} times")
+    if method == "ListContainers":
+        for item in items:
+            known = expected.services.get(item.service_id)
+            if known is not None:
+                given = {"service_name": known.name} | {key: known.fields[key] for key in {"image"} & set(known.fields)}
+                yield from _field_defects(f"container {item.id}", item, given, expected)
+    elif method == "ListServices":
+        for known in expected.services.values():
+            if known.id not in ids:
+                detail = f"returned {many(len(items), 'service')} without {known.name}, which was acknowledged"
+                yield Defect("lacks a service", detail, known.acknowledged + lag, known.delete_sent - CLOCK_SLACK)
+        for item in items:
+            known = expected.services.get(item.id) or expected.by_name.get(item.name)
+            if known is not None:
+                yield from _service_defects(item, known, expected, lag)
+
+
+def _single_defects(reply: Reply, item: t.Any, expected: Expected, lag: float) -> Iterator[Defect]:
+    request = message(METHODS[reply.method].request).FromString(reply.request)
+    field = "id" if request.id else "name"
+    asked, got = getattr(request, field), getattr(item, field)
+    if got != asked:
+        yield Defect("returns another service", f"returned {got or 'no service'} when asked for {asked}")
+    elif known := expected.services.get(item.id) or expected.by_name.get(item.name):
+        yield from _service_defects(item, known, expected, lag)
+
+
+def _service_defects(item: t.Any, known: Service, expected: Expected, lag: float) -> Iterator[Defect]:
+    if item.id != known.id:
+        if not known.resent:
+            yield Defect("has a wrong id", f"returned {known.name} with id {item.id!r}, not {known.id!r}")
+        return
+    if known.deleted < math.inf:
+        yield Defect("has a deleted service", f"returned {known.name}, which was deleted", known.deleted + lag)
+    yield from _field_defects(known.name, item, {"name": known.name, **known.fields}, expected)
+
+
+def _field_defects(what: str, item: t.Any, given: dict[str, t.Any], expected: Expected) -> Iterator[Defect]:
+    for field, value in given.items():
+        got = sorted(item.env) if field == "env" else getattr(item, field)
+        if got != value:
+            before = expected.updates_began - CLOCK_SLACK if field in ("replicas", "image", "env") else math.inf
+            yield Defect(
+                f"has a wrong {field} field", f"returned {what} with {field} {got!r}, not {value!r}", before=before
+            )
