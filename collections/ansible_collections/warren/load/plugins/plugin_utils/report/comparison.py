@@ -60,7 +60,6 @@ _SETTINGS = (
     ("churn", "measurements.hold.churn.percent"),
     ("rounds", "measurements.leaks.rounds"),
     ("level from which on a run fails", "run.fail_at"),
-    ("measuring method", "run.method"),
     ("warren.load", "environment.controller.collection"),
 )
 
@@ -229,6 +228,9 @@ def _settings(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[str]:
         before, after = (_scalar(lookup(document, path)) for document in (base, new))
         if before != after and None not in (before, after):
             yield f"Not the same {name}: {before}, now {after}."
+    methods = [_scalar(document["run"].get("method", 1)) for document in (base, new)]
+    if methods[0] != methods[1]:
+        yield f"Not the same measuring method: {methods[0]}, now {methods[1]}. Repeat the older run."
     marks = [set(document["run"].get("marks") or []) for document in (base, new)]
     for mark in sorted(marks[0] ^ marks[1]):
         yield f"Only the {'base' if mark in marks[0] else 'new run'} carries the mark {mark}."

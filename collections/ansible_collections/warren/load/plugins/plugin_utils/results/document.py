@@ -154,8 +154,6 @@ def load(path: Path) -> dict[str, t.Any]:
             f"{path} has schema {document['schema']}, and this version of warren.load reads schema {SCHEMA}: use the "
             "version that wrote it."
         )
-    if isinstance(document.get("run"), dict):
-        document["run"].setdefault("method", 1)
     kinds = {"run": dict, "environment": dict, "measurements": dict, "findings": list, "judgement": dict}
     missing = [name for name, kind in kinds.items() if not isinstance(document.get(name), kind)]
     if missing or not isinstance(document["judgement"].get("objectives"), list):

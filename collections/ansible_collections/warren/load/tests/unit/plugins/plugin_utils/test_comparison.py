@@ -115,6 +115,7 @@ def test_objectives_that_only_one_run_has_are_shown(runs):
         (lambda d: d["environment"]["hosts"][0].update(cores=64), "64 cores of AMD EPYC"),
         (lambda d: d["environment"]["managers"].append({"name": "m"}), "Not the same number of managers: 1, now 2."),
         (lambda d: d["environment"].update(workers_ready=5), "Not the same number of ready workers: 2, now 5."),
+        (lambda d: d["run"].pop("method"), "same measuring method: 2, now 1"),
         (lambda d: d["environment"]["controller"].update(collection="0.2.0"), "same warren.load: 0.1.0, now 0.2.0."),
         (lambda d: d["measurements"]["latency"].update(method="GetService"), "same measured calls: ListServices"),
         (lambda d: objective(d, "manager-memory")["limits"].update(target=1.0), "same limits of manager-memory."),
