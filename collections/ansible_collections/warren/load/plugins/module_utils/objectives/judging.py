@@ -93,6 +93,8 @@ class Measured:
     at_least: bool = False
     coverage: str = ""
     complete: bool = True
+    example: str = ""
+    """One of the things that were counted."""
 
 
 def judge(
@@ -433,6 +435,8 @@ def _note(row: Row, judgement: Judgement, measured: Measured, verdict: str) -> s
     """What else there is to say about a verdict."""
     if verdict == "inconclusive":
         return _more_samples(row, judgement, measured)
+    if verdict == "fail" and measured.example:
+        return f"for example, {measured.example}"
     if verdict == "pass" and measured.largest is not None and measured.high is None and _is_sampled(row, measured):
         worth = f"{measured.n} {row.samples}, worth {measured.effective} independent ones"
         return (
@@ -552,6 +556,7 @@ def _measured(found: t.Any, row: Row) -> Measured | str:
         at_least=given.get("at_least") is True,
         coverage=str(given.get("coverage") or ""),
         complete=given.get("complete") is not False,
+        example=str(given.get("example") or ""),
     )
 
 

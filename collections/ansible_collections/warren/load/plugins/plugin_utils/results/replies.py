@@ -1,0 +1,39 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Adds up the reply checks of all steps into ``measurements.replies``. Pure. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+from collections.abc import Iterable, Iterator, Mapping
+
+EXAMPLES = 5
+
+Data = Mapping[str, t.Any]
+
+
+def measured(records: Iterable[Data]) -> dict[str, t.Any]:
+    """The totals over the results of all steps and rounds; empty if none of them checks replies."""
+    parts = [part for record in records for part in _summaries(record.get("measurements"))]
+    if not parts:
+        return {}
+    answered, checked, wrong = (sum(part.get(key) or 0 for part in parts) for key in ("answered", "checked", "wrong"))
+    examples = list(dict.fromkeys(text for part in parts for text in part.get("examples") or []))[:EXAMPLES]
+    coverage = f"{checked} checked" if checked == answered else f"{checked} of {answered} checked"
+    count = {"value": wrong, "unit": "calls", "low": None, "high": None, "n": checked, "coverage": coverage}
+    return {
+        "answered": answered,
+        "checked": checked,
+        "wrong": (count | ({"example": examples[0]} if examples else {})) if checked else None,
+        "examples": examples,
+    }
+
+
+def _summaries(measurements: t.Any) -> Iterator[Data]:
+    """Every ReplyChecks.summary() within the measurements of one step."""
+    for key, value in measurements.items() if isinstance(measurements, Mapping) else ():
+        if key == "replies" and isinstance(value, Mapping):
+            yield value
+        else:
+            yield from _summaries(value)
