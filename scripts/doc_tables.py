@@ -17,6 +17,7 @@ import yaml
 ROOT = Path(__file__).resolve().parent.parent
 sys.path.insert(0, str(ROOT / "collections"))
 
+from ansible_collections.warren.load.plugins.module_utils.objectives import measurement_schema as schema
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import limit_text
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
 
@@ -112,8 +113,40 @@ def scenario_objectives() -> str:
     return table(["objective", "scenario", "statistic", "target", "acceptable", "critical", "source"], rows)
 
 
+def _paths(path: str, shape: schema.Shape) -> t.Iterator[tuple[str, str, str]]:
+    """(parent, name, unit) of each number below ``path``. The statistics of a distribution are one entry."""
+    parent, _dot, name = path.rpartition(".")
+    if isinstance(shape, schema.Leaf) and shape.unit:
+        yield parent, name, shape.unit
+    elif isinstance(shape, schema.Fields) and {"p50", "mean"} <= shape.of.keys():
+        yield from _paths(f"{parent}.{name}:STAT", shape.of["p50"])
+    elif isinstance(shape, schema.Fields):
+        for key, child in shape.of.items():
+            yield from _paths(f"{path}.{key}", child)
+    elif isinstance(shape, schema.Items):
+        yield from _paths(f"{path}[]", shape.of)
+    elif isinstance(shape, schema.Each):
+        yield from _paths(f"{path}.*", shape.of)
+
+
+def measurements() -> str:
+    """A table for each key of the measurements, with the numbers that an objective can name."""
+    sections = []
+    for key, shape in schema.MEASUREMENTS.of.items():
+        below: dict[str, dict[str, list[str]]] = {}
+        for parent, name, unit in _paths(key, shape):
+            below.setdefault(parent, {}).setdefault(unit, []).append(f"`{name.replace(':', '.')}`")
+        rows = [
+            [f"`{parent}`", "; ".join(f"{', '.join(names)} ({unit})" for unit, names in units.items())]
+            for parent, units in below.items()
+        ]
+        sections += [f"## {key}\n\n{table(['below', 'names (unit)'], rows)}"] if rows else []
+    return "\n\n".join(sections)
+
+
 TABLES: dict[Path, dict[str, t.Callable[[], str]]] = {
     COLLECTION / "docs/settings.md": {"settings": settings},
+    COLLECTION / "docs/measurements.md": {"measurements": measurements},
     COLLECTION / "docs/objectives.md": {
         "objectives": objectives,
         "advisory-objectives": advisory_objectives,

@@ -235,7 +235,7 @@ argument_specs:
         type: bool
         default: false
       warren_load_objectives_file:
-        description: A file that changes, adds or switches off objectives by their id. The README of role C(load) has an example.
+        description: A file that changes, adds or switches off objectives by their id. C(docs/objectives.md) has an example.
         type: str
       # Create, await and cleanup
       warren_load_create_concurrency:

@@ -1,7 +1,7 @@
 ---
 # What a run is judged by. The first nine rows are the table "Performance Targets" of Warren's load testing guide, with its limits;
 # the others are its "Key Metrics" and what a trustworthy test needs beside them. Change limits, add rows and switch rows off in a file of
-# your own (warren_load_objectives_file), which needs to say only what differs: see the role's README.
+# your own (warren_load_objectives_file), which needs to say only what differs: see docs/objectives.md.
 # plugins/module_utils/objectives/rows.py says what each key means.
 # Reword `sentence` freely, but never `junit_name`: CI servers track test cases by it.
 
