@@ -159,6 +159,13 @@ _CALIBRATION = Fields(
         "stall_max": Leaf("ms"),
     }
 )
+_REPLIES = Fields(
+    {
+        **dict.fromkeys(("answered", "checked", "wrong"), Leaf("calls")),
+        "lag_allowed": Leaf("s"),
+        "examples": Items(Leaf()),
+    }
+)
 _RATE: dict[str, Shape] = {"method": Leaf(), "low": Leaf("1/s"), "high": Leaf("1/s"), "seconds": Leaf("s")}
 _LATENCY = Fields(
     {
@@ -187,6 +194,7 @@ _LATENCY = Fields(
             }
         ),
         "calibration": _CALIBRATION,
+        "replies": _REPLIES,
         "warm_up": _WARM_UP,
         "rates": Items(Fields({**_CALLS, **_RATE, "response_time": _spread("ms")})),
         "methods": Items(Fields({**_CALLS, "method": Leaf(), "write": Leaf(), "response_time": _spread("ms")})),
@@ -472,6 +480,7 @@ MEASUREMENTS = Fields(
             }
         ),
         "latency": _LATENCY,
+        "replies": _REPLIES,
         "throughput": Fields(
             {
                 "method": Leaf(),
@@ -486,6 +495,7 @@ MEASUREMENTS = Fields(
                 "highest_rate": Leaf("1/s"),
                 "limit": Fields({"of": Leaf(), "because": Leaf()}),
                 "planned": _LATENCY,
+                "replies": _REPLIES,
                 "duration": Leaf("s"),
             }
         ),
@@ -562,6 +572,7 @@ MEASUREMENTS = Fields(
 
 _PARTS_OF_A_NUMBER = (
     *("value", "unit", "low", "high", "n", "effective", "largest", "at_least", "coverage", "complete", "unjudged"),
+    "example",
 )
 
 

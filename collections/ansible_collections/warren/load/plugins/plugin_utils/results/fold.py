@@ -15,7 +15,7 @@ from collections.abc import Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASES, phase_of
 
-from . import container_lives, published_targets, sampled, timeline
+from . import container_lives, published_targets, replies, sampled, timeline
 from .leaks import leaks
 from .rounds import over_rounds
 
@@ -60,6 +60,7 @@ def fold(
         measurements["resources"] = sampled.located(seen.resources, measurements)
     found = {
         "hollow": seen.hollow,
+        "replies": replies.measured(records.values()),
         "published": published_targets.measured(measurements),
         "profiles": seen.profiles.get("profiles"),
         "leaks": _leaks(steps, records, seen),

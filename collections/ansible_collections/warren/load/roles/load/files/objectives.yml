@@ -341,6 +341,23 @@
     - The errors are counted by their text in results.json (measurements.latency.errors).
     - Unsent calls mean that too many were outstanding; the server is far behind the planned rate.
 
+- id: wrong-replies
+  label: Wrong replies
+  sentence: Replies hold what was acknowledged, once, with the fields that it was given, and nothing that was deleted.
+  junit_name: Replies hold what was acknowledged.
+  source: "load testing guide, Overview: Cluster stability; without it, an empty list would count as a fast answer"
+  statistic: count
+  path: replies.wrong
+  unit: calls
+  direction: equal
+  scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
+  limits: {target: 0}
+  timed: false
+  if_missing: no timed call was answered
+  advice:
+    - results.json has an example of each kind (measurements.replies.examples). Look for a cache, a swallowed error or a race in that RPC.
+    - If somebody else changed or deleted the run's services meanwhile, run again on a cluster of your own.
+
 - id: containers-running
   label: Containers running
   sentence: Every container that was asked for runs before the deadline, and goes on running until its service is deleted, except during a fault.
