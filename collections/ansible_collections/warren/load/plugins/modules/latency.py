@@ -66,6 +66,8 @@ measurements:
     slowdown factor and first occurrence in seconds after C(started). C(calibration) has the times of calls to a null
     server, and the share of that time in which the generator was stalled. C(warm_up) has the warm-up calls, which do
     not count. If the rate rose, C(rates) has the figures for each method and each fifth of the time.
+    C(replies) says how many replies were checked and how many were wrong, with examples. A call with a wrong reply
+    counts as failed.
   returned: always
   type: dict
   sample:

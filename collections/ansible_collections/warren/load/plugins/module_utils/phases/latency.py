@@ -33,6 +33,7 @@ from .calling import (
 )
 from .methods import joined, parse_mix
 from .observing import check_positive
+from .reply_checks import ReplyChecks
 from .retries import Retries
 from .warming import WarmUp
 
@@ -87,6 +88,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 recording = await _send(call, what, offsets, options, reporter, keep)
             ended = time.time()
             warmed = await warm_up.recording()
+    checks = ReplyChecks(cluster, manager, reporter)
+    await checks.apply(recording)
     short = shortfall(recording, offsets) if planned else ""
     if recording.gave_up:
         reporter.problems.append(f"{short}: {GAVE_UP}")
@@ -115,6 +118,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "rates": calls.by_rate(recording, options, rate, offsets, audit.stalls) if planned else [],
         "methods": calls.by_method(recording, options, seconds, audit.stalls),
         "slowest": calls.slowest(recording),
+        "replies": checks.summary(),
     }
 
 

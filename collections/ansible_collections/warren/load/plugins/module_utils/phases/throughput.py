@@ -46,6 +46,7 @@ from .calling import (
 )
 from .methods import parse_mix
 from .observing import check_positive
+from .reply_checks import ReplyChecks
 from .retries import Retries
 from .warming import MOST_CALLS, WarmUp
 
@@ -103,7 +104,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     started, began = time.monotonic(), time.time()
     encoded = await retries(lambda: encoded_requests(client, options.run_id, parse_mix(options.methods)))
     with reporter.table(("part", *COLUMNS)) as table, collected():
-        test = _Test(manager, client, encoded, options, reporter, table)
+        checks = ReplyChecks(cluster, manager, reporter)
+        test = _Test(manager, client, encoded, options, reporter, table, checks)
         kept = await test.kept_outstanding("ab", options.concurrency)
         parallel = await test.parallel()
         wider, grew = await test.wider(max(kept, parallel, key=_Loop.reached))
@@ -137,6 +139,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             result["planned"] = await test.planned(offsets, rate)
     if test.left_out or (highest and result["planned"] is None):
         reporter.end_early()
+    result["replies"] = checks.summary()
     result["duration"] = time.monotonic() - started
     return result
 
@@ -204,7 +207,9 @@ class _Test:
         options: Options,
         reporter: Reporter,
         table: Table,
+        checks: ReplyChecks,
     ) -> None:
+        self._checks = checks
         self._manager = manager
         self._client = client
         self._encoded = encoded
@@ -234,6 +239,7 @@ class _Test:
                 recording = await self._closed(
                     lambda index: call(index % count), count if whole else MOST_CALLS, concurrency, told, keep, seconds
                 )
+        await self._checks.apply(recording)
         self._add(recording, whole=whole)
         return _Loop(name, concurrency, calls, recording, share)
 
@@ -257,6 +263,7 @@ class _Test:
             loops = [closed(way, each * client) for client, way in enumerate(ways)]
             with Share() as share:
                 recording = merged(await asyncio.gather(*loops), each, time.monotonic() - started)
+        await self._checks.apply(recording)
         self._add(recording)
         return _Loop("parallel", options.clients, calls, recording, share)
 
@@ -302,6 +309,7 @@ class _Test:
                     describe=describe,
                 )
             warmed = await warm_up.recording()
+        await self._checks.apply(recording)
         self._add(recording, whole=not recording.gave_up)
         less = shortfall(recording, offsets)
         if recording.gave_up:
