@@ -13,10 +13,10 @@ short_description: Delete the services and container records of load tests
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Deletes the services of one run or of all runs, then purges their container records.
-  - Warren never removes the container records of deleted services. To purge a record, the module reports it as failed,
-    waits for the reconciler, reports it as complete, and waits again. The reconciler runs every 10 s, so a few hundred
-    records take 10 s to 22 s.
+  - Deletes the services of one run or of all runs, then purges the container records that Warren leaves behind.
+  - To purge a record, the module reports it as failed, waits for the reconciler, reports it as complete, and waits
+    again. For a single run it first waits for one pass of the reconciler, to see whether Warren removes the records
+    itself. Warren v1.6.0 does not, and reconciles every 10 s, so a few hundred records take 20 s to 32 s.
   - Only services and records that are named after a run are touched.
   - It continues while it makes progress, and ends when nothing has changed for O(deadline) seconds. It retries during
     an outage, until no manager has listened for 30 s.
@@ -85,7 +85,10 @@ EXAMPLES = r"""
 RETURN = r"""
 measurements:
   description: >-
-    What was removed and what is left. C(orphans_found) counts container records whose service was already gone.
+    What was removed and what is left. C(containers_removed_by_warren) counts records that Warren removed or stopped by
+    itself, and C(containers_purged) those that the module drove out. C(containers_left_behind) counts those that
+    outlasted their service's delete and a pass of the reconciler; it is null with O(runs), O(all_runs) or check mode.
+    C(orphans_found) counts container records whose service was already gone.
     C(services_vanished) counts services of the run that Warren lost or somebody else deleted. C(forced) counts records
     that had to be reported as failed more than once, because their worker kept reporting them as running. C(stuck)
     counts records that remain because their node is gone. C(first_delete) and C(last_gone) are Unix times.
@@ -98,6 +101,8 @@ measurements:
     services_vanished: 0
     containers_found: 150
     containers_purged: 150
+    containers_removed_by_warren: 0
+    containers_left_behind: 150
     containers_left: 0
     orphans_found: 0
     forced: 0

@@ -72,7 +72,7 @@ def test_a_load_is_held_and_replaced(sandbox: Sandbox, briefly: dict[str, Any]) 
 
     cleaned = sandbox.play("cleanup")
     assert cleaned.rc == 0
-    assert "10 of 10 services deleted, 20 of 20 records purged" in cleaned.stdout
+    assert "10 of 10 services deleted, 20 of 20 records gone" in cleaned.stdout
     assert sandbox.play("cluster-down").rc == 0
     assert sandbox.processes() == {}
 

@@ -4,10 +4,10 @@
 
 """Delete what runs created, drive their container records out, and count what is left.
 
-Warren has no call that deletes a container record, and DeleteService leaves them for ever. Its reconciler, every 10 s
-on the leader, turns a record that is failed and should run into one that should not, and deletes one that should not
-run and is complete (facts/warren.md 4.3). So two of its ticks are the least this takes: everything is reported failed
-at once, to catch the first tick, and complete as soon as that tick has turned it, to catch the second.
+Warren has no call that deletes a container record, and in v1.6.0 DeleteService leaves them for ever. Its reconciler
+turns a record that is failed and should run into one that should not, and deletes one that should not run and is
+complete. So a purge takes two of its passes: everything is reported failed at once, to catch the first, and complete
+as soon as that has turned it, to catch the second. One pass before those shows whether it is needed (leftovers.py).
 """
 
 from __future__ import annotations
@@ -30,6 +30,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 from .container_ids import Roll, of_run
+from .leftovers import Leftovers
 from .observing import Observer, check_positive, check_run_id, is_running
 from .record_watch import Changes, of_journal
 from .retries import Retries
@@ -135,6 +136,7 @@ class Cleanup:
         self._steps_taken = 0
         self._ids, self._deleted = _journaled(journal.read(reporter.journal.path), options)
         self._roll = Roll(reporter)
+        self.leftovers = Leftovers()
         self.services: dict[str, t.Any] = {}  # every service of ours that was ever seen, by id
         self.containers: dict[str, t.Any] = {}  # every container record of ours that was ever seen, by id
         self.services_left: set[str] = set()
@@ -191,6 +193,7 @@ class Cleanup:
             if self._options.owns(one.service_name) or one.service_id in ours
         }
         self.containers.update(self.containers_left)
+        self.leftovers.observe(self.containers_left, self.services_left)
         for thing in self.containers.keys() - self.containers_left.keys():
             self._reached(thing, GONE)
         for one in self.containers_left.values():
@@ -203,6 +206,11 @@ class Cleanup:
         return len(self._ids - self._deleted - self.services.keys())
 
     @property
+    def purged(self) -> int:
+        """How many records are gone because this cleanup drove them out."""
+        return len(self.containers) - len(self.containers_left) - len(self.leftovers.removed_by_warren)
+
+    @property
     def left(self) -> int:
         return len(self.services_left) + len(self.containers_left)
 
@@ -211,7 +219,7 @@ class Cleanup:
             return
         gone = len(self.containers) - len(self.containers_left)
         services = len(self.services) - len(self.services_left)
-        text = f"{services} of {len(self.services)} services deleted, {gone} of {len(self.containers)} records purged"
+        text = f"{services} of {len(self.services)} services deleted, {gone} of {len(self.containers)} records gone"
         if self.left and self._steps_taken:  # on a slow manager, minutes pass before the first record is gone
             text += f", step {self._steps_taken} of {GONE * (len(self.services) + len(self.containers))}"
         self._reporter.progress(gone, len(self.containers), "records", text, now=now)
@@ -248,13 +256,14 @@ class Cleanup:
         request = message("DeleteServiceRequest")
         doomed = sorted(self.services_left)
         self._reporter.event("delete", ids=doomed)
+        self.leftovers.deleting()
         await self.write("DeleteService", [request(id=service_id) for service_id in doomed])
         self.last_delete = time.monotonic()
 
     async def push_containers(self) -> bool:
         """Report each record as what makes the reconciler take it a step further; False if there was none to report."""
         updates = []
-        for one in self.containers_left.values():
+        for one in self.leftovers.to_purge():
             if one.desired_state == "running" and one.actual_state != "failed":
                 if one.id in self.failed_once:
                     self.forced.add(one.id)
@@ -319,7 +328,7 @@ class Cleanup:
     def _pause(self) -> float:
         """Seconds between two looks: short where workers write states back, and never in step with their heartbeats.
 
-        Heartbeats and reconciler have timers of 5 s and 10 s, so a record that is "running" again at one tick is so
+        If the reconciler's period is a multiple of the heartbeat's, a record that is "running" again at one tick is so
         at every tick, unless our looks wander.
         """
         interval = min(self._options.interval, HURRY) if self.forced else self._options.interval
@@ -333,12 +342,12 @@ def why_left(records: Iterable[t.Any]) -> list[str]:
         wanted = one.desired_state == "running"
         turns[wanted, one.actual_state if one.actual_state == ("failed" if wanted else "complete") else ""] += 1
     reasons = {
-        (True, "failed"): "were reported failed, which Warren's reconciler has not taken up",
-        (True, ""): "were reported running again by their worker, each time before Warren's reconciler saw them failed",
-        (False, "complete"): "are done, and Warren's reconciler has not deleted them",
-        (False, ""): "are to stop, and their worker goes on reporting them",
+        (True, "failed"): "reported failed, which Warren's reconciler has not taken up",
+        (True, ""): "reported running again by the worker, each time before Warren's reconciler saw the failure",
+        (False, "complete"): "complete, but not deleted by Warren's reconciler",
+        (False, ""): "told to stop, but still reported by the worker",
     }
-    return [f"{many(count, 'container record')} that are left {reasons[turn]}" for turn, count in turns.most_common()]
+    return [f"{many(count, 'leftover container record')}: {reasons[turn]}" for turn, count in turns.most_common()]
 
 
 def _journaled(events: Iterable[dict[str, t.Any]], options: Owner) -> tuple[set[str], set[str]]:
@@ -357,7 +366,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     """Delete, purge and count; measurements as M(cleanup) documents them."""
     started = time.monotonic()
     cleanup = Cleanup(cluster, options, reporter)
+    cleanup.leftovers.waiting = not (options.all_runs or options.runs)  # those measure nothing
+    counting = cleanup.leftovers.waiting and not options.check_mode
     await cleanup.first_look()
+    for _again in range(2):  # one incomplete list does not prove that a service is gone
+        if cleanup.vanished:
+            await cleanup.first_look()
     reported = [one.id for one in cleanup.containers_left.values() if is_running(one)]
     if options.tell_containers:
         now = time.time()
@@ -395,7 +409,11 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             await release(cluster, cleanup.claims, cleanup.retries)
         except WarrenError as error:
             reporter.problems.append(f"the cluster is still claimed for this run ({error}); cleanup.yml gives it up")
-        reporter.problems += why_left(one for one in cleanup.containers_left.values() if one.id not in cleanup.stuck)
+        left = [one for one in cleanup.containers_left.values() if one.id not in cleanup.stuck]
+        tried = [one for one in left if one.id in cleanup.failed_once or one.desired_state != "running"]
+        reporter.problems += why_left(tried)
+        if untried := len(left) - len(tried):
+            reporter.problems.append(f"the purge had not reached {many(untried, 'container record')}")
     if cleanup.stuck:
         reporter.problems.append(
             f"{len(cleanup.stuck)} container records cannot be purged, as their nodes are no longer registered"
@@ -409,7 +427,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "services_left": len(cleanup.services_left),
         "services_vanished": vanished,
         "containers_found": containers_found,
-        "containers_purged": len(cleanup.containers) - len(cleanup.containers_left),
+        "containers_purged": cleanup.purged,
+        "containers_removed_by_warren": len(cleanup.leftovers.removed_by_warren),
+        "containers_left_behind": cleanup.leftovers.left_behind if counting else None,
         "containers_left": len(cleanup.containers_left),
         "orphans_found": orphans,
         "forced": len(cleanup.forced),

@@ -35,6 +35,7 @@ LOOK_SHARE = 50  # a look takes at most one part in so many of the time
 ROWS = 120
 KEPT = 20_000  # times that percentiles are made of
 YOUNG = 60.0  # seconds in which a service that goes may be replaced, and the containers of the new one come to run
+PURGE_GRACE = 120.0  # seconds more for a service whose replacement waits for a purge
 WRITE_DEADLINE = 10.0
 CREATE_DEADLINE = 30.0
 
@@ -109,6 +110,9 @@ class _Hold:
         self.leaving: dict[str, float] = {}  # since when those are being deleted
         self.gone: list[str] = []  # those that are seen to be deleted, and have no successor yet
         self.rest: set[str] = set()  # others to delete: perhaps created, nobody could tell; or with records left
+        self.orphans: dict[str, float] = {}  # without purge: when the service of each record was deleted
+        self.removal = 0.0  # the longest that Warren took to remove such a record, in s
+        self.purge_time = 0.0  # of the last purge, in s
         self.looks = self.failed_looks = 0
         self.short_looks = 0
         self.least = 100.0  # percent of the containers that should run
@@ -158,6 +162,7 @@ class _Hold:
     async def look(self) -> None:
         """See what of the load is there."""
         live = dict(self.live)  # what is deleted while we look may be seen or not
+        orphans = set(self.orphans)
         try:
             there = {one.name for one in await self._observer.services()}
             records = await self._observer.containers()
@@ -171,6 +176,8 @@ class _Hold:
         self._changes.take(ours, time.time())
         running = collections.Counter(one.service_name for one in ours if is_running(one))
         now = time.monotonic()
+        for gone in orphans - {one.id for one in ours}:
+            self.removal = max(self.removal, now - self.orphans.pop(gone))
         short = wanted = ran = 0
         for name, replicas in live.items():
             if name not in self.live:
@@ -227,6 +234,8 @@ class _Hold:
         due = self._start + self._options.churn_interval
         while True:
             await self._reporter.pause(min(due, self._start + self._options.seconds) - time.monotonic())
+            while self._purge_would_hide_starts() and not self.over():
+                await self._reporter.pause(min(1.0, self._options.interval))
             if self.over():
                 return
             try:
@@ -240,6 +249,12 @@ class _Hold:
                 self.late += 1
                 due = time.monotonic()
 
+    def _purge_would_hide_starts(self) -> bool:
+        """Hollow workers report nothing during a purge, which must not make new services look slow."""
+        if not (self._options.hollow_workers and self._options.purge and self.young):
+            return False
+        return time.monotonic() - min(self.young.values()) + self.purge_time > YOUNG / 2
+
     async def _cycle(self) -> None:
         await self._fill()
         if self.gone:
@@ -248,6 +263,7 @@ class _Hold:
         names = list(self.live)[:share]
         self._reporter.event("churn", services=names)
         purge = Cleanup(self._cluster, _Batch(frozenset(names) | self.rest), self._reporter, silent=True)
+        purge.leftovers.waiting = not self.left  # one churn is enough to learn that Warren leaves records
         await self._delete(purge, names)
         await self._fill()
 
@@ -259,18 +275,32 @@ class _Hold:
             self.young.pop(service.name, None)
         await purge.delete_services()
         await purge.first_look()
-        self.left += sum(one.service_name not in self.rest for one in _orphans(purge))
         if self._options.purge:
-            # Before new ones come: meanwhile hollow workers say of no container that it runs.
-            async with quiet(self._options.hollow_workers):
-                await purge.run()
-            self.purged += len(purge.containers) - len(purge.containers_left)
+            await self._purge(purge)
+        else:
+            self.orphans |= {one.id: time.monotonic() for one in _orphans(purge) if one.id not in self.orphans}
         left = {purge.services[service_id].name for service_id in purge.services_left}
         self.gone = [name for name in names if name not in left]
         self.deleted += len(self.gone)
         self.rest &= left
         if self._options.purge:
             self.rest.update(one.service_name for one in _orphans(purge))
+
+    async def _purge(self, purge: Cleanup) -> None:
+        """Purge before new services come: meanwhile hollow workers say of no container that it runs."""
+        began = time.monotonic()
+        names = [service.name for service in purge.services.values()]
+        self.leaving.update(dict.fromkeys(names, began + PURGE_GRACE))
+        async with quiet(self._options.hollow_workers):
+            await purge.run()
+        self.purge_time = time.monotonic() - began
+        self.leaving.update(dict.fromkeys(names, began + min(self.purge_time, PURGE_GRACE)))
+        removed = purge.leftovers.removed_by_warren
+        self.left += sum(
+            one.id not in removed and one.service_id not in purge.services_left and one.service_name not in self.rest
+            for one in purge.containers.values()
+        )
+        self.purged += purge.purged
 
     async def _fill(self) -> None:
         """Create a service in place of each that is gone."""
@@ -303,6 +333,8 @@ class _Hold:
     def churned(self) -> dict[str, t.Any] | None:
         if not self._options.churn:
             return None
+        # If Warren removes records late, those of the last churn are not due yet.
+        left = self.left + sum(time.monotonic() - since >= 2 * self.removal for since in self.orphans.values())
         return {
             "percent": self._options.churn,
             "interval": self._options.churn_interval,
@@ -313,9 +345,9 @@ class _Hold:
             "created": self.created,
             "failed": self.failed,
             "slow": self.slow,
-            "records_left": self.left,
+            "records_left": left,
             "records_purged": self.purged,
-            "left_per_service": number(self.left / self.deleted if self.deleted else None, "records", self.deleted),
+            "left_per_service": number(left / self.deleted if self.deleted else None, "records", self.deleted),
             "create_time": summary(self.create_time, "ms"),
             "to_running": summary(self.to_running, "s"),
         }

@@ -48,7 +48,7 @@ def test_services_and_records_go_and_that_is_proven(run_phase, cluster):
     assert measured["writes"] == 4 + 2 * 12
     assert measured["last_gone"] >= measured["first_delete"] > 1e9
     assert measured["runs"] == [RUN_ID]
-    assert ran.status["text"] == "4 of 4 services deleted, 12 of 12 records purged"
+    assert ran.status["text"] == "4 of 4 services deleted, 12 of 12 records gone"
 
 
 def test_services_are_deleted_before_records_fail_or_the_scheduler_would_replace_them(run_phase, cluster):
@@ -147,9 +147,10 @@ def test_the_deadline_ends_it_and_the_rest_is_counted(run_phase, cluster):
     ran = run_phase(cleanup, OPTIONS, deadline=0.3)
     assert (ran.measurements["services_left"], ran.measurements["containers_left"]) == (0, 12)
     assert "deadline" in ran.reporter.ended_early
-    assert {one.actual_state for one in cluster.containers.values()} == {"failed"}
+    assert sorted(one.actual_state for one in cluster.containers.values()) == ["failed"] + 11 * ["running"]
     assert ran.reporter.problems == [
-        "12 container records that are left were reported failed, which Warren's reconciler has not taken up"
+        "1 leftover container record: reported failed, which Warren's reconciler has not taken up",
+        "the purge had not reached 11 container records",
     ]
 
 
@@ -176,13 +177,13 @@ def test_what_is_left_says_whose_turn_it_was():
     records = [one(desired_state="running", actual_state="running")] * 3
     records += [one(desired_state="shutdown", actual_state="running")] * 2
     records += [one(desired_state="shutdown", actual_state="complete")]
-    assert [text.partition(" that are left ")[::2] for text in cleanup.why_left(records)] == [
+    assert [text.partition(": ")[::2] for text in cleanup.why_left(records)] == [
         (
             "3 container records",
-            "were reported running again by their worker, each time before Warren's reconciler saw them failed",
+            "reported running again by the worker, each time before Warren's reconciler saw the failure",
         ),
-        ("2 container records", "are to stop, and their worker goes on reporting them"),
-        ("1 container record", "are done, and Warren's reconciler has not deleted them"),
+        ("2 leftover container records", "are to stop, and their worker goes on reporting them"),
+        ("1 leftover container record", "complete, but not deleted by Warren's reconciler"),
     ]
 
 
@@ -335,4 +336,4 @@ def test_whatever_extends_the_deadline_shows_in_the_progress(run_phase, cluster,
     fill(cluster, services=1, replicas=1)
     ticking(cluster)
     run_phase(cleanup, OPTIONS)
-    assert {f"1 of 1 services deleted, 0 of 1 records purged, step {step} of 8" for step in (5, 6, 7)} <= set(texts)
+    assert {f"1 of 1 services deleted, 0 of 1 records gone, step {step} of 8" for step in (5, 6, 7)} <= set(texts)
