@@ -16,8 +16,9 @@ description:
   - Polls nodes and container records from before a fault until every replica runs again, or until recovery is
     impossible because no worker is ready.
   - Containers on a lost worker do not count as running, whatever their records say.
-  - It ends only after the files C(load-over) and C(fault-over) exist in O(beside), and Warren has had time to detect a
-    lost worker. C(fault-over) is JSON, in which C(lost) lists the workers that will not return and C(silent) says
+  - It ends only after the files C(load-over) and C(fault-over) exist in O(beside), and every worker either sends
+    heartbeats or is marked down. It waits 50 s to 240 s after the fault for that.
+  - C(fault-over) is JSON, in which C(lost) lists the workers that will not return and C(silent) says
     whether the targets stopped reporting. The timestamp of a file C(hit-NAME) there is when that node was hit.
   - To run concurrently with another phase, it needs its own O(work_dir).
 extends_documentation_fragment:

@@ -16,9 +16,10 @@ import contextlib
 import dataclasses
 import json
 import math
+import statistics
 import time
 import typing as t
-from collections import Counter, defaultdict
+from collections import Counter, defaultdict, deque
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
@@ -43,9 +44,10 @@ FAULT_OVER = journal.FAULT_OVER  # deprecated
 
 LOAD_OVER, HIT = "load-over", "hit-"
 LOOK_SHARE = 20  # a look takes at most one part in so many of the time
-# Warren's seconds after a fault until a worker that is gone is known to be: nothing has recovered before.
+# Seconds after a fault until v1.6.0 has marked a silent worker down: nothing counts as recovered before.
 KNOWN = NODE_DOWN_AFTER + RECONCILER_TICK + SCHEDULER_TICK + HEARTBEAT
 NO_WORKER = RECONCILER_TICK + 2 * SCHEDULER_TICK  # Warren's seconds without a ready worker after which none comes back
+DETECTION_TIMEOUT = 240.0  # seconds to wait for a slower Warren to mark a silent worker down
 UNCHANGED = 60.0  # seconds without change after which nothing more is waited for
 MOST = 200  # changes of nodes in the results
 
@@ -103,6 +105,8 @@ class Sightings:
         self.changes: list[tuple[float, str, str]] = []  # (time, node, status), but for what the first look saw
         self.ready: set[str] = set()
         self.ready_most = 0
+        self._intervals: deque[float] = deque(maxlen=MOST)  # between heartbeats of a node, in s
+        self._beats: dict[str, tuple[int, float]] = {}  # each node's last heartbeat, and when it was first seen
         self.ready_at = self.changed_at = time.time()
         self._shown: tuple[t.Any, ...] = ()
         self._asked = 0.0
@@ -112,6 +116,7 @@ class Sightings:
         now = time.time()
         first = not self.status
         for node in nodes:
+            self._take_heartbeat(node, now)
             if self.status.get(node.id) != node.status:
                 self.status[node.id] = node.status
                 if not first:
@@ -135,6 +140,22 @@ class Sightings:
         shown = (len(self.records), len(self.running_at), tuple(sorted(self.ready)))
         if shown != self._shown:
             self._shown, self.changed_at = shown, now
+
+    def _take_heartbeat(self, node: t.Any, now: float) -> None:
+        stamp, (before, _seen) = nanoseconds(node.last_heartbeat), self._beats.get(node.id, (0, 0.0))
+        if stamp != before:
+            self._beats[node.id] = stamp, now
+            if before and stamp > before:
+                self._intervals.append((stamp - before) / 1e9)
+
+    @property
+    def heartbeat(self) -> float:
+        """The usual interval between a node's heartbeats in s, or 0 if none was seen."""
+        return statistics.median(self._intervals) if self._intervals else 0.0
+
+    def silent_since(self, moment: float) -> set[str]:
+        """The workers that Warren lists as ready, although no heartbeat of theirs has arrived since ``moment``."""
+        return {node for node in self.ready if node in self._beats and self._beats[node][1] < moment}
 
     def counted(self, lost: frozenset[str]) -> dict[str, list[float]]:
         """Of each service, since when its containers have run where nobody is lost; in order."""
@@ -185,10 +206,11 @@ async def _watch(cluster: Cluster, options: Options, reporter: Reporter, changes
         text += f", {len(sightings.ready)} of {len(sightings.status)} workers ready"
         if over.load and over.fault:
             now = time.time()
-            known = not over.silent or now >= over.last_hit + KNOWN / factor
+            known = _detection_over(sightings, over, now, factor)
             settled = known and all(len(running.get(name, [])) >= count for name, count in wanted.items())
-            if known and not sightings.ready and now - sightings.ready_at >= NO_WORKER / factor:
-                why = "no worker is ready, and none comes back"
+            no_worker = max(NO_WORKER / factor, 2 * sightings.heartbeat)
+            if known and not sightings.ready and now - sightings.ready_at >= no_worker:
+                why = "no worker is ready, and none came back"
             elif known and now - sightings.changed_at >= UNCHANGED:
                 why = f"nothing has changed for {UNCHANGED:.0f} s"
         reporter.progress(count, expected, "containers", text, now=settled or bool(why))
@@ -209,6 +231,15 @@ async def _watch(cluster: Cluster, options: Options, reporter: Reporter, changes
         "why": "" if settled else why,
         **_measured(sightings, wanted, over),
     }
+
+
+def _detection_over(sightings: Sightings, over: Over, now: float, factor: float) -> bool:
+    """Whether every worker is marked down or is sending heartbeats, or Warren has had ample time to mark it down."""
+    if not over.silent or now >= over.last_hit + DETECTION_TIMEOUT / factor:
+        return True
+    # Heartbeats that were in flight at the fault prove nothing.
+    undecided = sightings.silent_since(over.last_hit + KNOWN / factor / 2) | (over.lost & sightings.ready)
+    return now >= over.last_hit + KNOWN / factor and not undecided
 
 
 def _wanted(folder: Path, run_id: str) -> dict[str, int]:

@@ -154,7 +154,7 @@ def test_workers_that_never_come_back_end_it(look, cluster):
 
     ran = look(story)
     measured = ran.measurements
-    assert (measured["settled"], measured["why"]) == (False, "no worker is ready, and none comes back")
+    assert (measured["settled"], measured["why"]) == (False, "no worker is ready, and none came back")
     assert (measured["running"], measured["ready_most"], measured["ready_end"], measured["replaced"]) == (0, 2, 0, 0)
     assert len(measured["changes"]) == 2
     assert ran.reporter.ended_early is None  # that is a result, and no failure of the phase
@@ -250,3 +250,35 @@ def test_containers_go_into_the_journal_of_the_run(look, tmp_path):
     look()
     rows = container_ids.of_run(read(tmp_path / "journal.jsonl"))
     assert [(row["replicas"], len(row["ids"]), row["running"][0][1]) for row in rows] == [(2, 2, 2)] * 2
+
+
+def beating(cluster, *nodes):
+    for one in cluster.nodes:
+        if one.id in nodes:
+            one.last_heartbeat.GetCurrentTime()
+
+
+@pytest.mark.parametrize("lost", [["worker-1"], []], ids=["killed", "stranded by the loss of the leader"])
+def test_a_warren_that_marks_workers_down_later_is_waited_for(look, cluster, monkeypatch, lost):
+    monkeypatch.setattr(recovery, "UNCHANGED", 0.0)
+    monkeypatch.setattr(recovery, "DETECTION_TIMEOUT", 60 * FAST)
+    beating(cluster, "worker-1", "worker-2")
+    look.hit("worker-1" if lost else "manager-1", time.time() + 0.2)
+    look.over(lost=lost, silent=True)
+    start = time.monotonic()
+
+    def story(_looks):
+        beating(cluster, "worker-2")
+        if time.monotonic() - start > 0.6:
+            cluster.nodes[0].status = "down"
+
+    measured = look(story).measurements
+    assert [(change["node"], change["status"]) for change in measured["changes"]] == [("worker-1", "down")]
+    assert (measured["settled"], measured["running"]) == (False, 0)
+
+
+def test_workers_that_send_heartbeats_are_not_waited_for(look, cluster, monkeypatch):
+    monkeypatch.setattr(recovery, "DETECTION_TIMEOUT", 60 * FAST)
+    look.hit("manager-1")
+    look.over(lost=[], silent=True)
+    assert look(lambda _looks: beating(cluster, "worker-1", "worker-2")).measurements["settled"]
