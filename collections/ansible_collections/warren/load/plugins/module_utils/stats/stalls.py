@@ -6,8 +6,8 @@
 
 A server that stops for a moment answers all calls of that moment together, so calls that waited long and overlap are
 one stall. One that recurs in every cycle of a timer is no accident: how many of them a window holds is known, and calls
-that are sent at planned moments sample the cycle evenly. Time is folded by each period that the server is known to
-have, and by those that the stalls suggest. A known period takes fewer stalls to tell, as it is not made of them.
+that are sent at planned moments sample the cycle evenly. Time is folded by each period that the server is assumed to
+have, and by those that the stalls suggest. An assumed period takes fewer stalls to tell, as it is not made of them.
 """
 
 from __future__ import annotations
@@ -15,7 +15,6 @@ from __future__ import annotations
 import math
 import statistics
 import typing as t
-from itertools import pairwise
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
@@ -30,6 +29,7 @@ WIDTHS = (0.1, 0.3)  # seconds, for known periods: what only slows calls down en
 CHANCE = 5e-3  # that stalls at random moments would look as regular,
 KNOWN_CHANCE = 2e-3  # and for each known period, of which there are several
 EVERY = 0.75  # of the cycles have a stall where it is taken for a part of each
+MOST = 0.8  # of the stalls have to fit a multiple of a period for that to be the period
 LONGEST = (2, 4, 5, 10, 20, 40)  # stalls that are looked at: those of a timer may be the longest, or one kind of many
 
 
@@ -91,9 +91,9 @@ def cycle(found: Sequence[Stall], seconds: float, timers: Sequence[float] = ()) 
         best = min(best, *fits, key=lambda fit: fit.chance)
         if most >= len(longest):
             break
-    members, period = best.members, best.period
-    if not members:
+    if not best.members:
         return None
+    period, members = _fundamental(best.period, best.members)
     first = members[0].start
     return Cycle(
         period=period,
@@ -148,10 +148,20 @@ def _most_regular(ordered: Sequence[Stall], seconds: float) -> _Fit:
         # The first two say what the period is, the others whether it is one.
         chance = _at_least(len(members) - 2, cycles - 2, usual) * len(periods)
         if chance < best.chance:
-            gaps = [later.end - stall.end for stall, later in pairwise(members)]
             span = members[-1].end - members[0].end
-            best = _Fit(chance, span / round(span / min(gaps)), members)
+            best = _Fit(chance, span / round(span / period), members)
     return best
+
+
+def _fundamental(period: float, members: list[Stall]) -> tuple[float, list[Stall]]:
+    """Stalls every 20 s also fit every other cycle of 10 s: return the longest multiple that nearly all of them fit."""
+    numbers = [round((stall.end - members[0].end) / period) for stall in members]
+    for multiple in range(numbers[-1] // 2, 1, -1):
+        phase = statistics.mode(number % multiple for number in numbers)
+        kept = [stall for stall, number in zip(members, numbers, strict=True) if number % multiple == phase]
+        if len(kept) >= max(CYCLES - 1, MOST * len(members)):
+            return period * multiple, kept
+    return period, members
 
 
 def _in_phase(ordered: Sequence[Stall], period: float, width: float) -> list[Stall]:

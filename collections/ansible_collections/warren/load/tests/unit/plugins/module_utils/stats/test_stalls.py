@@ -81,3 +81,10 @@ def test_p99_of_a_server_with_a_timer_is_bounded_and_true(length, period):
         covered += low <= truth + 5 and high is not None and truth <= high + 5
         assert low > 500 if length == 1.0 else high < 500
     assert covered >= 0.9 * TRIES
+
+
+@pytest.mark.parametrize("period", [2.0, 6.0, 7.0, 9.0, 12.0, 20.0])
+def test_a_period_of_no_known_timer_is_measured(period):
+    found = [cycle(stalls(*calls(seed, 0.5, period)), 60.0, periods()) for seed in range(10)]
+    assert [one.period for one in found] == pytest.approx(10 * [period], rel=0.01)
+    assert all(one.steady for one in found)
