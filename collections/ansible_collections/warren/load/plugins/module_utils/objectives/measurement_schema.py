@@ -535,6 +535,8 @@ MEASUREMENTS = Fields(
                 "services_vanished": Leaf("services"),
                 "containers_found": Leaf("records"),
                 "containers_purged": Leaf("records"),
+                "containers_removed_by_warren": Leaf("records"),
+                "containers_left_behind": Leaf("records"),
                 "containers_left": Leaf("records"),
                 "orphans_found": Leaf("records"),
                 "forced": Leaf("records"),

@@ -175,7 +175,9 @@ def _results(document: dict[str, t.Any]) -> Iterator[Line]:
     if purged is not None:
         left = (_count(measured, "cleanup.containers_left") or 0) + (_count(measured, "cleanup.services_left") or 0)
         spent = _value(measured, "cleanup.duration")
-        yield from _fact("Cleanup", f"{purged} records purged, {left} left" + (f", {number(spent)}s" if spent else ""))
+        own = _count(measured, "cleanup.containers_removed_by_warren")
+        text = f"{purged} records purged, " + (f"{own} removed by Warren, " if own else "") + f"{left} left"
+        yield from _fact("Cleanup", text + (f", {number(spent)}s" if spent else ""))
 
 
 def _time_goes(document: dict[str, t.Any]) -> Iterator[Line]:

@@ -145,7 +145,7 @@ PHASES: dict[str, Phase] = {
                 o, "churn", "churn_interval", seconds="hold", purge="churn_purge", hollow_workers="hollow_pid_file"
             ),
         },
-        deadline=lambda o: o["hold"] + 180,  # to finish a churn: two ticks of the reconciler, and the deletes
+        deadline=lambda o: o["hold"] + 180,  # to finish a churn: three ticks of the reconciler, and the deletes
         estimate=estimates.hold,
         describe=plan_text.hold,
         resume="never",
