@@ -17,7 +17,10 @@ description:
   - Scheduling latency is the difference between the leader's timestamps of a service and of its containers. It does not
     depend on the generator's clock.
   - The time from create to running starts when the create was sent, and ends with the first poll that sees the
-    container running. C(create_to_running_resolution) is its resolution in seconds.
+    container running. That may be a poll of M(warren.load.create), which passes what it saw through the journal.
+  - C(create_to_running_resolution) is the median resolution of those times in seconds, and
+    C(create_to_running_resolution_max) the worst. Nothing polls while Ansible starts this module, so containers that
+    start then have a worse one.
   - Each poll reads every container record of the cluster, so polls are spaced to take at most 5 % of the time. Their
     cost is reported.
   - A container that never appears counts in both times with the time waited so far, so the percentiles are lower
@@ -86,6 +89,7 @@ measurements:
     scheduling_latency: {p50: {value: 2.4, unit: s, low: 2.3, high: 2.5, n: 150}}
     create_to_running: {p50: {value: 6.2, unit: s, low: 6.1, high: 6.3, n: 150}}
     create_to_running_resolution: {value: 1.0, unit: s, low: null, high: null, n: 150}
+    create_to_running_resolution_max: {value: 2.6, unit: s, low: null, high: null, n: 150}
     ticks: [{t: 5.0, created: 150, assigned: 150, running: 0}, {t: 10.0, created: 150, assigned: 150, running: 150}]
     scheduler:
       ticks: 1

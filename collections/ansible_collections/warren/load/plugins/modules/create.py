@@ -17,6 +17,9 @@ description:
   - Follows the leader. If the outcome of a create is unknown, the service is looked up by name before the create is
     repeated.
   - Each create is written to the journal before it is sent, and again when it is acknowledged.
+  - Meanwhile it times ListServices on the leader in an open loop, at 25 calls per second or fewer on a large cluster.
+    If the creates take less than a second and a call took over 50 ms, the calls go on to fill the second.
+  - It also polls the containers about once a second, and M(warren.load.await_containers) continues from there.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -80,7 +83,10 @@ measurements:
     last acknowledgement. C(service_time) covers successful creates, as do C(response_time) and C(send_lag) if O(rate)
     is set. C(causes) counts failed and ambiguous creates by error message. C(server_rate) is the rate without the
     seconds in which the generator was C(stalled). C(workload) is a digest of O(kinds). C(first_sent) and
-    C(last_acknowledged) are Unix times, or null if there was none.
+    C(last_acknowledged) are Unix times, or null if there was none. With O(rate), C(rate) counts a whole interval for
+    the last create too, and has the key C(capped) if the cluster kept up. C(reads) has the ListServices calls, with
+    C(response_time) counted from their planned times. It is null if none could be sent. C(polls) counts the polls of
+    the containers.
   returned: always
   type: dict
   sample:
@@ -99,6 +105,8 @@ measurements:
     duration: 0.21
     rate: {value: 238.1, unit: 1/s, low: null, high: null, n: 50}
     service_time: {p50: {value: 3.1, unit: ms, low: 2.9, high: 3.3, n: 50}}
+    reads: {calls: 6, ok: 6, rate_planned: 25.0, response_time: {p50: {value: 1.9, unit: ms, n: 6}}}
+    polls: 0
 audit:
   description: Empty. This phase does not audit the generator; see M(warren.load.latency).
   returned: always

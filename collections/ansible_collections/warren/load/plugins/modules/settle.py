@@ -52,7 +52,8 @@ measurements:
   description: >-
     What remains. C(records_left) counts the run's container records, including those of earlier rounds. C(orphans)
     counts those whose service is gone, C(running) those whose actual and desired state is running, and C(states) all of
-    them by state.
+    them by state. C(delete_time) has the latency of the deletes. C(reads) has the ListServices calls that were timed
+    meanwhile, as in M(warren.load.create).
   returned: always
   type: dict
   sample:

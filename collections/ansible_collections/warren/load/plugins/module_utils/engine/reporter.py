@@ -93,9 +93,10 @@ class Reporter:
         self.journal.write(self.phase, {"event": event, **details})
 
     @contextlib.contextmanager
-    def table(self, columns: Sequence[str]) -> Iterator[samples.Table]:
-        """``<step>-samples.csv`` for samples that are kept while they come; a .csv.gz once all are there."""
-        table = samples.Table(self.run_dir / f"{self.step}-samples.csv", columns)
+    def table(self, columns: Sequence[str], part: str = "") -> Iterator[samples.Table]:
+        """``<step>[-<part>]-samples.csv`` for samples that are kept while they come; a .csv.gz once all are there."""
+        name = f"{self.step}-{part}" if part else self.step
+        table = samples.Table(self.run_dir / f"{name}-samples.csv", columns)
         try:
             yield table
         finally:
@@ -103,9 +104,9 @@ class Reporter:
             if table.error:
                 self._unwritten(table.error)
 
-    def samples(self, columns: Sequence[str], rows: Iterable[Sequence[t.Any]]) -> None:
+    def samples(self, columns: Sequence[str], rows: Iterable[Sequence[t.Any]], part: str = "") -> None:
         """The same for samples that are all there."""
-        with self.table(columns) as table:
+        with self.table(columns, part) as table:
             table.append(samples.lines(rows))
 
     def _unwritten(self, problem: str) -> None:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import statistics
 import time
 import typing as t
 from collections import Counter, defaultdict
@@ -18,6 +19,8 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from .await_report import by_looks, by_ticks, missing, scheduler_ticks, ticks
+from .create import CAP, CAPPED
+from .early_sightings import Seen, from_journal
 from .observing import Observer, check_positive, check_run_id, is_running, nanoseconds, ready_workers
 from .record_watch import ENDED, Changes
 from .retries import Retries
@@ -32,7 +35,10 @@ NODES_EVERY = 10.0  # seconds between two looks at the nodes
 HOPELESS = 60.0  # seconds without a ready worker after which nothing will run any more: Warren takes 40 to lose one
 CLOCKS = 5.0  # seconds by which clocks may differ, and be no finding
 ATTEMPTS = 3  # of each container, after which another one will not do better
-COLUMNS = ("container", "service", "node", "scheduling_latency_s", "create_to_running_s", "state", "placed_unix_s")
+COLUMNS = (
+    *("container", "service", "node", "scheduling_latency_s", "create_to_running_s", "state", "placed_unix_s"),
+    *("created_unix_s", "not_running_unix_s", "running_unix_s"),
+)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -84,19 +90,20 @@ def _journaled(reporter: Reporter, options: Options) -> dict[str, _Wanted]:
 class _Sightings:
     """What looks have shown so far of the run's containers."""
 
-    def __init__(self, options: Options) -> None:
+    def __init__(self, options: Options, early: Seen) -> None:
         self._options = options
         self.records: dict[str, t.Any] = {}  # the latest record of each container
-        self.running_at: dict[str, float] = {}  # Unix s of the first look that saw it running
-        self.not_running_at: dict[str, float] = {}  # and of the last look before, where there was one
+        self.running_at = early.running_at  # Unix s of the first look that saw it running
+        self.not_running_at = early.not_running_at  # and of the last look before, where there was one
         self.records_read = 0  # of all looks together, whoever's they are
         self.grew_at = time.monotonic()  # when a look last showed a record that none had shown before
         self._ended: dict[str, t.Any] = {}  # also those that the reconciler has deleted since
         self._known: set[str] = set()
-        self._looked_at: float | None = None
+        self._ran: set[str] = set()
+        self._looked_at = early.polled_at
 
     def take(self, containers: list[t.Any]) -> list[t.Any]:
-        """Add a look; returns the records that it is the first to see running."""
+        """Add a look; returns the records that this phase sees running for the first time."""
         now = time.time()
         self.records_read += len(containers)
         self.records = {one.id: one for one in containers if self._options.owns(one.service_name)}
@@ -104,8 +111,9 @@ class _Sightings:
             self.grew_at = time.monotonic()
             self._known |= self.records.keys()
         self._ended |= {one.id: one for one in self.records.values() if one.actual_state in ENDED}
-        begun = [one for one in self.records.values() if is_running(one) and one.id not in self.running_at]
-        for one in begun:
+        begun = [one for one in self.records.values() if is_running(one) and one.id not in self._ran]
+        self._ran.update(one.id for one in begun)
+        for one in (each for each in begun if each.id not in self.running_at):
             self.running_at[one.id] = now
             if self._looked_at is not None:
                 self.not_running_at[one.id] = self._looked_at
@@ -179,7 +187,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         raise ValueError(
             f"run_id: run {options.run_id} has no services on the cluster; create them first, under the same run id"
         )
-    sightings = _Sightings(options)
+    events = list(journal.read(reporter.journal.path))
+    sightings = _Sightings(options, from_journal(events, options.owns))
+    capped = any(event.get("event") == CAPPED and event["first"] >= options.first for event in events)
     polls = Observer(cluster)
     workers = _Workers(observer)
     changes = Changes(reporter)
@@ -220,6 +230,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     reporter.samples(COLUMNS, times.rows)
     rows = _ticks(wanted, stamps, sightings)
     scheduler = _scheduler(wanted, stamps, sightings)
+    creating = (max(stamps.values(), default=0) - min(stamps.values(), default=0)) / 1e9
+    if capped and creating >= (scheduler["duration"]["value"] or 0.0) / 2:  # it mostly waited for the next create
+        scheduler["rate"]["capped"] = CAP
     sentences = []
     if not settled:
         sentences = missing(
@@ -242,13 +255,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "scheduling_latency": censored(
             by_ticks(summary(times.scheduling, "s"), scheduler["ticks"]), times.unscheduled_for
         ),
-        "create_to_running": by_looks(
-            censored(summary(times.to_running, "s"), times.not_running_for), _resolution(wanted, sightings)["value"]
-        ),
+        "create_to_running": _to_running(times),
         "placement": dict(
             sorted(Counter(one.node_id for one in sightings.records.values() if one.desired_state == "running").items())
         ),
-        "create_to_running_resolution": _resolution(wanted, sightings),
+        "create_to_running_resolution": number(times.resolution, "s", len(times.gaps)),
+        "create_to_running_resolution_max": number(max(times.gaps, default=None), "s", len(times.gaps)),
         "nodes_ready": None if nodes is None else len(ready_workers(nodes)),
         "ticks": rows,
         "scheduler": scheduler,
@@ -320,27 +332,39 @@ def _by_service(sightings: _Sightings) -> dict[str, list[t.Any]]:
     return records
 
 
-def _resolution(wanted: dict[str, _Wanted], sightings: _Sightings) -> Number:
-    """Within how many s a time from create to running is known: from the look before, or its create, to the look."""
-    gaps = []
-    for container, seen in sightings.running_at.items():
-        record = sightings.records.get(container)
-        service = wanted.get(record.service_name) if record is not None else None
-        if service is not None and service.sent is not None:
-            gaps.append(seen - max(service.sent, sightings.not_running_at.get(container, 0.0)))
-    return number(max(gaps, default=None), "s", len(gaps))
+def _to_running(times: _Times) -> dict[str, Number]:
+    """The times from create to running. A long gap between polls lowers the bounds only of the containers in it."""
+    spread = by_looks(censored(summary(times.to_running, "s"), times.not_running_for), times.resolution)
+    for name, earliest in summary(times.earliest, "s").items():
+        low = spread[name]["low"]
+        if low is not None and earliest["value"] is not None:
+            spread[name]["low"] = min(low, round(earliest["value"], 3))
+    return spread
 
 
 @dataclasses.dataclass
 class _Times:
     scheduling: list[float] = dataclasses.field(default_factory=list)
     to_running: list[float] = dataclasses.field(default_factory=list)
+    earliest: list[float] = dataclasses.field(default_factory=list)  # the least that each of those can have been
+    gaps: list[float] = dataclasses.field(default_factory=list)  # between the two, for containers that ran
     unscheduled: int = 0
     not_running: int = 0
     unscheduled_for: float | None = None  # the shortest wait for a container that never came,
     not_running_for: float | None = None  # and for one that never ran
     impossible: int = 0  # times that are less than nothing, or longer than was waited
     rows: list[tuple[t.Any, ...]] = dataclasses.field(default_factory=list)
+
+    @property
+    def resolution(self) -> float | None:
+        """Within how many seconds the time from create to running is known for at least half of the containers."""
+        return statistics.median_high(self.gaps) if self.gaps else None
+
+    def keep_running(self, taken: float, earliest: float, waited: float) -> None:
+        """Add a time from create to running that lies between ``earliest`` and ``taken``."""
+        self.keep(self.to_running, taken, waited)
+        if len(self.earliest) < len(self.to_running):
+            self.earliest.append(min(earliest, taken))
 
     def keep(self, times: list[float], taken: float, waited: float) -> None:
         """Add to ``times`` what two stamps make of a container, unless a clock was set, or a stamp never was."""
@@ -359,7 +383,8 @@ def _sample(
     placed = nanoseconds(record.created_at)
     latency = (placed - stamps[name]) / 1e9 if name in stamps else ""
     taken = "" if seen is None or sent is None else seen - sent
-    return record.id, name, record.node_id, latency, taken, record.actual_state, placed / 1e9
+    moments = ("" if at is None else at for at in (sent, sightings.not_running_at.get(record.id), seen))
+    return record.id, name, record.node_id, latency, taken, record.actual_state, placed / 1e9, *moments
 
 
 def _times(wanted: dict[str, _Wanted], stamps: dict[str, int], sightings: _Sightings) -> _Times:
@@ -380,16 +405,19 @@ def _times(wanted: dict[str, _Wanted], stamps: dict[str, int], sightings: _Sight
                 times.keep(times.scheduling, (nanoseconds(one.created_at) - stamp) / 1e9, waited if stamp else -CLOCKS)
         missing = service.replicas - len(first)
         times.unscheduled += missing
-        ran = sorted(sightings.running_at[one.id] for one in records[name] if one.id in sightings.running_at)
+        times.rows += [("", name, "", "", "", "unscheduled", "", service.sent or "", "", "")] * missing
+        ran = sorted((sightings.running_at[one.id], one.id) for one in records[name] if one.id in sightings.running_at)
         ran = ran[: service.replicas]
         times.not_running += service.replicas - len(ran)
         if service.sent is not None:
-            for at in ran:
-                times.keep(times.to_running, at - service.sent, waited)
+            for at, container in ran:
+                before = max(service.sent, sightings.not_running_at.get(container, 0.0))
+                times.keep_running(at - service.sent, before - service.sent, waited)
+                times.gaps.append(max(0.0, at - before))
             for _one in range(missing):
                 times.keep(times.scheduling, waited, waited)
                 times.unscheduled_for = min(waited, times.unscheduled_for or waited)
             for _one in range(service.replicas - len(ran)):
-                times.keep(times.to_running, waited, waited)
+                times.keep_running(waited, waited, waited)
                 times.not_running_for = min(waited, times.not_running_for or waited)
     return times

@@ -16,6 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import s
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import (
     CUT_OFF,
+    Recording,
     closed_loop,
     describe_by_type,
     open_loop,
@@ -24,8 +25,10 @@ from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import lines
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, rate_number, summary
 
+from .early_sightings import polling
 from .observing import check_positive, check_run_id, most_frequent
 from .retries import Retries
+from .timed_reads import TimedReads
 from .workload import Workload, workload
 
 if t.TYPE_CHECKING:
@@ -35,6 +38,9 @@ if t.TYPE_CHECKING:
 STATUSES = ("created", "found", "failed", "ambiguous")
 COLUMNS = ("origin_unix_s", "service", "sent_s", "done_s", "status", "attempts", "id", "error")
 LEAST_DEADLINE = 0.1
+CAP = "warren_load_create_rate"
+CAPPED = "capped"  # the journal's event for creates that kept up with it
+ON_PLAN = 1.05  # times the planned duration
 DRAIN = 30.0  # seconds that creates under way are waited for once no more are sent
 
 
@@ -100,8 +106,6 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     # Found and connected before the first clock starts.
     await Retries(reporter)(lambda: cluster.leader(options.service_deadline))
     work = options.workload()
-    start = time.monotonic()
-    start_wall = time.time()
 
     async def create(index: int) -> None:
         number = options.first + index
@@ -127,27 +131,35 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         table.append(lines([(start_wall, *rows[-1])]))
 
     def progress(_done: int) -> None:
-        elapsed = max(time.monotonic() - start, 1e-6)
+        elapsed = max(time.monotonic() - start, _planned_time(len(rows), options.rate), 1e-6)
         there = counts["created"] + counts["found"]
         bad = counts["failed"] + counts["ambiguous"]
         text = f"{there} of {options.services} services created, {there / elapsed:.1f}/s, {bad} failed"
         reporter.progress(len(rows), options.services, "services", text, now=len(rows) == options.services)
 
-    with reporter.table(COLUMNS) as table, Audit() as audit:
-        if options.rate:
-            recording = await open_loop(
-                create,
-                schedule("constant", options.rate, options.services, 0),
-                outstanding=options.concurrency,
-                patient=True,
-                drain=DRAIN,
-                ended=reporter.stopped,
-                progress=progress,
-            )
-        else:
-            recording = await closed_loop(
+    async def create_all() -> Recording:
+        if not options.rate:
+            return await closed_loop(
                 create, options.services, options.concurrency, drain=DRAIN, ended=reporter.stopped, progress=progress
             )
+        return await open_loop(
+            create,
+            schedule("constant", options.rate, options.services, 0),
+            outstanding=options.concurrency,
+            patient=True,
+            drain=DRAIN,
+            ended=reporter.stopped,
+            progress=progress,
+        )
+
+    with reporter.table(COLUMNS) as table, Audit() as audit:
+        async with (
+            TimedReads(cluster, reporter, adding=options.services) as reads,
+            reads.during(),
+            polling(cluster, options.run_id, reporter) as polls,
+        ):
+            start, start_wall = time.monotonic(), time.time()
+            recording = await create_all()
     if recording.unsent or len(rows) < options.services:
         reporter.end_early()
     unfollowed = recording.errors()
@@ -160,6 +172,11 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     causes = Counter(row.error for row in rows if row.status in ("failed", "ambiguous")) + Counter(unfollowed)
     since = min((row.sent for row in rows), default=0.0)
     stalled = [audit.stalls.within(start + since, start + row.done) for row in there]
+    planned = _planned_time(len(rows), options.rate)
+    rate = _rate([row.done for row in there], since, planned)
+    if _kept_up(rows, options.rate):
+        rate["capped"] = CAP
+        reporter.event(CAPPED, first=options.first)
     return {
         "services": options.services,
         "workload": work.digest() if options.kinds else "none",
@@ -173,14 +190,35 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "rate_planned": options.rate or None,
         "send_lag": summary(recording.send_lag() if options.rate else [], "ms"),
         "duration": duration,
-        "rate": rate_number([row.done for row in there], since, "1/s"),
+        "rate": rate,
         "stalled": max(stalled, default=0.0),
-        "server_rate": rate_number([row.done - lost for row, lost in zip(there, stalled, strict=True)], since, "1/s"),
+        "server_rate": _rate([row.done - lost for row, lost in zip(there, stalled, strict=True)], since, planned),
         "service_time": _spread(answered.service_time(), len(recording)),
         "response_time": _spread(answered.response_time() if options.rate else [], len(recording)),
         "first_sent": start_wall + min(row.sent for row in rows) if rows else None,
         "last_acknowledged": start_wall + max(row.done for row in there) if there else None,
+        "reads": reads.measurements(),
+        "polls": polls.looks,
     }
+
+
+def _planned_time(creates: int, rate: float) -> float:
+    """Seconds that paced creates stand for. Each has a whole interval, also the last. 0 if they are not paced."""
+    return creates / rate if rate else 0.0
+
+
+def _rate(done: list[float], since: float, planned: float) -> Number:
+    """Creates a second, over at least the ``planned`` seconds."""
+    return rate_number(done, min(since, max(done, default=0.0) - planned), "1/s")
+
+
+def _kept_up(rows: list[_Row], rate: float) -> bool:
+    """Whether paced creates ended on plan, or only as much later as each of them takes: no backlog grew."""
+    if not (rate and rows):
+        return False
+    elapsed = max(row.done for row in rows) - min(row.sent for row in rows)
+    fastest = min(row.done - row.sent for row in rows) if len(rows) > 1 else 0.0
+    return elapsed <= max(ON_PLAN * len(rows) / rate, ON_PLAN * (len(rows) - 1) / rate + fastest)
 
 
 def _spread(times: list[float], sent: int) -> dict[str, Number]:

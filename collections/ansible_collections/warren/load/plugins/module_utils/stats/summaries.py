@@ -27,7 +27,8 @@ class Number(t.TypedDict):
 
     ``at_least``: the number is at least so much, as what was measured had not ended. ``coverage`` says what was seen of
     what there was; where that is not everything (``complete`` False) an objective can fail by the number, but not pass.
-    ``unjudged`` says why no objective judges the number at all.
+    ``unjudged`` says why no objective judges the number at all. ``capped`` names the setting that kept a rate from
+    being higher: it can meet a target, but not miss one.
     """
 
     value: float | None
@@ -41,6 +42,7 @@ class Number(t.TypedDict):
     coverage: t.NotRequired[str]
     complete: t.NotRequired[bool]
     unjudged: t.NotRequired[str]
+    capped: t.NotRequired[str]
 
 
 def _rounded(value: float | None) -> float | None:

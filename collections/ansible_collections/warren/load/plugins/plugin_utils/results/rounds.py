@@ -23,6 +23,7 @@ ADDED = (
 )
 COUNTS = ("causes", "states", "placement")
 SPREADS = ("send_lag", "service_time", "response_time", "scheduling_latency", "create_to_running")
+RESOLUTIONS = ("create_to_running_resolution", "create_to_running_resolution_max")
 MOMENTS = ("first_sent", "last_acknowledged", "started")  # kept of each round, in round_times
 MOST_SENTENCES = 20
 
@@ -61,6 +62,10 @@ def _measurements(rounds: list[Row]) -> Row:
     found = dict(rounds[-1])
     if moments := [name for name in MOMENTS if name in found]:
         found["round_times"] = [{name: one[name] for name in moments} for one in rounds]
+    if reads := [one["reads"] for one in rounds if one.get("reads")]:
+        found["reads"] = _reads(reads)
+    if deletes := [one["delete_time"] for one in rounds if one.get("delete_time")]:
+        found["delete_time"] = _worst(deletes)
     if "orphans" in found:  # phase settle counts what is left of all rounds
         return found | {name: sum(one[name] for one in rounds) for name in ("deleted", "duration")}
     for name in found:
@@ -71,6 +76,8 @@ def _measurements(rounds: list[Row]) -> Row:
             found[name] = dict(sum(map(Counter, values), Counter()).most_common())
         elif name in SPREADS and values:
             found[name] = _worst(values)
+        elif name in RESOLUTIONS and values:
+            found[name] = max(values, key=lambda one: one["value"] or 0.0)
     if "settled" in found:
         found["settled"] = all(one["settled"] for one in rounds)
         found["missing"] = _told([one["missing"] for one in rounds])
@@ -78,10 +85,35 @@ def _measurements(rounds: list[Row]) -> Row:
         found["poll_share"] = 100 * found["poll_time"] / found["duration"] if found["duration"] else None
     if "first_sent" in found:
         found["first_sent"] = min((one["first_sent"] for one in rounds if one["first_sent"] is not None), default=None)
-        there, spent = found["created"] + found["found"], found["duration"]
-        found["rate"] = number(there / spent if spent else None, "1/s", there)
-        found["server_rate"] = number(there / max(spent - found["stalled"], 1e-6) if spent else None, "1/s", there)
+        found |= _rates(rounds)
     return found
+
+
+def _rates(rounds: list[Row]) -> Row:
+    """``rate`` and ``server_rate`` of the rounds that were not held back by a cap, or else of all."""
+    free = [one for one in rounds if not (one.get("rate") or {}).get("capped")]
+    there, spent, unstalled = 0, 0.0, 0.0
+    for one in free or rounds:
+        created = one["created"] + one["found"]
+        planned = (created + one.get("failed", 0)) / one["rate_planned"] if one.get("rate_planned") else 0.0
+        there += created
+        spent += max(one["duration"] or 0.0, planned)
+        unstalled += max((one["duration"] or 0.0) - (one.get("stalled") or 0.0), planned)
+    rate = number(there / spent if spent else None, "1/s", there)
+    if not free:
+        rate["capped"] = rounds[-1]["rate"]["capped"]
+    return {"rate": rate, "server_rate": number(there / max(unstalled, 1e-6) if spent else None, "1/s", there)}
+
+
+def _reads(rounds: list[Row]) -> Row:
+    """The reads beside the writes: each statistic is that of the round in which it was worst."""
+    found = dict(max(rounds, key=lambda one: _slowest(one["response_time"])))
+    for spread in ("response_time", "server_time"):
+        found[spread] = {
+            name: max((one[spread][name] for one in rounds), key=lambda one: one["value"]) for name in found[spread]
+        }
+    found["errors"] = dict(sum((Counter(one["errors"]) for one in rounds), Counter()).most_common())
+    return found | {name: sum(one[name] for one in rounds) for name in ("calls", "ok", "error_count")}
 
 
 def _worst(spreads: list[Row]) -> Row:

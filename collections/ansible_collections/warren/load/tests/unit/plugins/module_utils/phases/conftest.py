@@ -47,6 +47,8 @@ class DoubleLeanClient:
         async def call(request: bytes) -> bytes:
             await asyncio.sleep(0)  # as any call does
             self.cluster.measured.append((method, request))
+            if self.cluster.reads_beside_writes:
+                return message("ListServicesResponse")(services=self.cluster.services.values()).SerializeToString()
             return self.cluster.answer(method).SerializeToString()
 
         return call
@@ -86,6 +88,7 @@ class DoubleCluster:
         self.measured: list[tuple[str, bytes]] = []  # what came through lean clients
         self.connections = 0  # that lean clients have opened
         self.failing: list[WarrenError | grpc.RpcError] = []  # what the next calls end in
+        self.reads_beside_writes = False  # then lean clients leave ``failing`` to the phase's own calls
         self.on_look: t.Callable[[int], None] = lambda _looks: None
         self._looks = 0
         self._ids = itertools.count(1)
@@ -193,6 +196,8 @@ def run_phase(tmp_path: Path, cluster: DoubleCluster) -> t.Callable[..., Ran]:
 
     def run(phase: t.Any, options: t.Any, deadline: float = 20.0) -> Ran:
         import json
+
+        cluster.reads_beside_writes = phase.__name__.endswith(("create", "settle", "cleanup"))
 
         async def main(stop: loop.Stop) -> Ran:
             with Reporter(tmp_path, phase.__name__.rpartition(".")[2], deadline, stop) as reporter:

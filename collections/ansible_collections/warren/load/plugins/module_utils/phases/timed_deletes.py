@@ -1,0 +1,80 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Time each DeleteService, and the reads beside them. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import contextlib
+import time
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, WarrenError
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import censored, summary
+
+from .timed_reads import TimedReads
+
+if t.TYPE_CHECKING:
+    from collections.abc import AsyncIterator, Iterator
+
+    from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+
+COLUMNS = ("origin_unix_s", "service_id", "sent_s", "done_s", "error")
+
+
+class _Delete(t.NamedTuple):
+    service_id: str
+    sent: float
+    done: float
+    error: str
+
+
+class TimedDeletes:
+    """Measures only inside ``async with deletes.measuring()``. Samples go to ``<step>-deletes-samples.csv.gz``."""
+
+    def __init__(self, cluster: Cluster, reporter: Reporter) -> None:
+        self._cluster = cluster
+        self._reporter = reporter
+        self._reads: TimedReads | None = None
+        self._deletes: list[_Delete] = []
+        self._origin, self._start = time.time(), time.monotonic()
+
+    @contextlib.asynccontextmanager
+    async def measuring(self) -> AsyncIterator[None]:
+        """Around all of the phase's deletes."""
+        async with TimedReads(self._cluster, self._reporter) as self._reads:
+            yield
+        if self._deletes:
+            self._reporter.samples(COLUMNS, [(self._origin, *one) for one in self._deletes], "deletes")
+
+    def batch(self) -> contextlib.AbstractAsyncContextManager[None]:
+        """Around deletes that are sent together: reads are timed meanwhile."""
+        return contextlib.nullcontext() if self._reads is None else self._reads.during()
+
+    @contextlib.contextmanager
+    def one(self, service_id: str) -> Iterator[None]:
+        """Around a single delete."""
+        sent, failure = time.monotonic() - self._start, ""
+        try:
+            yield
+        except WarrenError as error:
+            failure = "" if isinstance(error, NotFound) else str(error)
+            raise
+        finally:
+            if self._reads is not None:
+                self._deletes.append(_Delete(service_id, sent, time.monotonic() - self._start, failure))
+
+    def measurements(self) -> dict[str, t.Any]:
+        """``reads``, and ``delete_time`` in ms: for each service, from its first delete to the end of its last one.
+
+        If that one failed too, the time is a lower bound.
+        """
+        first = {one.service_id: one.sent for one in reversed(self._deletes)}
+        last = {one.service_id: one for one in self._deletes}
+        times = {service: 1e3 * (one.done - first[service]) for service, one in last.items()}
+        failed = [times[service] for service, one in last.items() if one.error]
+        return {
+            "delete_time": censored(summary(times.values(), "ms"), min(failed, default=None)),
+            "reads": None if self._reads is None else self._reads.measurements(),
+        }
