@@ -25,6 +25,7 @@ extends_documentation_fragment:
   - warren.load.connection
   - warren.load.run
   - warren.load.calls
+  - warren.load._probes
 options:
   calls:
     description: How many calls are planned.
@@ -66,6 +67,9 @@ measurements:
     slowdown factor and first occurrence in seconds after C(started). C(calibration) has the times of calls to a null
     server, and the share of that time in which the generator was stalled. C(warm_up) has the warm-up calls, which do
     not count. If the rate rose, C(rates) has the figures for each method and each fifth of the time.
+    C(probes) is null without probe services. Its C(scheduling_latency) counts a probe that was never placed with the
+    time waited. Its C(create_rate) is the rate that sequential creates would reach at the probes' create times. Its
+    C(scheduler_period) is estimated from the placement timestamps, and has a null value if they show no period.
     C(replies) says how many replies were checked and how many were wrong, with examples. A call with a wrong reply
     counts as failed.
   returned: always
@@ -106,6 +110,16 @@ measurements:
       calls: 33
       error_count: 0
       service_time: {p99: {value: 5.1, unit: ms, low: null, high: null, n: 33}}
+    probes:
+      sent: 20
+      created: 20
+      failed: 0
+      errors: {}
+      unplaced: 0
+      create_time: {p50: {value: 3.1, unit: ms, low: 2.7, high: 3.9, n: 20}}
+      create_rate: {value: 290, unit: 1/s, low: 240, high: 350, n: 20}
+      scheduling_latency: {p99: {value: 4.8, unit: s, low: 4.0, high: 5.8, n: 20}}
+      scheduler_period: {value: 5.0, unit: s, low: 4.99, high: 5.01, n: 20}
     rates: []
     methods:
       - method: ListServices
@@ -147,11 +161,13 @@ ARGUMENTS: Arguments = {
     "calls": {"type": "int", "default": 1000},
     "rate": {"type": "float", "default": 16.7},
     "concurrency": {"type": "int", "default": 0},
+    "probes": {"type": "int", "default": 0},
+    "probe_image": {"type": "str", "default": ""},
 }
 
 
 def main() -> None:
-    run_phase("latency", latency.run, latency.Options, ARGUMENTS)
+    run_phase("latency", latency.run, latency.Options, ARGUMENTS, changing=("probes",))
 
 
 if __name__ == "__main__":

@@ -16,7 +16,7 @@ description:
   - Runs the API Throughput Test of Warren's load testing guide. It starts with two closed loops. One makes O(calls)
     calls on one connection, O(concurrency) at a time (the guide's C(ab -n 1000 -c 10)). The other makes O(calls_each)
     sequential calls on each of O(clients) connections (the guide's shell loop). One or two more loops then raise the
-    concurrency while the rate keeps rising. Each lasts one tick of Warren's scheduler (5 s), because a server can
+    concurrency while the rate keeps rising. Each lasts 5 s, the period of the stock scheduler, because a server can
     exceed its sustained rate briefly. The result is the highest sustained rate and what limited it.
   - Finally it sends calls on schedule at half that rate, for O(seconds) on one connection.
   - A closed loop sends less while the server stalls, so its times hide the stall (coordinated omission). They are
@@ -28,6 +28,7 @@ extends_documentation_fragment:
   - warren.load.connection
   - warren.load.run
   - warren.load.calls
+  - warren.load._probes
 options:
   calls:
     description: Number of calls in the first closed loop.
@@ -149,11 +150,13 @@ ARGUMENTS: Arguments = {
     "calls_each": {"type": "int", "default": 100},
     "seconds": {"type": "float", "default": 60.0},
     "planned_calls": {"type": "int", "removed_in_version": "1.0.0", "removed_from_collection": "warren.load"},
+    "probes": {"type": "int", "default": 0},
+    "probe_image": {"type": "str", "default": ""},
 }
 
 
 def main() -> None:
-    run_phase("throughput", throughput.run, throughput.Options, ARGUMENTS)
+    run_phase("throughput", throughput.run, throughput.Options, ARGUMENTS, changing=("probe_services",))
 
 
 if __name__ == "__main__":

@@ -4,7 +4,7 @@
 
 """How the containers of a run came, tick by tick, and why some are missing, as far as it can be seen from the API.
 
-Pure functions of the records of a cluster. Warren's timers: the scheduler looks every 5 s, a worker reports every 5 s.
+Pure functions of the records of a cluster. They assume nothing about the periods of Warren's timers.
 """
 
 from __future__ import annotations
@@ -14,8 +14,7 @@ import statistics
 import typing as t
 from collections import Counter
 
-from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, SCHEDULER_TICK
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.units import many, number
 
 from .observing import is_running, nanoseconds, ready_workers
 
@@ -24,6 +23,9 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number
 
+ROW = 5.0  # seconds that a row of ticks() covers
+QUIET = 10.0  # seconds without a heartbeat that are worth a mention
+RECENT = 5.0  # seconds since the last new record within which the scheduler counts as busy
 MOST_TICKS = 200  # rows; a longer wait has longer ones
 MOST_NODES = 3  # that are named in a sentence each
 PAUSE = 1.0  # seconds without a new record that part two ticks: within one they are some ms apart
@@ -32,8 +34,8 @@ Row = dict[str, t.Any]
 
 
 def tick_length(seconds: float) -> float:
-    """Seconds of a row: a tick of Warren's scheduler, or so many of them that no more than MOST_TICKS rows come out."""
-    return SCHEDULER_TICK * max(1, math.ceil(seconds / SCHEDULER_TICK / MOST_TICKS))
+    """Seconds of a row: ROW, or the multiple of it that gives at most MOST_TICKS rows."""
+    return ROW * max(1, math.ceil(seconds / ROW / MOST_TICKS))
 
 
 def ticks(created: Sequence[tuple[float, int]], assigned: Sequence[float], running: Sequence[float]) -> list[Row]:
@@ -45,8 +47,8 @@ def ticks(created: Sequence[tuple[float, int]], assigned: Sequence[float], runni
     last = max((0.0, *(moment for moment, _count in created), *assigned, *running))
     step = tick_length(last)
     rows = []
-    for number in range(1, max(1, math.ceil(last / step)) + 1):
-        end = number * step
+    for index in range(1, max(1, math.ceil(last / step)) + 1):
+        end = index * step
         rows.append(
             {
                 "t": end,
@@ -93,17 +95,20 @@ def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[
     }
 
 
-def by_ticks(spread: dict[str, Number], count: int) -> dict[str, Number]:
+def by_ticks(spread: dict[str, Number], count: int, period: float | None = None) -> dict[str, Number]:
     """Scheduling latency with what it is worth: so many ticks of the scheduler, however many containers they placed.
 
     Of a container's latency, anything up to a tick is the moment of its create between two ticks. Another run of the
     same cluster may get any other moment, so that its value lies anywhere within a tick of the excess over it.
+    Without the scheduler's measured ``period`` (s) there is no interval.
     """
     for one in spread.values():
         if one["value"] is not None:
-            excess = max(0.0, one["value"] - SCHEDULER_TICK)
-            one |= {"low": excess, "high": excess + SCHEDULER_TICK, "effective": count}
-            one["coverage"] = f"{many(count, 'tick')} of {SCHEDULER_TICK:g} s"
+            one |= {"low": None, "high": None, "effective": count, "coverage": many(count, "tick")}
+            if period:
+                excess = max(0.0, one["value"] - period)
+                one |= {"low": excess, "high": None if one.get("at_least") else excess + period}
+                one["coverage"] += f" of {number(period)} s"
     return spread
 
 
@@ -172,8 +177,8 @@ def _unscheduled(count: int, ready: list[str] | None, silent: float) -> str:
     what = f"{many(count, 'container')} without a record"
     if ready == []:
         return f"{what}: no worker is ready, and Warren creates no containers without one."
-    if silent > SCHEDULER_TICK:
-        return f"{what}: the scheduler is behind, it has created none for {silent:.0f} s, and its tick is 5 s."
+    if silent > RECENT:
+        return f"{what}: the scheduler has created none for {silent:.0f} s."
     return f"{what}: the scheduler was still creating them."
 
 
@@ -186,9 +191,9 @@ def _node_trouble(node: t.Any, known: bool, now: float) -> str:
     age = now - nanoseconds(node.last_heartbeat) / 1e9
     if node.status != "ready":
         return f": the node is {node.status}, and its last heartbeat was {age:.0f} s ago"
-    if age > 2 * HEARTBEAT:
-        return f": its last heartbeat was {age:.0f} s ago and one is due every 5 s, so what runs there is not told"
-    return ", though its heartbeats are in time"
+    if age > QUIET:
+        return f": its last heartbeat was {age:.0f} s ago, so Warren may not know what runs there"
+    return ", though its last heartbeat is recent"
 
 
 def _down(node: t.Any, now: float) -> str:

@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     WarrenError,
     is_transient,
 )
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import claiming_run, run_id_of
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import claiming_run, owning_run
 from ansible_collections.warren.load.plugins.module_utils.ownership.claims import claims_among, leaders_time
 
 from .observing import Observer, by_run, check_positive, foreign, nanoseconds, ready_workers
@@ -116,7 +116,7 @@ def _by_run(containers: t.Any) -> dict[str, list[str]]:
     """The ids of the containers of each run, and under an empty name those of all others."""
     found: dict[str, list[str]] = {}
     for one in containers:
-        found.setdefault(run_id_of(one.service_name) or "", []).append(one.id)
+        found.setdefault(owning_run(one.service_name) or "", []).append(one.id)
     return found
 
 

@@ -33,6 +33,7 @@ from .calling import (
 )
 from .methods import joined, parse_mix
 from .observing import check_positive
+from .probe_services import ProbeServices, check_probes
 from .reply_checks import ReplyChecks
 from .retries import Retries
 from .warming import WarmUp
@@ -49,15 +50,19 @@ if t.TYPE_CHECKING:
 class Options(CallOptions):
     """``calls`` of ``methods`` at ``rate``/s, or by ``concurrency`` callers in a closed loop; ``timeout`` in s.
 
-    Where the rate rises, ``rate`` is the highest.
+    Where the rate rises, ``rate`` is the highest. ``probes``: see probe_services.py.
     """
 
     calls: int = 1000
     rate: float = 16.7
     concurrency: int = 0
+    probes: int = 0
+    probe_image: str = ""
+    check_mode: bool = False
 
     def __post_init__(self) -> None:
         super().__post_init__()
+        check_probes(self.probes, self.probe_image)
         check_positive(calls=self.calls, rate=self.rate)
         if self.concurrency < 0:
             raise ValueError(f"concurrency: {self.concurrency} is less than 0")
@@ -75,6 +80,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     offsets = schedule(options.arrivals, rate, options.calls, options.drawn_from) if planned else []
     seconds = lasting(options.arrivals, rate, options.calls) if planned else None
     what = f"{joined(mix)} answered by {manager}"
+    probes = ProbeServices(cluster, options, reporter)
     with reporter.table(COLUMNS) as table:
         keep = calls_into(table, calls.plan.__getitem__)
         async with calls.through(client, options.timeout, retries) as call:
@@ -85,11 +91,13 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             await (warm_up.planned(rate) if planned else warm_up.closed(options.concurrency))
             with collected(), Audit() as audit:
                 started = time.time()
-                recording = await _send(call, what, offsets, options, reporter, keep)
+                async with probes.during(seconds, options.drawn_from):
+                    recording = await _send(call, what, offsets, options, reporter, keep)
             ended = time.time()
             warmed = await warm_up.recording()
     checks = ReplyChecks(cluster, manager, reporter)
     await checks.apply(recording)
+    probed = await probes.finish(audit.stalls)
     short = shortfall(recording, offsets) if planned else ""
     if recording.gave_up:
         reporter.problems.append(f"{short}: {GAVE_UP}")
@@ -118,6 +126,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "rates": calls.by_rate(recording, options, rate, offsets, audit.stalls) if planned else [],
         "methods": calls.by_method(recording, options, seconds, audit.stalls),
         "slowest": calls.slowest(recording),
+        "probes": probed,
         "replies": checks.summary(),
     }
 

@@ -46,6 +46,7 @@ from .calling import (
 )
 from .methods import parse_mix
 from .observing import check_positive
+from .probe_services import ProbeServices, check_probes
 from .reply_checks import ReplyChecks
 from .retries import Retries
 from .warming import MOST_CALLS, WarmUp
@@ -74,7 +75,8 @@ WAITED = 20.0  # percent of the time; where it waits for longer, its host is bus
 class Options(CallOptions):
     """``calls`` at ``concurrency``, ``clients`` by ``calls_each``, then half the rate held for ``seconds``.
 
-    ``planned_calls`` is deprecated: that many calls at half the rate, instead of ``seconds``.
+    ``planned_calls`` is deprecated: that many calls at half the rate, instead of ``seconds``. ``probes`` are created
+    among the planned calls: see probe_services.py.
     """
 
     calls: int = 1000
@@ -83,9 +85,13 @@ class Options(CallOptions):
     calls_each: int = 100
     seconds: float = 60.0
     planned_calls: int | None = None
+    probes: int = 0
+    probe_image: str = ""
+    check_mode: bool = False
 
     def __post_init__(self) -> None:
         super().__post_init__()
+        check_probes(self.probes, self.probe_image)
         check_positive(
             calls=self.calls,
             concurrency=self.concurrency,
@@ -128,6 +134,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             "highest_rate": best.rate,
             "limit": _whose_limit(best, loops, grew=grew) if highest else None,
             "planned": None,
+            "probe_services": 0,
         }
         reporter.problems += [sentence for loop in loops for sentence in loop.calls.closings()]
         if not highest:
@@ -136,7 +143,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             rate = highest * SHARE if options.planned_calls else min(highest * SHARE, MOST_PLANNED / options.seconds)
             count = options.planned_calls or max(1, round(rate * mean_share(options.arrivals) * options.seconds))
             offsets = schedule(options.arrivals, rate, count, options.drawn_from)
-            result["planned"] = await test.planned(offsets, rate)
+            result["planned"] = await test.planned(offsets, rate, ProbeServices(cluster, options, reporter))
+            result["probe_services"] = (result["planned"]["probes"] or {}).get("sent", 0)
     if test.left_out or (highest and result["planned"] is None):
         reporter.end_early()
     result["replies"] = checks.summary()
@@ -287,29 +295,32 @@ class _Test:
             best = found[-1]
         return found, grew
 
-    async def planned(self, offsets: list[float], rate: float) -> dict[str, t.Any]:
+    async def planned(self, offsets: list[float], rate: float, probes: ProbeServices) -> dict[str, t.Any]:
         """The measurements of calls due at ``offsets``, at ``rate``/s, on one connection."""
         options, reporter = self._options, self._reporter
         self._total += len(offsets)
         calls = self._calls(len(offsets))
+        seconds = lasting(options.arrivals, rate, len(offsets)) if options.planned_calls else options.seconds
         async with calls.through(self._client, options.timeout, self._retries) as call:
             floor = await calibrate(options.calibration, options.arrivals, rate, calls.reply_bytes, reporter)
             warm_up = WarmUp(call, len(offsets), options, reporter)
             await warm_up.planned(rate)
             with collected(), Audit() as audit:
-                recording = await open_loop(
-                    call,
-                    offsets,
-                    outstanding=options.outstanding,
-                    drain=options.timeout,
-                    ended=reporter.stopped,
-                    hopeless=hopeless(len(offsets)) if options.give_up else None,
-                    progress=self._teller(f"planned at {rate:.0f}/s"),
-                    keep=calls_into(self._table, calls.plan.__getitem__, "planned"),
-                    describe=describe,
-                )
+                async with probes.during(seconds, options.drawn_from):
+                    recording = await open_loop(
+                        call,
+                        offsets,
+                        outstanding=options.outstanding,
+                        drain=options.timeout,
+                        ended=reporter.stopped,
+                        hopeless=hopeless(len(offsets)) if options.give_up else None,
+                        progress=self._teller(f"planned at {rate:.0f}/s"),
+                        keep=calls_into(self._table, calls.plan.__getitem__, "planned"),
+                        describe=describe,
+                    )
             warmed = await warm_up.recording()
         await self._checks.apply(recording)
+        probed = await probes.finish(audit.stalls)
         self._add(recording, whole=not recording.gave_up)
         less = shortfall(recording, offsets)
         if recording.gave_up:
@@ -317,7 +328,6 @@ class _Test:
         reporter.audit = {"generator": audit.report(recording.own_lag(), options.shares_host_with, less)}
         reporter.problems += calls.closings()
         await calls.settle(reporter, warmed, recording)
-        seconds = lasting(options.arrivals, rate, len(offsets)) if options.planned_calls else options.seconds
         return {
             **mix_facts(calls),
             "manager": self._manager,
@@ -331,6 +341,7 @@ class _Test:
             "rates": calls.by_rate(recording, options, rate, offsets, audit.stalls),
             "methods": calls.by_method(recording, options, seconds, audit.stalls),
             "slowest": calls.slowest(recording),
+            "probes": probed,
         }
 
     def _calls(self, count: int) -> Calls:

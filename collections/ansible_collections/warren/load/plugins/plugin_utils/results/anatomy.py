@@ -13,7 +13,7 @@ from __future__ import annotations
 import math
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, SCHEDULER_TICK, WORKER_POLL
+from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, WORKER_POLL
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup, value_of
 
 from .rounds import in_rounds
@@ -38,7 +38,7 @@ def anatomy(measurements: t.Mapping[str, t.Any], run: t.Mapping[str, t.Any], env
     """Rows ``{step, low, high, timer}`` in s, in the order of STEPS; nothing where no run waited for its containers.
 
     ``low`` and ``high`` bound the mean; both are None where nothing tells. ``timer``: the most that the timer behind
-    a step can take, or None.
+    a step can take, or None. The scheduler's is measured; those of the workers are assumed to be the stock ones.
     """
 
     def mean(path: str) -> float | None:
@@ -50,8 +50,9 @@ def anatomy(measurements: t.Mapping[str, t.Any], run: t.Mapping[str, t.Any], env
         return []
     commit /= 1e3
     factor = value_of(environment.get("clock_factor")) or 1.0
+    period = value_of(lookup(measurements, "latency.probes.scheduler_period"))
     timers = {
-        "scheduler tick": SCHEDULER_TICK / factor,
+        "scheduler tick": period or 0.0,
         "worker poll": WORKER_POLL / factor,
         "heartbeat": HEARTBEAT / factor,
         "look": value_of(waited.get("create_to_running_resolution")) or 0.0,
@@ -63,7 +64,7 @@ def anatomy(measurements: t.Mapping[str, t.Any], run: t.Mapping[str, t.Any], env
         between = (scheduling - commit, scheduling)
         placing = value_of(lookup(waited, "scheduler.placing"))
         if placing is None:
-            found |= _shared(between, {"scheduler tick": timers["scheduler tick"], "assignment": math.inf})
+            found |= _shared(between, {"scheduler tick": period or math.inf, "assignment": math.inf})
         else:
             found |= _shared((between[0] - placing, between[1] - placing), {"scheduler tick": math.inf})
             found["assignment"] = (placing, placing)

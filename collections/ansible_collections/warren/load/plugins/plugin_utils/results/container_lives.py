@@ -7,6 +7,7 @@
 For what no host saw, Warren's records are all there is, and the numbers say so.
 
 A container that ends before its service is deleted has died. What a fault of the run ends is not counted.
+The containers of probe services count only if they are left on a host in the end.
 """
 
 from __future__ import annotations
@@ -74,6 +75,7 @@ def measured(
     hosts = {_host(result): result["containerd"] for result in seen if result.get("containerd")}
     if not run or (hollow and not hosts):
         return {}
+    run = {**run, "services": [row for row in run["services"] if not row.get("probe")]}
     services = run["services"]
     service_of = {container: index for index, row in enumerate(services) for container in row["ids"]}
     duties = _duties(run, measurements)
@@ -239,7 +241,7 @@ def _recorded(
     return {
         one
         for one, at in run["records"][what].items()
-        if (index := service_of[one]) in duties
+        if (index := service_of.get(one, -1)) in duties
         and at > duties[index].since
         and _counts(at, run["services"][index]["deleted"], measurements)
     }

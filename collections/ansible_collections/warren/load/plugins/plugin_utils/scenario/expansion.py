@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import itertools
 import typing as t
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Mapping
@@ -14,6 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import duration_
 from .estimates import replaced
 from .files import ROUNDS, Entry, Scenario, built_in, suggest
 from .phases import PHASES, phase_of
+from .rollouts import METHODS, Replicas, RolloutError, conflict
 
 MOST_STEPS = 2000
 TIMEOUT = 600.0  # seconds for a step with the user's tasks
@@ -43,6 +45,7 @@ class Step(t.TypedDict):
     companions: list[str]  # the keys of the steps that run beside it
     touches: list[str]  # files in the run's folder on the generator that say that it has ended
     after_failure: bool
+    probes: bool  # it may create probe services
     merged: bool  # it is part of measurements.PHASE
     separate: bool  # it is in measurements.steps
 
@@ -67,8 +70,12 @@ def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None)
         if anchor:
             _attach(step, steps[_key(anchor.id, seen[anchor.id])])
         services.account(entry, step)
+        if anchor and (reason := conflict(anchor.phase, entry.phase, {**settings, **step["settings"]})):
+            raise scenario.error(entry.source, "beside", reason)
         steps[step["key"]] = step
     _link(list(steps.values()))
+    for step in _probing(list(steps.values())):
+        step["probes"] = True
     return list(steps.values())
 
 
@@ -114,6 +121,7 @@ def _step(scenario: Scenario, entry: Entry, number: int, rounds: int) -> Step:
         companions=[],
         touches=[],
         after_failure=phase.after_failure,
+        probes=False,
         merged=phase.merge is not None,
         separate=False,
     )
@@ -141,6 +149,18 @@ def _link(steps: list[Step]) -> None:
         if phase.until:
             other, file = phase.until
             next(one for one in steps if one["phase"] == other)["touches"].append(f"{step['id']}/{file}")
+
+
+def _probing(steps: list[Step]) -> list[Step]:
+    """The steps that create probe services: those that time calls after a create, or else the last await.
+
+    None in a scenario that creates nothing, which stays read-only, or that has a fault, which they would measure.
+    """
+    if any(step["phase"] in FAULT_PHASES for step in steps):
+        return []
+    loaded = list(itertools.dropwhile(lambda step: step["phase"] != "create", steps))
+    timing = [step for step in loaded if step["phase"] in ("latency", "throughput")]
+    return timing or [step for step in loaded if step["phase"] == "await"][-1:]
 
 
 def _check_beside(scenario: Scenario) -> None:
@@ -177,6 +197,7 @@ class _Services:
         self._next = 1
         self._live: list[tuple[int, Settings]] = []  # creates since the last delete: first number and settings
         self._awaited = 0  # how many of them
+        self._replicas = Replicas()
         self._cache: dict[str, Settings] = {}
 
     def account(self, entry: Entry, step: Step) -> None:
@@ -195,11 +216,27 @@ class _Services:
             step["first"] = self._next
             self._live.append((self._next, own))
             self._next += own["services"]
+            self._replicas.create(own)
         elif entry.phase == "hold" and own.get("churn"):
             interval = own["churn_interval"]
             self._next += replaced(own["services"], own["churn"], own["hold"] + 2 * interval, interval)
         elif entry.phase == "settle":
-            self._live, self._awaited = [], 0
+            self._live, self._awaited, self._replicas = [], 0, Replicas()
+        elif entry.phase in METHODS:
+            step["settings"] |= self._roll_out(entry, own)
+
+    def _roll_out(self, entry: Entry, own: Settings) -> dict[str, t.Any]:
+        if self._awaited < len(self._live):
+            raise self._scenario.error(
+                entry.source, None, f"{entry.phase} needs running containers: add an await step before it."
+            )
+        try:
+            return self._replicas.roll_out(entry.phase, own)
+        except RolloutError as error:
+            if error.setting in entry.given:
+                raise self._scenario.error(entry.given, error.setting, str(error)) from None
+            prefix = "warren_load_" if error.setting else ""
+            raise self._scenario.error(entry.source, None, f"{prefix}{error}") from None
 
     def _own(self, entry: Entry, covered: list[tuple[int, Settings]]) -> Settings:
         """The settings of a step that works on the services of these creates."""

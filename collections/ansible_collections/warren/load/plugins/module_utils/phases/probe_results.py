@@ -1,0 +1,112 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""When probe services are created, and what they add up to. Pure. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import itertools
+import math
+import random
+import typing as t
+from collections import Counter
+
+from ansible_collections.warren.load.plugins.module_utils.stats.periods import timer_period
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import (
+    Number,
+    censored,
+    number,
+    rate_number,
+    summary,
+)
+from ansible_collections.warren.load.plugins.module_utils.units import many
+
+from .observing import most_frequent
+
+if t.TYPE_CHECKING:
+    from collections.abc import Sequence
+
+SPACING = 3.0  # seconds of Warren's clock per probe, by default
+MOST = 40  # probes in a window, by default
+ENOUGH = 20  # with fewer, all may miss the longest wait for the scheduler,
+EXTRA = 2  # so up to this many more are created to find it
+CLOCK_SLACK = 5.0  # seconds by which the leader's timestamps may exceed the time that we waited
+
+
+@dataclasses.dataclass
+class Probe:
+    """A probe service. ``sent``, ``done`` and ``polled`` are monotonic s; ``created`` and ``placed`` the leader's."""
+
+    name: str
+    sent: float
+    done: float = 0.0
+    slots: int = 1  # its own, and those that passed while its create was outstanding
+    stalled: float = 0.0  # seconds of its create in which the generator stood still
+    id: str = ""  # empty if the create failed
+    error: str = ""
+    created: float = 0.0
+    placed: float | None = None
+    polled: float | None = None  # when the last poll that was answered began
+
+    @property
+    def waited(self) -> float:
+        """How long it is known to have been without a container."""
+        return 0.0 if self.polled is None else max(0.0, self.polled - self.done)
+
+
+def default_count(seconds: float, clock_factor: float = 1.0) -> int:
+    """How many probes a window gets."""
+    return max(1, min(MOST, round(seconds * clock_factor / SPACING)))
+
+
+def probe_times(count: int, seconds: float, seed: int) -> list[float]:
+    """One random moment in each of ``count`` equal slots: no timer is in step with them, and no part goes unseen."""
+    source = random.Random(f"probes {seed}")
+    return [(slot + source.random()) * seconds / count for slot in range(count)]
+
+
+def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
+    """``probes`` in the measurements, as M(latency) documents it."""
+    created = [one for one in probes if one.id]
+    waits, placements, unplaced = [], [], []
+    for one in created:
+        if one.placed is None:
+            if one.polled is not None:
+                waits.append(one.waited)
+                unplaced.append(one.waited)
+        elif one.created and 0 <= one.placed - one.created <= (one.polled or math.inf) - one.sent + CLOCK_SLACK:
+            waits.append(one.placed - one.created)
+            placements.append((one.placed, waits[-1]))
+    latency = censored(summary(waits, "s"), min(unplaced, default=None))
+    if waits and not unplaced:
+        # The longest of n uniform waits is within this factor of the longest possible one in 97.5 % of runs.
+        factor = 0.025 ** (-1 / len(waits))
+        value = latency["p99"]["value"] or 0.0
+        latency["p99"] = number(value, "s", len(waits), value / factor, value * factor)
+    for figure in latency.values():
+        figure["coverage"] = f"probes, {len(unplaced)} never placed" if unplaced else "probes"
+        if len(waits) < len(created):  # no poll was answered, or the leader's clock was set
+            figure |= {"complete": False, "coverage": f"{len(waits)} of {many(len(created), 'probe')} timed"}
+    return {
+        "sent": len(probes),
+        "created": len(created),
+        "failed": len(probes) - len(created),
+        "errors": most_frequent(Counter(one.error for one in probes if not one.id)),
+        "unplaced": len(unplaced),
+        "create_time": summary([1e3 * (one.done - one.sent) for one in created], "ms"),
+        "create_rate": _rate(probes, [one.done - one.sent for one in probes]),
+        "server_create_rate": _rate(probes, [max(1e-6, one.done - one.sent - one.stalled) for one in probes]),
+        "scheduling_latency": latency,
+        "scheduler_period": timer_period([at for at, _wait in placements], [wait for _at, wait in placements]),
+    }
+
+
+def _rate(probes: Sequence[Probe], times: Sequence[float]) -> Number:
+    """Creates per second, had they been sent back to back. Every slot counts, so a slow stretch keeps its weight."""
+    slots = [(one, time) for one, time in zip(probes, times, strict=True) for _slot in range(one.slots)]
+    ends = itertools.accumulate(time for _one, time in slots)
+    acknowledged = [end for (one, _time), end in zip(slots, ends, strict=True) if one.id]
+    rate = rate_number(acknowledged, 0.0, "1/s") if acknowledged or not probes else number(0.0, "1/s")
+    rate["n"] = len(probes)
+    return rate

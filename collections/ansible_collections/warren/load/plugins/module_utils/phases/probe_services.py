@@ -1,0 +1,233 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Create one-replica services at random times, to sample the scheduler and creates. PRIVATE to the collection.
+
+The creates of a load fall into a fraction of a second, so they meet the scheduler's timer at one phase and the server
+at one moment. Probes meet both at many, and give the timed reads some writes to contend with.
+
+A probe is deleted as soon as it is placed. Its name and its container are journaled, and cleanup removes what is left.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import time
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import probe_name, probing_run
+from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.engine import journal
+from ansible_collections.warren.load.plugins.module_utils.units import many
+
+from .container_ids import Roll
+from .observing import nanoseconds
+from .probe_results import ENOUGH, Probe, measurements, probe_times
+from .workload import Kind
+
+if t.TYPE_CHECKING:
+    from collections.abc import AsyncIterator
+
+    from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Stalls
+    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+
+MOST = 1000  # probes that may be asked for
+CREATE_TIMEOUT = 30.0  # seconds, including retries after a change of leader
+PLACEMENT_TIMEOUT = 35.0  # seconds; longer than the guide's critical limit for scheduler latency
+POLL_INTERVAL = 1.0  # seconds of Warren's clock while calls are timed. Placement has the leader's timestamps,
+FINAL_POLL_INTERVAL = 0.2  # so polling faster afterwards only ends the phase sooner
+POLL_PAUSE = 20  # times as long as the polls took,
+LONGEST_POLL_PAUSE = 5.0  # but at most this many seconds
+
+
+def check_probes(count: int, image: str) -> None:
+    """ValueError for the options ``probes`` and ``probe_image`` of a module."""
+    if not 0 <= count <= MOST:
+        raise ValueError(f"probes: {count} is not from 0 to {MOST}")
+    if count and not image:
+        raise ValueError("probe_image: give the image of the probe services, or set probes to 0")
+
+
+class ProbeOptions(t.Protocol):
+    """What ProbeServices reads from the options of a phase."""
+
+    @property
+    def run_id(self) -> str: ...
+
+    @property
+    def probes(self) -> int: ...
+
+    @property
+    def probe_image(self) -> str: ...
+
+    @property
+    def clock_factor(self) -> float: ...
+
+    @property
+    def check_mode(self) -> bool: ...
+
+
+class ProbeServices:
+    """``options.probes`` probes during a window, and up to two more after a short one. None in check mode."""
+
+    def __init__(self, cluster: Cluster, options: ProbeOptions, reporter: Reporter) -> None:
+        self._cluster = cluster
+        self._reporter = reporter
+        self._run_id = options.run_id
+        self._count = 0 if options.check_mode else options.probes
+        self._kind = Kind(options.probe_image, 1)
+        self._clock_factor = options.clock_factor
+        self._probes: list[Probe] = []
+        self._pending: list[Probe] = []  # created, and not yet seen placed
+        self._undeleted = 0
+        self._closing = asyncio.Event()
+        self._tasks: list[asyncio.Task[None]] = []
+        if self._count:  # both read the journal, which must not happen while calls are timed
+            self._roll = Roll(reporter)
+            self._earlier = sum(
+                event.get("event") == "probe" and probing_run(str(event.get("service"))) == self._run_id
+                for event in journal.read(reporter.journal.path)
+            )
+
+    @contextlib.asynccontextmanager
+    async def during(self, seconds: float | None, seed: int) -> AsyncIterator[None]:
+        """Create the probes over ``seconds`` from now, until the block ends. Call finish() afterwards.
+
+        ``seconds`` is None for a closed loop: its duration is unknown, so it gets only the probes of finish().
+        """
+        if self._count and seconds:
+            self._tasks = [
+                asyncio.create_task(self._create_all(seconds, seed)),
+                asyncio.create_task(self._poll_meanwhile()),
+            ]
+        try:
+            yield
+        except BaseException:
+            for task in self._tasks:
+                task.cancel()
+            await asyncio.gather(*self._tasks, return_exceptions=True)
+            raise
+        finally:
+            self._closing.set()
+
+    async def finish(self, stalls: Stalls | None = None) -> dict[str, t.Any] | None:
+        """Wait for the last placements, delete the probes, and return their measurements; None without probes."""
+        if not self._count:
+            return None
+        await asyncio.gather(*self._tasks)
+        if len(self._probes) < ENOUGH:
+            await self._create_after_tick()
+        await self._wait(0)
+        await asyncio.gather(*map(self._delete, self._pending))
+        if self._undeleted:
+            self._reporter.problems.append(
+                f"{many(self._undeleted, 'probe service')} could not be deleted, which is left to the cleanup"
+            )
+        for one in self._probes:
+            one.stalled = stalls.within(one.sent, one.done) if stalls else 0.0
+        return measurements(self._probes)
+
+    async def _create_after_tick(self) -> None:
+        """A service that is created right after a placement waits longest, which a few random ones may all miss."""
+        await self._poll()
+        if not self._pending:
+            await self._create()
+        if self._pending and await self._wait(len(self._pending) - 1):
+            await self._create()
+
+    async def _create_all(self, seconds: float, seed: int) -> None:
+        """One create at a time, so that a slow server gets fewer."""
+        start, slot = time.monotonic(), seconds / self._count
+        for index, offset in enumerate(probe_times(self._count, seconds, seed)):
+            if self._probes and self._probes[-1].done > start + (index + 1) * slot:
+                self._probes[-1].slots += 1
+            elif await self._pause(start + offset - time.monotonic()):
+                await self._create()
+            else:
+                return
+
+    async def _create(self) -> None:
+        if self._reporter.stopped():
+            return
+        name = probe_name(self._run_id, self._earlier + len(self._probes) + 1)
+        request = self._kind.request(name)
+        self._reporter.event("probe", service=name)
+        probe = Probe(name, time.monotonic())
+        created = await self._cluster.create_service(request, self._timeout(CREATE_TIMEOUT))
+        probe.done = time.monotonic()
+        if created.service is not None and created.service.id:
+            probe.id, probe.created = created.service.id, nanoseconds(created.service.created_at) / 1e9
+            self._pending.append(probe)
+        else:
+            probe.error = str(created.error or "the reply to CreateService has no service")
+        self._probes.append(probe)
+        self._reporter.event("probed", service=name, id=probe.id, error=probe.error)
+
+    async def _poll_meanwhile(self) -> None:
+        took = 0.0
+        while await self._pause(self._poll_pause(POLL_INTERVAL, took)):
+            took = await self._poll()
+
+    async def _wait(self, remaining: int) -> bool:
+        """Poll until only ``remaining`` probes are pending; False after a timeout or a stop."""
+        while len(self._pending) > remaining:
+            overdue = time.monotonic() - self._pending[0].done >= PLACEMENT_TIMEOUT
+            took = await self._poll()
+            if len(self._pending) <= remaining:
+                break
+            if overdue or self._reporter.stopped():
+                return False
+            total = len(self._probes)
+            placed = total - len(self._pending)
+            self._reporter.progress(placed, total, "probes", f"{placed} of {total} probe services placed")
+            await self._reporter.pause(min(POLL_INTERVAL, self._poll_pause(FINAL_POLL_INTERVAL, took)))
+        return True
+
+    async def _poll(self) -> float:
+        """Ask for the container of each pending probe, and delete those that have one; the seconds that reads took.
+
+        The server filters by service, so a reply has one record, and decoding it does not delay the timed calls.
+        """
+        took = 0.0
+        for probe in list(self._pending):
+            began = time.monotonic()
+            request = message("ListContainersRequest")(service_id=probe.id)
+            try:
+                reply = await self._cluster.read("ListContainers", request, timeout=self._timeout(10.0))
+            except WarrenError as error:
+                self._reporter.retries[str(error)] += 1
+                return time.monotonic() - began
+            took += time.monotonic() - began
+            probe.polled = began
+            records = [one for one in reply.containers if one.service_id == probe.id]
+            self._roll.take(records)
+            stamps = [nanoseconds(one.created_at) / 1e9 for one in records if one.node_id]
+            if stamps:
+                probe.placed, probe.polled = min(stamps), time.monotonic()
+                self._pending.remove(probe)
+                await self._delete(probe)
+        return took
+
+    async def _delete(self, probe: Probe) -> None:
+        self._reporter.event("delete", ids=[probe.id])
+        try:
+            with contextlib.suppress(NotFound):
+                request = message("DeleteServiceRequest")(id=probe.id)
+                await self._cluster.write("DeleteService", request, self._timeout(10.0))
+        except WarrenError:
+            self._undeleted += 1
+
+    async def _pause(self, seconds: float) -> bool:
+        """Sleep; False if the window has ended."""
+        with contextlib.suppress(asyncio.TimeoutError):
+            await asyncio.wait_for(self._closing.wait(), max(0.0, seconds))
+        return not self._closing.is_set()
+
+    def _poll_pause(self, interval: float, took: float) -> float:
+        return max(interval / self._clock_factor, min(LONGEST_POLL_PAUSE, POLL_PAUSE * took))
+
+    def _timeout(self, seconds: float) -> float:
+        return max(1.0, min(seconds, self._reporter.time_left()))

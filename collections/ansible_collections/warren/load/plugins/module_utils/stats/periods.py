@@ -1,0 +1,62 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Estimate the period of a timer from the events that waited for it. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import cmath
+import math
+import statistics
+import typing as t
+
+from .means import student
+from .summaries import Number, number
+
+if t.TYPE_CHECKING:
+    from collections.abc import Sequence
+
+FEWEST_EVENTS = 8
+FEWEST_TICKS = 3
+MOST_TICKS = 2000  # in the span of the events; bounds the search
+COHERENCE = 0.9  # 1 if all events have the same phase; 0.9 allows them to spread over a quarter of the period
+SURPRISE = 4.0  # random events fit some candidate with a probability of about exp(-SURPRISE) at most
+STEPS = 16  # candidates per cycle of drift over the span
+
+
+def timer_period(moments: Sequence[float], waits: Sequence[float]) -> Number:
+    """The period in s, with value None if the events show none.
+
+    Each event was requested at a random time, waited ``waits[i]`` s for the next tick, and happened at ``moments[i]``.
+    The waits are thus uniform over one period, which narrows the search enough to exclude its multiples and fractions.
+    The candidate at which the moments agree best in phase (Rayleigh's test) is refined by least squares.
+    """
+    count = len(moments)
+    unknown = number(None, "s", count)
+    if count < FEWEST_EVENTS:
+        return unknown
+    first = min(moments)
+    times = [moment - first for moment in moments]
+    span, long_wait = max(times), sorted(waits)[math.ceil(0.8 * count) - 1]
+    if not 0 < span <= MOST_TICKS * long_wait:
+        return unknown
+    lowest, highest = 1 / (2.5 * long_wait), 1 / (0.7 * long_wait)
+    cycles = (highest - lowest) * span
+
+    def phasor(frequency: float) -> complex:
+        return sum(cmath.rect(1.0, math.tau * frequency * time) for time in times) / count
+
+    candidates = (lowest + step / (STEPS * span) for step in range(math.ceil(STEPS * cycles) + 1))
+    frequency = max(candidates, key=lambda each: abs(phasor(each)))
+    coherence, phase = cmath.polar(phasor(frequency))
+    if coherence < COHERENCE or count * coherence**2 < math.log1p(cycles) + SURPRISE:
+        return unknown
+    ticks = [round(time * frequency - phase / math.tau) for time in times]
+    distinct = len(set(ticks))
+    if distinct < FEWEST_TICKS:
+        return unknown
+    period, offset = statistics.linear_regression(ticks, times)
+    residuals = math.fsum((time - offset - period * tick) ** 2 for tick, time in zip(ticks, times, strict=True))
+    # Events of one tick share its delay, so only the ticks count as independent.
+    reach = student(0.975, distinct - 2) * math.sqrt(residuals / (distinct - 2) / count / statistics.pvariance(ticks))
+    return number(period, "s", count, max(0.0, period - reach), period + reach)

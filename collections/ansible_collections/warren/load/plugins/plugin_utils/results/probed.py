@@ -1,0 +1,74 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Combine the load's own creates with the probe services into the figures that are judged. PRIVATE to the collection.
+
+The worse figure counts. Pooling the samples would let thousands of containers of one tick outvote the probes.
+"""
+
+from __future__ import annotations
+
+import copy
+import typing as t
+from collections.abc import Iterable, Mapping
+
+from ansible_collections.warren.load.plugins.module_utils.phases.await_report import by_ticks
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
+
+Data = dict[str, t.Any]
+PROBING = ("await", "latency", "throughput")
+
+
+def with_probes(measurements: Mapping[str, t.Any], steps: Iterable[Mapping[str, t.Any]]) -> Data:
+    """``create`` and ``await`` of the measurements with their ``overall_*`` keys; nothing if no step had probes.
+
+    ``steps``: the measurements of every step of a phase in PROBING.
+    """
+    probed = [found for step in steps if (found := (step.get("planned") or step).get("probes"))]
+    probed = [one for one in probed if one["sent"]]
+    merge = {"create": _create, "await": _await}
+    return {name: merge[name](measurements[name], probed) for name in merge if probed and name in measurements}
+
+
+def _create(create: Data, probed: list[Data]) -> Data:
+    # Probes are sent one at a time. At their pace, each of the load's concurrent senders would reach their rate.
+    senders = min(create.get("concurrency") or 1, create.get("services") or 1)
+    slowest = min(probed, key=lambda one: one["create_rate"]["value"])
+    rate, server_rate = (_times(slowest[key], senders) for key in ("create_rate", "server_create_rate"))
+    rate["coverage"] = "probes"
+    own = create["rate"]
+    if own["value"] is None or own["value"] <= rate["value"]:
+        rate, server_rate = own, create.get("server_rate")
+    failed = sum(one["failed"] for one in probed)
+    return create | {"overall_rate": rate, "overall_server_rate": server_rate, "probes_failed": failed}
+
+
+def _times(rate: Data, factor: int) -> Data:
+    value, low, high = (None if rate[key] is None else rate[key] * factor for key in ("value", "low", "high"))
+    return dict(number(value, rate["unit"], rate["n"], low, high))
+
+
+def _await(waited: Data, probed: list[Data]) -> Data:
+    own = copy.deepcopy(waited["scheduling_latency"])
+    periods = [one["scheduler_period"]["value"] for one in probed]
+    # The longest wait of a probe is about one period, and stands in for it as the width of an interval.
+    longest = max(one["scheduling_latency"]["max"]["value"] or 0.0 for one in probed)
+    period = max(filter(None, periods), default=None)
+    for figure in own.values():
+        coverage = {key: figure[key] for key in ("coverage",) if key in figure}
+        by_ticks({"": figure}, figure.get("effective", 1), period or longest)
+        if not period or figure.get("complete") is False:
+            figure.update(coverage)
+    overall = {name: _worst([own[name], *(one["scheduling_latency"][name] for one in probed)]) for name in own}
+    return waited | {"scheduling_latency": own, "overall_scheduling_latency": overall}
+
+
+def _worst(figures: list[Data]) -> Data:
+    """The largest. It is incomplete if any is, and only a lower bound if any is."""
+    worst = dict(max(figures, key=lambda one: -1.0 if one["value"] is None else one["value"]))
+    for one in figures:
+        if one.get("complete") is False:
+            worst |= {"complete": False, "coverage": one["coverage"]}
+        if one.get("at_least"):
+            worst |= {"at_least": True, "high": None}
+    return worst
