@@ -34,6 +34,7 @@ from .leftovers import Leftovers
 from .observing import Observer, check_positive, check_run_id, is_running
 from .record_watch import Changes, of_journal
 from .retries import Retries
+from .timed_deletes import TimedDeletes
 
 if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator, Iterable
@@ -136,6 +137,7 @@ class Cleanup:
         self._steps_taken = 0
         self._ids, self._deleted = _journaled(journal.read(reporter.journal.path), options)
         self._roll = Roll(reporter)
+        self.deletes = TimedDeletes(cluster, reporter)
         self.leftovers = Leftovers()
         self.services: dict[str, t.Any] = {}  # every service of ours that was ever seen, by id
         self.containers: dict[str, t.Any] = {}  # every container record of ours that was ever seen, by id
@@ -236,8 +238,9 @@ class Cleanup:
                     return
                 self.writes += 1
                 deadline = max(0.1, min(WRITE_DEADLINE, self._reporter.time_left()))
+                timed = self.deletes.one(request.id) if method == "DeleteService" else contextlib.nullcontext()
                 try:
-                    with contextlib.suppress(NotFound):
+                    with contextlib.suppress(NotFound), timed:
                         await self._cluster.write(method, request, deadline)
                 except WarrenError as error:
                     self.failed(error)
@@ -257,7 +260,8 @@ class Cleanup:
         doomed = sorted(self.services_left)
         self._reporter.event("delete", ids=doomed)
         self.leftovers.deleting()
-        await self.write("DeleteService", [request(id=service_id) for service_id in doomed])
+        async with self.deletes.batch():
+            await self.write("DeleteService", [request(id=service_id) for service_id in doomed])
         self.last_delete = time.monotonic()
 
     async def push_containers(self) -> bool:
@@ -394,7 +398,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     services_found, containers_found = len(cleanup.services), len(cleanup.containers)
     if cleanup.left and not options.check_mode:
         reporter.event("cleanup", services=services_found, containers=containers_found)
-        async with quiet(options.hollow_workers), renewing(cluster, options.run_id):
+        measuring = cleanup.deletes.measuring() if counting else contextlib.nullcontext()
+        async with quiet(options.hollow_workers), renewing(cluster, options.run_id), measuring:
             await cleanup.run()
         try:
             await cleanup.look()
@@ -438,6 +443,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "failures": dict(cleanup.failures.most_common()),
         "runs": sorted({run_id for name in names if (run_id := run_id_of(name)) is not None}),
         "duration": time.monotonic() - started,
+        **cleanup.deletes.measurements(),
         "first_delete": cleanup.first_delete,
         "last_gone": None if cleanup.left else cleanup.last_gone,
     }

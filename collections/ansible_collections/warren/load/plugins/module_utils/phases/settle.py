@@ -50,17 +50,18 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     cleanup = Cleanup(cluster, options, reporter, silent=True)
     await cleanup.first_look()
     Changes(reporter).take(cleanup.containers_left.values(), time.time())  # what ends after this look was deleted
-    while cleanup.services_left and not (reporter.stopped() or cleanup.retries.gone()):
-        refused = cleanup.failures.total()
-        await cleanup.delete_services()
-        try:
-            await cleanup.look()
-        except WarrenError as error:
-            cleanup.retries.failed(error)
-            await reporter.pause(RETRY_PAUSE)
-            continue
-        if cleanup.failures.total() == refused:
-            break  # a service that is still there was said to be deleted: it is not deleted twice
+    async with cleanup.deletes.measuring():
+        while cleanup.services_left and not (reporter.stopped() or cleanup.retries.gone()):
+            refused = cleanup.failures.total()
+            await cleanup.delete_services()
+            try:
+                await cleanup.look()
+            except WarrenError as error:
+                cleanup.retries.failed(error)
+                await reporter.pause(RETRY_PAUSE)
+                continue
+            if cleanup.failures.total() == refused:
+                break  # a service that is still there was said to be deleted: it is not deleted twice
     observer = Observer(cluster, leader_only=True, time_left=reporter.time_left)
     end = time.monotonic() + options.seconds
     while (left := end - time.monotonic()) > 0 and not reporter.stopped():
@@ -89,5 +90,6 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "orphans": sum(one.service_id not in services for one in records),
         "running": sum(is_running(one) for one in records),
         "states": dict(Counter(one.actual_state for one in records).most_common()),
+        **cleanup.deletes.measurements(),
         "duration": time.monotonic() - started,
     }
