@@ -93,6 +93,8 @@ class Measured:
     at_least: bool = False
     coverage: str = ""
     complete: bool = True
+    capped: str = ""
+    """The setting that kept a rate from being higher."""
     example: str = ""
     """One of the things that were counted."""
 
@@ -317,6 +319,11 @@ def _judge_row(
     side = _Side(row, limits, fail_at)
     judgement["failing"] = side.fails(measured.value)
     verdict, judgement["by"] = side.verdict(measured)
+    if measured.capped and row.direction == "above" and (verdict, judgement["level"]) != ("pass", "target"):
+        judgement.pop("required", None)  # the user asked for this rate
+        judgement |= {"level": None, "failing": False}
+        judgement["note"] = f"Warren kept up with {quantity(measured.value, row.unit)}, as capped by {measured.capped}"
+        return judgement
     if verdict == "pass" and not measured.complete:
         judgement |= {"verdict": "not judged", "level": None, "failing": False}
         judgement["note"] = f"{judgement['shown']}: what was not seen may be worse"
@@ -385,8 +392,8 @@ def _void(row: Row, measurements: dict[str, t.Any], audit: t.Any, side: _Side, m
     if not (row.timed or row.best):
         return ""
     best = _measured(search(row.best, measurements), row) if row.best else ""
-    if row.best.startswith("create."):
-        audit = {}  # it is about the planned calls, which came later
+    if row.best.startswith("create.") or ".reads." in row.best:
+        audit = {}  # it is about the calls of the latency phase
     if verdict == "pass":
         less = shortfalls(audit) if row.best else []
         return f"less was offered than planned: {'; '.join(less)}" if less else ""
@@ -556,6 +563,7 @@ def _measured(found: t.Any, row: Row) -> Measured | str:
         at_least=given.get("at_least") is True,
         coverage=str(given.get("coverage") or ""),
         complete=given.get("complete") is not False,
+        capped=str(given.get("capped") or ""),
         example=str(given.get("example") or ""),
     )
 

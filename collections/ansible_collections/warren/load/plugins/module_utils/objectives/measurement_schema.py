@@ -200,6 +200,15 @@ _LATENCY = Fields(
         "methods": Items(Fields({**_CALLS, "method": Leaf(), "write": Leaf(), "response_time": _spread("ms")})),
     }
 )
+_READS = Fields(
+    {
+        **{name: shape for name, shape in _CALLS.items() if name != "service_time"},
+        "response_time": _spread("ms"),
+        "rate_planned": Leaf("1/s"),
+        "started": Leaf(),
+        "ended": Leaf(),
+    }
+)
 
 _TICK = ("t", "created", "assigned", "running")
 
@@ -355,6 +364,8 @@ MEASUREMENTS = Fields(
                 "started": Leaf(),
                 "round_times": Items(Each(Leaf())),
                 "deleted": Leaf("services"),
+                "delete_time": _spread("ms"),
+                "reads": _READS,
                 "services_left": Leaf("services"),
                 "records_left": Leaf("records"),
                 "orphans": Leaf("records"),
@@ -385,6 +396,8 @@ MEASUREMENTS = Fields(
                 "send_lag": _spread("ms"),
                 "first_sent": Leaf(),
                 "last_acknowledged": Leaf(),
+                "reads": _READS,
+                "polls": Leaf("calls"),
                 "round_times": Items(Each(Leaf())),
                 "workload": Leaf(),
                 "stalled": Leaf("s"),
@@ -419,6 +432,7 @@ MEASUREMENTS = Fields(
                 "poll_bytes": Leaf("B"),
                 "poll_cpu_estimate": Leaf("s"),
                 "create_to_running_resolution": Leaf("s"),
+                "create_to_running_resolution_max": Leaf("s"),
                 "ticks": Items(Fields({key: Leaf("s" if key == "t" else "containers") for key in _TICK})),
                 "missing": Items(Leaf()),
                 "scheduler": Fields(
@@ -546,6 +560,7 @@ MEASUREMENTS = Fields(
                 "runs": Items(Leaf()),
                 "duration": Leaf("s"),
                 "first_delete": Leaf(),
+                "reads": _READS,
                 "last_gone": Leaf(),
             }
         ),

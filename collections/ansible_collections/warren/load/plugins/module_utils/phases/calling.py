@@ -244,6 +244,8 @@ def of_plan(
     cycle = server_stalls.cycle(server_stalls.stalls(starts, ends), seconds, periods(options.clock_factor))
     regular = cycle.calls if cycle is not None and cycle.steady else ()
     found = totals(recording, calls, timeout=options.timeout, stalls=paused, regular=regular)
+    if recording.sending:  # the last call is sent before its share of the time is over
+        found["rate_achieved"] = number(found["ok"] / max(recording.sending, seconds), "1/s", found["ok"])
     enough = seconds >= TOLERANCE * options.window
     sees = f"{seconds:.3g} s saw {cycles_seen(seconds, options.clock_factor)}"
     if found["response_time"]["p99"]["value"] is not None:

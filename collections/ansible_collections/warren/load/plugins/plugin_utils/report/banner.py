@@ -129,6 +129,8 @@ def _results(document: dict[str, t.Any]) -> Iterator[Line]:
     yield from _fact("Total Duration", f"{duration:.0f}s" if duration is not None else "unknown")
     rate = _value(measured, "create.rate")
     told = f"{number(rate)} services/s" if rate is not None else "not measured"
+    if lookup(measured, "create.rate.capped"):
+        told += ", as capped"
     yield from _fact("Service Creation Rate", told)
     failed = _count(measured, "create.failed")
     yield from _fact("Failed Creations", failed if failed is not None else "not measured")
@@ -146,6 +148,9 @@ def _results(document: dict[str, t.Any]) -> Iterator[Line]:
     yield from _percentiles("Scheduling Latency", lookup(measured, "await.scheduling_latency"))
     within = _value(measured, "await.create_to_running_resolution")
     title = "Create to Running" + (f", to within {number(within)}s" if within is not None else "")
+    worst = _value(measured, "await.create_to_running_resolution_max")
+    if within and worst and worst > 1.5 * within:
+        title += f" (some {number(worst)}s)"
     yield from _percentiles(title, lookup(measured, "await.create_to_running"))
     yield from _time_goes(document)
     looks, share = _count(measured, "await.polls"), _value(measured, "await.poll_share")
@@ -155,6 +160,8 @@ def _results(document: dict[str, t.Any]) -> Iterator[Line]:
         cost = _value(measured, "await.poll_cpu_estimate") if "simulator" not in (run.get("marks") or []) else None
         if cost is not None:  # a constant for each record: one digit is all that it is worth
             text += f", about {float(format(1e3 * cost, '.1g')):g}ms CPU of the managers"
+        if early := _count(measured, "create.polls"):
+            text += f"; {early} more while services were created"
         yield from _fact("Polling", text)
     yield from _latency(measured)
     calls = _count(measured, "latency.calls")

@@ -23,6 +23,7 @@ Row = dict[str, t.Any]
 Span = tuple[float, float]
 
 STEPS = ("commit", "scheduler tick", "assignment", "worker poll", "start", "heartbeat", "look")
+WORST_RESOLUTION = "create_to_running_resolution_max"  # older results lack it
 MEANING = {
     "commit": "the create is sent, committed and acknowledged",
     "scheduler tick": "it waits for the scheduler",
@@ -55,7 +56,7 @@ def anatomy(measurements: t.Mapping[str, t.Any], run: t.Mapping[str, t.Any], env
         "scheduler tick": period or 0.0,
         "worker poll": WORKER_POLL / factor,
         "heartbeat": HEARTBEAT / factor,
-        "look": value_of(waited.get("create_to_running_resolution")) or 0.0,
+        "look": value_of(waited.get(WORST_RESOLUTION) or waited.get("create_to_running_resolution")) or 0.0,
     }
     found: dict[str, Span] = {"commit": (commit, commit)}
     placed = not (waited.get("unscheduled") or waited.get("impossible"))

@@ -289,6 +289,77 @@
   if_missing: not every container of the run ran
   advice: *size
 
+# The reads sample the whole time of the writes without a gap, however short it is, so their value decides and no interval.
+- id: reads-during-create-p50
+  label: Reads in create p50
+  sentence: Half of the reads are answered fast while services are created.
+  junit_name: Half of the reads are answered fast while services are created.
+  source: "load testing guide, Performance Targets: API Latency (p50), under load"
+  statistic: p50
+  path: create.reads.response_time.p50
+  best: create.reads.server_time.p50
+  unit: ms
+  direction: below
+  scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
+  limits: {target: 50, acceptable: 100, critical: 200}
+  exact: true
+  samples: reads
+  if_missing: no read was timed while services were created
+  advice: &beside
+    - Check whether the write holds a lock that ListServices needs. The manager's mutex or block profile shows that.
+    - Plot samples/*-reads-samples.csv.gz against the writes in create-samples.csv.gz or *-deletes-samples.csv.gz.
+
+- id: reads-during-create-p99
+  label: Reads in create p99
+  sentence: Nearly all reads are answered fast while services are created.
+  junit_name: Nearly all reads are answered fast while services are created.
+  source: "load testing guide, Performance Targets: API Latency (p99), under load"
+  statistic: p99
+  path: create.reads.response_time.p99
+  best: create.reads.server_time.p99
+  unit: ms
+  direction: below
+  scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
+  limits: {target: 200, acceptable: 500, critical: 1000}
+  exact: true
+  samples: reads
+  if_missing: no read was timed while services were created
+  advice: *beside
+
+- id: reads-during-delete-p50
+  label: Reads in delete p50
+  sentence: Half of the reads are answered fast while services are deleted.
+  junit_name: Half of the reads are answered fast while services are deleted.
+  source: "load testing guide, Performance Targets: API Latency (p50), under load"
+  statistic: p50
+  path: "max_by([settle, cleanup][].reads.response_time.p50, &value)"
+  best: "max_by([settle, cleanup][].reads.server_time.p50, &value)"
+  unit: ms
+  direction: below
+  scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
+  limits: {target: 50, acceptable: 100, critical: 200}
+  exact: true
+  samples: reads
+  if_missing: no read was timed while services were deleted
+  advice: *beside
+
+- id: reads-during-delete-p99
+  label: Reads in delete p99
+  sentence: Nearly all reads are answered fast while services are deleted.
+  junit_name: Nearly all reads are answered fast while services are deleted.
+  source: "load testing guide, Performance Targets: API Latency (p99), under load"
+  statistic: p99
+  path: "max_by([settle, cleanup][].reads.response_time.p99, &value)"
+  best: "max_by([settle, cleanup][].reads.server_time.p99, &value)"
+  unit: ms
+  direction: below
+  scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
+  limits: {target: 200, acceptable: 500, critical: 1000}
+  exact: true
+  samples: reads
+  if_missing: no read was timed while services were deleted
+  advice: *beside
+
 - id: failed-creations
   label: Failed creations
   sentence: No service creation fails.
