@@ -53,6 +53,20 @@ options:
     description: Number of the first service to wait for, as passed to M(warren.load.create).
     type: int
     default: 1
+  probes:
+    description:
+      - With any value but V(0), two probe services are created once all containers run, the second one right after
+        the first is placed, when the wait for the scheduler is longest. See O(warren.load.latency#module:probes).
+    type: int
+    default: 0
+  probe_image:
+    description: Image of the probe services. Required if O(probes) is not V(0).
+    type: str
+    default: ""
+  clock_factor:
+    description: How many times faster than normal the server's timers run. Probe services are polled that much faster.
+    type: float
+    default: 1.0
 """
 
 EXAMPLES = r"""
@@ -145,11 +159,14 @@ ARGUMENTS: Arguments = {
     "ask_after": {"type": "float"},
     "job": {"type": "str"},
     "first": {"type": "int", "default": 1},
+    "probes": {"type": "int", "default": 0},
+    "probe_image": {"type": "str", "default": ""},
+    "clock_factor": {"type": "float", "default": 1.0},
 }
 
 
 def main() -> None:
-    run_phase("await", await_containers.run, await_containers.Options, ARGUMENTS)
+    run_phase("await", await_containers.run, await_containers.Options, ARGUMENTS, changing=("probes",))
 
 
 if __name__ == "__main__":

@@ -178,7 +178,7 @@ def main() -> None:
         cleanup.run,
         cleanup.Options,
         ARGUMENTS,
-        changing=("services_deleted", "containers_purged"),
+        changing=("probes_removed", "services_deleted", "containers_purged"),
         would_change=("services_left", "containers_left"),
         renews_claim=False,
     )

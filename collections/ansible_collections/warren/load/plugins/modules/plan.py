@@ -139,6 +139,9 @@ options:
     description: Seconds of calibration calls to a null server before the measurement.
     type: float
     default: 0.0
+  probe_services:
+    description: Number of probe services in a latency measurement. By default it is derived from the duration.
+    type: int
   latency_warm_up:
     description: Seconds of warm-up calls before the measurement.
     type: float

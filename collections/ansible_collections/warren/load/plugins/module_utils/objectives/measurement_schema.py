@@ -167,8 +167,21 @@ _REPLIES = Fields(
     }
 )
 _RATE: dict[str, Shape] = {"method": Leaf(), "low": Leaf("1/s"), "high": Leaf("1/s"), "seconds": Leaf("s")}
+_PROBE_SERVICES = Fields(
+    {
+        **{name: Leaf("services") for name in ("sent", "created", "unplaced")},
+        "failed": Leaf("creations"),
+        "errors": _COUNTS,
+        "create_time": _spread("ms"),
+        "create_rate": Leaf("1/s"),
+        "server_create_rate": Leaf("1/s"),
+        "scheduling_latency": _spread("s"),
+        "scheduler_period": Leaf("s"),
+    }
+)
 _LATENCY = Fields(
     {
+        "probes": _PROBE_SERVICES,
         **_CALLS,
         "method": Leaf(),
         "mix": _COUNTS,
@@ -402,6 +415,9 @@ MEASUREMENTS = Fields(
                 "workload": Leaf(),
                 "stalled": Leaf("s"),
                 "server_rate": Leaf("1/s"),
+                "overall_rate": Leaf("1/s"),
+                "overall_server_rate": Leaf("1/s"),
+                "probes_failed": Leaf("creations"),
                 "duration": Leaf("s"),
                 "rate": Leaf("1/s"),
                 "service_time": _spread("ms"),
@@ -421,6 +437,8 @@ MEASUREMENTS = Fields(
                 "duration": Leaf("s"),
                 "states": _COUNTS,
                 "scheduling_latency": _spread("s"),
+                "overall_scheduling_latency": _spread("s"),
+                "probes": _PROBE_SERVICES,
                 "create_to_running": _spread("s"),
                 "placement": _COUNTS,
                 "nodes_ready": Leaf("nodes"),
@@ -507,6 +525,7 @@ MEASUREMENTS = Fields(
                 "wider": Items(Fields({**_CLOSED_LOOP, "concurrency": Leaf("1")})),
                 "warm_up": _WARM_UP,
                 "highest_rate": Leaf("1/s"),
+                "probe_services": Leaf("services"),
                 "limit": Fields({"of": Leaf(), "because": Leaf()}),
                 "planned": _LATENCY,
                 "replies": _REPLIES,
@@ -545,6 +564,7 @@ MEASUREMENTS = Fields(
                 "delete_time": _spread("ms"),
                 "services_found": Leaf("services"),
                 "services_deleted": Leaf("services"),
+                "probes_removed": Leaf("1"),
                 "services_left": Leaf("services"),
                 "services_vanished": Leaf("services"),
                 "containers_found": Leaf("records"),

@@ -22,6 +22,7 @@ from .await_report import by_looks, by_ticks, missing, scheduler_ticks, ticks
 from .create import CAP, CAPPED
 from .early_sightings import Seen, from_journal
 from .observing import Observer, check_positive, check_run_id, is_running, nanoseconds, ready_workers
+from .probe_services import ProbeServices, check_probes
 from .record_watch import ENDED, Changes
 from .retries import Retries
 
@@ -52,10 +53,15 @@ class Options:
     expected: int | None = None
     interval: float = 1.0
     first: int = 1
+    probes: int = 0
+    probe_image: str = ""
+    clock_factor: float = 1.0
+    check_mode: bool = False
 
     def __post_init__(self) -> None:
         check_run_id(self.run_id)
-        check_positive(interval=self.interval, first=self.first)
+        check_positive(interval=self.interval, first=self.first, clock_factor=self.clock_factor)
+        check_probes(self.probes, self.probe_image)
         if self.expected is not None:
             check_positive(expected=self.expected)
 
@@ -274,6 +280,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "poll_cpu_estimate": sightings.records_read * DECODE,
         "last_running": max(sightings.running_at.values(), default=None),
     }
+    found["probes"] = await ProbeServices(cluster, options, reporter).finish() if settled else None
     return found | _by_clocks(found, times.impossible)
 
 

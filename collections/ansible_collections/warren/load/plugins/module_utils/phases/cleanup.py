@@ -21,7 +21,7 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, WarrenError
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import claiming_run, run_id_of
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import claiming_run, owning_run, probing_run
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.node import supervision
@@ -82,7 +82,7 @@ class Options:
 
     def owns(self, name: str) -> bool:
         """Whether a service of that name is to go; never one that does not carry the name of a run."""
-        run_id = run_id_of(name) or claiming_run(name)
+        run_id = owning_run(name) or claiming_run(name)
         return run_id is not None and (self.all_runs or run_id == self.run_id or run_id in self.runs)
 
 
@@ -211,6 +211,12 @@ class Cleanup:
     def purged(self) -> int:
         """How many records are gone because this cleanup drove them out."""
         return len(self.containers) - len(self.containers_left) - len(self.leftovers.removed_by_warren)
+
+    @property
+    def probes(self) -> set[str]:
+        """The ids of the probe services that were seen, and of their records."""
+        services = {one.id for one in self.services.values() if probing_run(one.name)}
+        return services | {one.id for one in self.containers.values() if probing_run(one.service_name)}
 
     @property
     def left(self) -> int:
@@ -394,8 +400,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         await release(cluster, cleanup.claims, cleanup.retries)
         reporter.progress(0, 0, "records", "the load stays, and others may test the cluster", now=True)
         return {"services_vanished": vanished}
-    orphans = sum(one.service_id not in cleanup.services_left for one in cleanup.containers_left.values())
-    services_found, containers_found = len(cleanup.services), len(cleanup.containers)
+    apart = not (options.all_runs or options.runs)  # one run's counts are those of its load, without its probes
+    probes = cleanup.probes if apart else set()
+    orphans = sum(
+        one.service_id not in cleanup.services_left for one in cleanup.containers_left.values() if one.id not in probes
+    )
+    services_found, containers_found = len(cleanup.services.keys() - probes), len(cleanup.containers.keys() - probes)
     if cleanup.left and not options.check_mode:
         reporter.event("cleanup", services=services_found, containers=containers_found)
         measuring = cleanup.deletes.measuring() if counting else contextlib.nullcontext()
@@ -426,14 +436,17 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     reporter.event("cleaned", services_left=len(cleanup.services_left), containers_left=len(cleanup.containers_left))
     names = [service.name for service in cleanup.services.values()]
     names += [one.service_name for one in cleanup.containers.values()]
+    probes = (cleanup.probes if apart else set()) - cleanup.services_left - cleanup.containers_left.keys()
+    by_warren = cleanup.leftovers.removed_by_warren
     return {
         "services_found": services_found,
-        "services_deleted": len(cleanup.services) - len(cleanup.services_left),
+        "services_deleted": len(cleanup.services.keys() - cleanup.services_left - probes),
+        "probes_removed": len(probes),
         "services_left": len(cleanup.services_left),
         "services_vanished": vanished,
         "containers_found": containers_found,
-        "containers_purged": cleanup.purged,
-        "containers_removed_by_warren": len(cleanup.leftovers.removed_by_warren),
+        "containers_purged": cleanup.purged - len(probes & cleanup.containers.keys() - by_warren),
+        "containers_removed_by_warren": len(by_warren - probes),
         "containers_left_behind": cleanup.leftovers.left_behind if counting else None,
         "containers_left": len(cleanup.containers_left),
         "orphans_found": orphans,
@@ -441,7 +454,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "stuck": len(cleanup.stuck),
         "writes": cleanup.writes,
         "failures": dict(cleanup.failures.most_common()),
-        "runs": sorted({run_id for name in names if (run_id := run_id_of(name)) is not None}),
+        "runs": sorted({run_id for name in names if (run_id := owning_run(name)) is not None}),
         "duration": time.monotonic() - started,
         **cleanup.deletes.measurements(),
         "first_delete": cleanup.first_delete,

@@ -50,7 +50,7 @@ def of_run(events: Iterable[dict[str, t.Any]]) -> list[dict[str, t.Any]]:
     """A row a service that had containers: their ``ids``, when its create was ``sent``, and when it was ``deleted``.
 
     Also its ``id`` and ``replicas``, and ``running``: how many Warren reported from when on, as (time, count).
-    Unix times in s, None where the journal does not tell.
+    Unix times in s, None where the journal does not tell. The row of a probe service has ``probe``.
     """
     sent: dict[str, dict[str, t.Any]] = {}  # by name
     rows: dict[str, dict[str, t.Any]] = {}
@@ -60,6 +60,8 @@ def of_run(events: Iterable[dict[str, t.Any]]) -> list[dict[str, t.Any]]:
             sent.setdefault(name, {"sent": when, "replicas": event.get("replicas")})
         elif event.get("id") and name in sent:
             _row(rows, str(event["id"])).update(sent[name])
+        elif kind == "probed" and event.get("id"):
+            _row(rows, str(event["id"]))["probe"] = True
         elif kind == "delete":
             for service_id in event.get("ids") or []:
                 row = _row(rows, str(service_id))

@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     WarrenError,
     from_rpc,
 )
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import is_run_id, run_id_of
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import is_run_id, owning_run
 
 if t.TYPE_CHECKING:
     from collections import Counter
@@ -153,7 +153,7 @@ def by_run(services: list[t.Any], containers: list[t.Any]) -> dict[str, dict[str
     names = [("services", service.name) for service in services]
     names += [("containers", container.service_name) for container in containers]
     for kind, name in names:
-        run_id = run_id_of(name)
+        run_id = owning_run(name)
         if run_id is not None:
             runs.setdefault(run_id, {"services": 0, "containers": 0})[kind] += 1
     return runs
@@ -161,4 +161,4 @@ def by_run(services: list[t.Any], containers: list[t.Any]) -> dict[str, dict[str
 
 def foreign(services: list[t.Any]) -> list[str]:
     """The names of the services that no run of ours made."""
-    return sorted(service.name for service in services if run_id_of(service.name) is None)
+    return sorted(service.name for service in services if owning_run(service.name) is None)

@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import
 
 from . import container_lives, published_targets, replies, sampled, timeline
 from .leaks import leaks
+from .probed import PROBING, with_probes
 from .rounds import over_rounds
 
 Data = Mapping[str, t.Any]
@@ -54,6 +55,7 @@ def fold(
     separate = {step["key"]: records.get(step["key"], {}) for step in steps if step["separate"]}
     if planned := measurements.get("throughput", {}).get("planned"):
         measurements.setdefault("latency", planned)  # what is judged of a throughput test
+    measurements |= with_probes(measurements, (one for name in PROBING for one in _measured(steps, records, name)))
     if seen.fault_target:
         measurements |= _faults(steps, records, measurements, seen)
     if seen.resources:

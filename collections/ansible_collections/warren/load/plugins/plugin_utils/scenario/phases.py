@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING
 from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import over_rounds
 
-from . import estimates, plan_text
+from . import estimates, plan_text, probing
 from .estimates import Options, Span
 
 Data = dict[str, t.Any]
@@ -64,6 +64,7 @@ def _calls(options: Options) -> Data:
         **_pick(options, "give_up", "seed", "shares_host_with", watch_containers="containers_real"),
         **{name: options[f"latency_{name}"] for name in ("methods", "arrivals", "calibration", "warm_up", "window")},
         "clock_factor": options["clock_factor"] if options["simulated"] else 1,
+        **probing.arguments(options),
     }
 
 
@@ -77,7 +78,7 @@ def _settle_seconds(options: Options) -> float:
 
 CALL_SETTINGS = (
     *(f"latency_{name}" for name in ("calls", "rate", "seconds", "arrivals", "methods", "warm_up")),
-    *("give_up", "seed"),
+    *("give_up", "seed", "probe_services"),
 )
 FAULT_SETTINGS = ("after", "seconds", "count", "loss", "offset", "memory", "disk_rate", "disk_iops", "interface")
 
@@ -100,14 +101,16 @@ PHASES: dict[str, Phase] = {
     "await": Phase(
         "Wait until all containers run",
         "await_containers",
-        settings=("await_deadline",),
+        settings=("await_deadline", "probe_services"),
         arguments=lambda o: {
             "first": o["step"]["first"],
             "ask_after": o["ask_after"] if o["container_hosts"] else None,
+            "clock_factor": o["clock_factor"] if o["simulated"] else 1,
+            **probing.arguments(o),
         },
         deadline=lambda o: o["await_deadline"],
         estimate=estimates.await_containers,
-        describe=plan_text.await_containers,
+        describe=probing.described(plan_text.await_containers),
         samples=lambda o: o["containers"],
         merge=over_rounds,
         needs_services=True,
@@ -118,9 +121,9 @@ PHASES: dict[str, Phase] = {
         "latency",
         settings=(*CALL_SETTINGS, "latency_concurrency"),
         arguments=lambda o: _calls(o) | {name: o[f"latency_{name}"] for name in ("calls", "rate", "concurrency")},
-        deadline=lambda o: 60 + 2 * o["latency_seconds"] + o["latency_warm_up"],
+        deadline=lambda o: 120 + 2 * o["latency_seconds"] + o["latency_warm_up"],
         estimate=estimates.latency,
-        describe=plan_text.latency,
+        describe=probing.described(plan_text.latency),
         samples=lambda o: 0 if o["latency_concurrency"] or o["latency_arrivals"] in RISING else o["latency_calls"],
         resume="again",
     ),
@@ -131,7 +134,7 @@ PHASES: dict[str, Phase] = {
         arguments=lambda o: _calls(o) | {"seconds": o["latency_seconds"]},
         deadline=lambda o: 320 + 2 * (o["latency_seconds"] + o["latency_warm_up"]),
         estimate=estimates.throughput,
-        describe=plan_text.throughput,
+        describe=probing.described(plan_text.throughput),
         yields=("latency",),
         resume="again",
     ),

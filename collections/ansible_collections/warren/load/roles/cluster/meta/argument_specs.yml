@@ -303,6 +303,11 @@ argument_specs:
         description: Whether to stop measuring latency once a fifth of the calls have failed, because the verdict is certain then. Boolean.
         type: raw
         default: true
+      warren_load_probe_services:
+        description: >-
+          How many extra one-replica services to create at random times while latency is measured, to sample scheduler latency and the creation rate. V(0)
+          disables them. By default one for every 3 s, and 40 at most. Integer, 0 to 1000.
+        type: raw
       warren_load_seed:
         description: Random seed for the times of the calls. By default a new one for each run. The results contain it. Integer, 0 or more.
         type: raw

@@ -124,8 +124,9 @@
   junit_name: Services are created fast enough.
   source: "load testing guide, Performance Targets: Service Creation; Key Metrics: > 1/s small, > 0.5/s large"
   statistic: rate
-  path: create.rate
-  best: create.server_rate
+  # The worse of the load's creates and the probe services. Without probes there is no overall figure.
+  path: create.overall_rate || create.rate
+  best: create.overall_server_rate || create.server_rate
   unit: 1/s
   direction: above
   scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
@@ -146,7 +147,7 @@
   junit_name: Containers are assigned to nodes soon after their service was created.
   source: "load testing guide, Performance Targets: Scheduler Latency; p99 of the leader's own stamps"
   statistic: p99
-  path: await.scheduling_latency.p99
+  path: await.overall_scheduling_latency.p99 || await.scheduling_latency.p99
   unit: s
   direction: below
   scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
@@ -366,7 +367,7 @@
   junit_name: No service creation fails.
   source: "load testing guide, Key Metrics: Failed Creations"
   statistic: count
-  path: "sum([create.failed, create.ambiguous])"
+  path: "sum([create.failed, create.ambiguous, create.probes_failed || `0`])"
   unit: creations
   direction: equal
   limits: {target: 0}

@@ -28,6 +28,7 @@
     latency_rate: "{{ load_cluster.latency_rate }}"
     latency_arrivals: "{{ load_cluster.latency_arrivals }}"
     latency_calibration: "{{ load_cluster.latency_calibration }}"
+    probe_services: "{{ load_cluster.probe_services if load_cluster.probe_services is number else omit }}"
     latency_warm_up: "{{ load_cluster.latency_warm_up }}"
     latency_window: "{{ load_cluster.latency_window }}"
     hold: "{{ load_cluster.hold }}"
