@@ -39,6 +39,7 @@ DEFECTS: dict[str, tuple[float, str]] = {
     "late-schedule": (12, "the scheduler leaves a service alone for its first so many seconds"),
     "unnoticed": (0, "nodes that are silent are never taken for down"),
     "stranded": (0, "containers of a node that is down are never given up, so nothing replaces them"),
+    "stuck-scale": (0, "the scheduler ignores a change of the replica count"),
     "no-leader": (0, "this manager never knows a leader"),
     "join-quorum-loss": (0, "a `manager join` of dialect containers reaches the leader before it fails"),
 }
@@ -46,6 +47,7 @@ REPAIRS: dict[str, str] = {
     "placement": "replicas spread over the nodes, where Warren puts all of one tick on one",
     "orphans": "DeleteService shuts its containers down, where Warren leaves them for ever",
     "records": "DeleteService removes its container records, where Warren keeps them",
+    "rolling-update": "an update waits for each replacement, where Warren stops all replicas at once",
     "register-crash": "RegisterNode without resources is refused, where Warren's process dies",
 }
 

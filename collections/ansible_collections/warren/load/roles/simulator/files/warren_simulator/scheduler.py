@@ -88,6 +88,7 @@ class Scheduler:
 
     def __init__(self, manager: Manager) -> None:
         self._manager = manager
+        self._first_replicas: dict[str, int] = {}  # by service, for defect stuck-scale
 
     async def tick(self) -> None:
         """Create what is missing and shut down what is too much, of all services."""
@@ -110,6 +111,8 @@ class Scheduler:
             else:
                 spread = "placement" in manager.defects.repairs
                 fewer = int(self._is_older(service, "short-handed"))
+                if "stuck-scale" in manager.defects:
+                    fewer += service.replicas - self._first_replicas.setdefault(service.id, service.replicas)
                 commands = plan_replicated(service, node_ids, containers, spread=spread, fewer=fewer)
             if manager.costs.batches:
                 planned += commands

@@ -351,9 +351,19 @@ class Service:
             for first in range(0, len(old), step):
                 batch = old[first : first + step]
                 await self.manager.try_commit_all([("steer", each.id, "shutdown", "", "") for each in batch])
+                if "rolling-update" in self.manager.defects.repairs:
+                    await self._await_replicas(service_id)
                 if first + step < len(old):
                     await asyncio.sleep(self.manager.clock.real(service.update_config.delay_seconds))
         self.manager.metrics.observe_deployment(strategy, "success" if old else "failed", time.perf_counter() - start)
+
+    async def _await_replicas(self, service_id: str) -> None:
+        """Until the service runs all its replicas again, or is deleted."""
+        while (service := self.store.services.get(service_id)) is not None:
+            records = self.store.containers.of_service(service_id)
+            if sum(each.desired_state == each.actual_state == "running" for each in records) >= service.replicas:
+                return
+            await asyncio.sleep(self.manager.clock.real(1.0))
 
     async def _deploy_beside(self, service: t.Any, image: str) -> None:
         twin = message("Service")()
