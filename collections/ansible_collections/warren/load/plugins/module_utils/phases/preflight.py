@@ -10,6 +10,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NoLeader, UnlistedLeader, Unreachable
+from ansible_collections.warren.load.plugins.module_utils.api.rollouts import implemented, unsupported
 from ansible_collections.warren.load.plugins.module_utils.ownership.claim import Claim
 from ansible_collections.warren.load.plugins.module_utils.ownership.claims import Claimant
 
@@ -36,6 +37,7 @@ class Options(Wanted):
     owner: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     lasts: float = 3600.0
     ended: list[str] = dataclasses.field(default_factory=list)
+    methods: list[str] = dataclasses.field(default_factory=list)
     check_mode: bool = False
 
     def __post_init__(self) -> None:
@@ -73,6 +75,9 @@ async def _fit(cluster: Cluster, found: dict[str, t.Any], options: Options, retr
     claimant = options.claimant()
     if claimant:
         claimant.check((Claim(**claim) for claim in found["claims"]), found["time"])
+    for method in options.methods:
+        if not await implemented(cluster, method):
+            raise ValueError(unsupported(method))
     if against := refusals(found, options):
         raise ValueError("\n".join(against))
     if claimant and not options.check_mode:

@@ -158,6 +158,10 @@ class RunState:
         }
 
     @cached
+    def methods(self) -> list[str]:
+        return self.schedule.methods
+
+    @cached
     def deadlines(self) -> dict[str, float]:
         """Of each phase, with the run's settings."""
         options = self.cluster | {"step": {"rounds": self.cluster["rounds"]}}

@@ -11,6 +11,7 @@ from collections.abc import Mapping, Sequence
 
 from .estimates import Options, replaced
 from .phases import PHASES, phase_of
+from .rollouts import METHODS
 
 Step = Mapping[str, t.Any]
 THROUGHPUT_CALLS = 300_000  # module throughput keeps no more samples
@@ -54,6 +55,8 @@ class Schedule:
         for step in self.steps:
             if step["phase"] == "create":
                 live += self.options(step)[what]
+            elif step["phase"] == "scale" and what == "containers":
+                live = self.options(step)[what]
             most, live = max(most, live), 0 if step["phase"] == "settle" else live
         return most
 
@@ -65,7 +68,14 @@ class Schedule:
             for one in self.of_phase("hold")
             if not one["churn_purge"]
         )
-        return int(churned + sum(one["containers"] for one in self.of_phase("create")))
+        created = sum(one["containers"] for one in self.of_phase("create"))
+        added = max((one["containers"] - one["containers_created"] for one in self.of_phase("scale")), default=0)
+        return int(churned + created + max(0, added))
+
+    @property
+    def methods(self) -> list[str]:
+        """The RPCs that the steps need and a Warren may lack."""
+        return [METHODS[phase] for phase in self.phases if phase in METHODS]
 
     @property
     def hold(self) -> float:

@@ -5,6 +5,7 @@
     lasts: "{{ load_lock_expiry }}"
     workers: "{{ [load_cluster.worker_hosts | length + load_cluster.hollow_workers | int, 1] | max }}"
     worker_names: "{{ load_cluster.worker_hosts }}"
+    methods: "{{ lookup('warren.load._run', 'methods') }}"
     to_spare: "{{ load_cluster.workers_to_spare }}"
     hollow_prefix: "{{ load_cluster.hollow_prefix if load_cluster.hollow_workers | int > 0 else '' }}"
     listed: "{{ load_cluster.endpoint == '' }}"

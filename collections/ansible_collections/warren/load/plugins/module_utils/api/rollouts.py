@@ -1,0 +1,34 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The RPCs that scale and update services, and whether a Warren has them. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .errors import Unimplemented, WarrenError
+
+if t.TYPE_CHECKING:
+    from .cluster import Cluster
+
+SCALE, UPDATE = "UpdateService", "UpdateServiceImage"
+_NEEDED_FOR = {SCALE: "scaling", UPDATE: "a rolling update"}
+PROBE_TIMEOUT = 5.0
+
+
+def unsupported(method: str) -> str:
+    """The sentence for a Warren without the RPC."""
+    return (
+        f"This Warren has no RPC {method}, which {_NEEDED_FOR[method]} needs: test a Warren that has it, such as "
+        "v1.6.0, or run a scenario without that step."
+    )
+
+
+async def implemented(cluster: Cluster, method: str) -> bool:
+    """Whether the leader has the RPC. The probe names no service, so it changes nothing."""
+    try:
+        await cluster.write(method, None, PROBE_TIMEOUT)
+    except WarrenError as error:
+        return not isinstance(error, Unimplemented)
+    return True

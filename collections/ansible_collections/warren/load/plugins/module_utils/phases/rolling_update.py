@@ -1,0 +1,60 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Roll a run's services to another image, and measure their availability meanwhile. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.rollouts import UPDATE
+from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+
+from .convergence import Target
+from .observing import check_positive, check_run_id
+from .rollout import Rollout
+
+if t.TYPE_CHECKING:
+    from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+
+SUFFIX = "-next"
+
+
+@dataclasses.dataclass(frozen=True)
+class Options:
+    """The options of module rolling_update."""
+
+    run_id: str
+    image: str = ""
+    retag: bool = False
+    interval: float = 0.1
+    stop_timeout: float = 30.0
+
+    def __post_init__(self) -> None:
+        check_run_id(self.run_id)
+        check_positive(interval=self.interval, stop_timeout=self.stop_timeout)
+
+    def image_after(self, current: str) -> str:
+        """The image that a service is updated to."""
+        if self.image or not self.retag:
+            return self.image or current
+        name = current.partition("@")[0]
+        name += "" if ":" in name.rpartition("/")[2] else ":latest"
+        return name.removesuffix(SUFFIX) if name.endswith(SUFFIX) else name + SUFFIX
+
+
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
+    """Update every service; measurements as M(rolling_update) documents them."""
+    rollout = Rollout(cluster, options.run_id, options.interval, reporter)
+    services = await rollout.services()
+    targets = [Target(one.id, one.replicas, one.replicas, options.image_after(one.image)) for one in services]
+    request = message("UpdateServiceImageRequest")
+    measured = await rollout.run(
+        targets, UPDATE, lambda one: request(id=one.id, image=one.image, strategy="rolling"), options.stop_timeout
+    )
+    return measured | {
+        "images": sorted({one.image for one in targets}),
+        "same_image": any(options.image_after(one.image) == one.image for one in services),
+    }

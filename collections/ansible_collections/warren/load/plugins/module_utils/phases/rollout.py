@@ -1,0 +1,192 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Send a request for each service of a run, and poll until all have converged. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+import typing as t
+from collections import Counter
+
+from ansible_collections.warren.load.plugins.module_utils.api.errors import OutcomeUnknown, Unimplemented, WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.rollouts import unsupported
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
+from ansible_collections.warren.load.plugins.module_utils.engine import samples
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
+from ansible_collections.warren.load.plugins.module_utils.units import many
+
+from .convergence import Target, availability, by_service, time_to_converge
+from .observing import Observer, is_running, most_frequent
+from .record_watch import Changes
+from .retries import Retries
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+
+    from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+
+COLUMNS = ("origin_unix_s", "time_s", "desired", "running", "updated", "stopping", "fewest_of_a_service")
+CONCURRENCY = 16  # requests
+POLL_SHARE = 10  # polling takes at most a tenth of the time
+REQUEST_TIMEOUT = 30.0
+
+
+class Rollout:
+    """Call ``services()``, then ``run()`` with a target for each of them."""
+
+    def __init__(self, cluster: Cluster, run_id: str, interval: float, reporter: Reporter) -> None:
+        self._cluster, self._run_id, self._interval, self._reporter = cluster, run_id, interval, reporter
+        self._observer = Observer(cluster, leader_only=True, time_left=reporter.time_left)  # a follower may lag
+        self._retries = Retries(reporter)
+        self._changes = Changes(reporter)
+        self._records: dict[str, list[t.Any]] = {}
+        self._polled = self._origin = time.monotonic()
+        self._resolution = 0.0
+        self._request_times: list[float] = []
+        self._refused: dict[str, WarrenError] = {}  # by service
+
+    async def services(self) -> list[t.Any]:
+        """The run's services, once each has its replicas. Raises ValueError if that never happens."""
+        listed = await self._retries(self._observer.services)
+        ours = [one for one in listed if run_id_of(one.name) == self._run_id and index_of(one.name)]
+        if not ours:
+            raise ValueError(
+                f"run_id: run {self._run_id} has no services on the cluster; create them first, under the same run id"
+            )
+        while True:
+            await self._retries(self._poll)
+            waiting = sum(sum(map(is_running, self._records[one.id])) != one.replicas for one in ours)
+            if not waiting:
+                return ours
+            text = f"{waiting} of {many(len(ours), 'service')} do not run the replicas that they ask for"
+            if reason := self._reporter.stopped():
+                raise ValueError(f"nothing was changed, because {text} and {reason}")
+            self._reporter.progress(0, len(ours), "services", f"waiting: {text}")
+            await self._pause()
+
+    async def run(
+        self, targets: Sequence[Target], method: str, request: Callable[[Target], t.Any], stop_timeout: float
+    ) -> dict[str, t.Any]:
+        """The measurements. After convergence, polls up to ``stop_timeout`` s more for old containers to stop."""
+        for target in targets:
+            target.start(self._records[target.id])
+        self._reporter.event("rollout", replicas={one.id: one.replicas for one in targets})
+        self._origin, started, self._resolution = time.monotonic(), time.time(), 0.0
+        pending = iter(targets)
+        sending = asyncio.gather(*(self._send(pending, method, request) for _sender in range(CONCURRENCY)))
+        try:
+            await self._watch(targets, sending, started, stop_timeout)
+        finally:
+            sending.cancel()
+            await asyncio.gather(sending, return_exceptions=True)
+        converged = [one.id for one in targets if one.converged]
+        self._reporter.event("rolled-out", converged=converged)
+        if any(isinstance(error, Unimplemented) for error in self._refused.values()):
+            raise ValueError(unsupported(method))
+        duration = time.monotonic() - self._origin
+        return {
+            "services": len(targets),
+            "before": sum(one.before for one in targets),
+            "desired": sum(one.replicas for one in targets),
+            "running": sum(len(one.available) for one in targets),
+            "updated": sum(one.updated for one in targets),
+            "unconverged": len(targets) - len(converged),
+            "refused": len(self._refused),
+            "causes": most_frequent(Counter(map(str, self._refused.values()))),
+            "request_time": summary(self._request_times, "ms"),
+            "time": time_to_converge(targets, max(0.0, self._polled - self._origin)),
+            **availability(targets),
+            "retired": sum(len(one.retired) for one in targets),
+            "not_stopped": sum(one.stopping for one in targets),
+            "resolution": number(self._resolution, "s"),
+            "started": started,
+            "duration": duration,
+        }
+
+    async def _send(self, pending: t.Iterator[Target], method: str, request: Callable[[Target], t.Any]) -> None:
+        for target in pending:
+            sent = time.monotonic()
+            try:
+                await self._cluster.write(method, request(target), REQUEST_TIMEOUT)
+            except OutcomeUnknown as error:
+                # Not repeated: a second update would replace the replacements. The polls show whether it arrived.
+                self._reporter.problems.append(f"a request may not have arrived ({error})")
+            except WarrenError as error:
+                self._refused[target.id] = error
+            else:
+                self._request_times.append(1e3 * (time.monotonic() - sent))
+
+    async def _watch(
+        self, targets: Sequence[Target], sending: asyncio.Future[t.Any], started: float, stop_timeout: float
+    ) -> None:
+        reporter = self._reporter
+        with reporter.table(COLUMNS) as table:
+            counts = [len(one.original) for one in targets]
+            table.append(samples.lines([(started, 0.0, sum(counts), sum(counts), 0, 0, min(counts))]))
+            while True:
+                await self._pause()
+                if await self._observe(targets):
+                    table.append(samples.lines([(started, self._polled - self._origin, *_totals(targets))]))
+                accepted = [one for one in targets if one.id not in self._refused]
+                ends = [one.converged[1] for one in accepted if one.converged]
+                done = sending.done() and len(ends) == len(accepted)
+                reason = reporter.stopped() or self._retries.gone()
+                waited = time.monotonic() - self._origin - max(ends, default=0.0)
+                over = bool(reason) or (done and (waited > stop_timeout or not any(one.stopping for one in targets)))
+                desired, running, _updated, stopping, _fewest = _totals(targets)
+                text = f"{len(ends)} of {len(targets)} services done, {running} of {desired} replicas available"
+                reporter.progress(len(ends), len(targets), "services", f"{text}, {stopping} stopping", now=over)
+                if over:
+                    break
+        if sending.done():
+            sending.result()
+        if not done:
+            reporter.end_early(reason or "")
+        elif self._refused:
+            first = next(iter(self._refused.values()))
+            reporter.end_early(f"Warren refused {len(self._refused)} of {many(len(targets), 'request')} ({first})")
+
+    async def _observe(self, targets: Sequence[Target]) -> bool:
+        """Poll once. False if that failed: the bounds of the next poll then cover the longer gap."""
+        since = max(0.0, self._polled - self._origin)
+        try:
+            await self._poll()
+        except WarrenError as error:
+            self._retries.failed(error)
+            return False
+        self._retries.answered()
+        now = self._polled - self._origin
+        self._resolution = max(self._resolution, now - since)
+        retired = {}
+        for target in targets:
+            known = set(target.retired)
+            target.update(self._records[target.id], since, now)
+            if new := target.retired - known:
+                retired[target.id] = sorted(new)
+        if retired:
+            self._reporter.event("retired", of=retired)
+        return True
+
+    async def _poll(self) -> None:
+        records = [one for one in await self._observer.containers() if run_id_of(one.service_name) == self._run_id]
+        self._polled = time.monotonic()
+        self._changes.take(records, time.time())
+        self._records = by_service(records)
+
+    async def _pause(self) -> None:
+        await self._reporter.pause(max(self._interval, (POLL_SHARE - 1) * self._observer.last_time))
+
+
+def _totals(targets: Sequence[Target]) -> tuple[int, int, int, int, int]:
+    """The last five of COLUMNS."""
+    available = [len(one.available) for one in targets]
+    return (
+        sum(one.replicas for one in targets),
+        sum(available),
+        sum(one.updated for one in targets),
+        sum(one.stopping for one in targets),
+        min(available),
+    )

@@ -1,0 +1,69 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Change the replica count of a run's services, and time how long they take to converge. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.rollouts import SCALE
+from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.engine import journal
+
+from .convergence import Target
+from .observing import check_positive, check_run_id
+from .rollout import Rollout
+
+if t.TYPE_CHECKING:
+    from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+
+DOUBLE, INITIAL = "double", "initial"
+MOST = 100_000  # replicas of a service
+
+
+def scaled(to: str, current: int, initial: int) -> int:
+    """The replicas that ``to`` asks for. Raises ValueError with a clause that says what is allowed."""
+    if to in (DOUBLE, INITIAL):
+        return 2 * current if to == DOUBLE else initial
+    if not (to.isascii() and to.isdigit() and len(to) < 10 and 1 <= int(to) <= MOST):
+        zero = " (Warren takes 0 to mean no change)" if to == "0" else ""
+        raise ValueError(f"give a number of replicas from 1 to {MOST}{zero}, {DOUBLE} or {INITIAL}")
+    return int(to)
+
+
+@dataclasses.dataclass(frozen=True)
+class Options:
+    """The options of module scale."""
+
+    run_id: str
+    to: str = DOUBLE
+    interval: float = 0.1
+    stop_timeout: float = 30.0
+
+    def __post_init__(self) -> None:
+        check_run_id(self.run_id)
+        check_positive(interval=self.interval, stop_timeout=self.stop_timeout)
+        try:
+            scaled(self.to, 1, 1)
+        except ValueError as error:
+            raise ValueError(f"to: {self.to!r} is invalid; {error}") from None
+
+
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
+    """Scale every service; measurements as M(scale) documents them."""
+    rollout = Rollout(cluster, options.run_id, options.interval, reporter)
+    creates = (event for event in journal.read(reporter.journal.path) if event.get("event") == "create")
+    initial = {event.get("service"): event.get("replicas") for event in creates}
+    targets = [
+        Target(one.id, one.replicas, scaled(options.to, one.replicas, initial.get(one.name) or one.replicas))
+        for one in await rollout.services()
+    ]
+    if all(one.replicas == one.before for one in targets):
+        raise ValueError(f"to: scaling to {options.to} changes no service, so there is nothing to measure")
+    request = message("UpdateServiceRequest")
+    return await rollout.run(
+        targets, SCALE, lambda one: request(id=one.id, replicas=one.replicas), options.stop_timeout
+    )

@@ -1,0 +1,110 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Roll the services of a run to another image, and measure their availability."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: rolling_update
+short_description: Update the image of a run's services and measure their availability
+version_added: 0.1.0
+author: warren.load contributors (@warren-load)
+description:
+  - Waits until every service of a run has its replicas, starts a rolling update of each with C(UpdateServiceImage), and
+    polls until all replicas are replaced by available ones with the new image.
+  - Fails if Warren does not have that RPC.
+  - A replica is available while the desired and the actual state of its record on the leader are both running.
+  - Writes one row for each poll to C(STEP-samples.csv.gz).
+extends_documentation_fragment:
+  - warren.load.attributes
+  - warren.load.attributes.progress
+  - warren.load.connection
+  - warren.load.run
+options:
+  image:
+    description: The new image. By default each service is redeployed with the image that it has.
+    type: str
+    default: ""
+  retag:
+    description: Without O(image), make up a new tag for each service's image. Only hollow workers can run that.
+    type: bool
+    default: false
+  interval:
+    description: Seconds between polls. It grows if polling would take more than a tenth of the time.
+    type: float
+    default: 0.1
+  stop_timeout:
+    description: Seconds to wait, once all services have converged, until the old containers are reported stopped.
+    type: float
+    default: 30.0
+"""
+
+EXAMPLES = r"""
+- name: Update every service
+  warren.load.rolling_update:
+    managers:
+      - {name: manager-1, api_address: 10.0.0.1:8080, raft_address: 10.0.0.1:7946}
+    run_id: 20261123-120102-4f1a
+    work_dir: /var/lib/warren-load/runs/20261123-120102-4f1a
+    image: registry.k8s.io/pause:3.10
+"""
+
+RETURN = r"""
+measurements:
+  description:
+    - The measurements of M(warren.load.scale). C(updated) counts the available replicas that have been replaced.
+    - C(images) lists the new images. C(same_image) is true if a service had its new image already.
+  returned: always
+  type: dict
+  sample:
+    services: 50
+    desired: 150
+    updated: 150
+    unconverged: 0
+    time: {value: 9.1, unit: s, low: 9.0, high: 9.1, n: null}
+    fewest_available: {value: 0, unit: containers, low: 0, high: 0, n: null}
+    downtime: {value: 8.9, unit: s, low: 8.9, high: 9.1, n: null}
+    resolution: {value: 0.12, unit: s, low: null, high: null, n: 1}
+audit:
+  description: Empty. This phase does not audit the generator; see M(warren.load.latency).
+  returned: always
+  type: dict
+  sample: {}
+stopped:
+  description: Why the phase ended early, or what it could not write.
+  returned: always
+  type: str
+  sample: the deadline of 300 s has passed
+problems:
+  description: Messages about non-fatal problems.
+  returned: always
+  type: list
+  elements: str
+  sample: []
+retries:
+  description: Number of retried calls, by error message.
+  returned: always
+  type: dict
+  sample: {}
+"""
+
+from ansible_collections.warren.load.plugins.module_utils.phases import rolling_update
+from ansible_collections.warren.load.plugins.module_utils.phases.runner import Arguments, run_phase
+
+ARGUMENTS: Arguments = {
+    "image": {"type": "str", "default": ""},
+    "retag": {"type": "bool", "default": False},
+    "interval": {"type": "float", "default": 0.1},
+    "stop_timeout": {"type": "float", "default": 30.0},
+}
+
+
+def main() -> None:
+    run_phase("rolling_update", rolling_update.run, rolling_update.Options, ARGUMENTS, changing=("services",))
+
+
+if __name__ == "__main__":
+    main()

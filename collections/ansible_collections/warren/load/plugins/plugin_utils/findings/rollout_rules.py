@@ -1,0 +1,69 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Findings about scaling and rolling updates. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.plugin_utils.results.rollouts import rollouts
+
+from .evidence import Evidence, Finding, listed
+
+
+def unconverged(evidence: Evidence) -> Iterator[Finding]:
+    for key, one in rollouts(evidence.measurements).items():
+        if not one["unconverged"]:
+            continue
+        because = ""
+        if one["refused"]:
+            because = f"Warren refused {many(one['refused'], 'request')}{listed(one['causes'])}."
+        elif one.get("same_image") and not one["retired"]:
+            because = "The image was the same as before, which this Warren may ignore: set warren_load_update_image."
+        replaced = f", {one['updated']} of them new" if "images" in one else ""
+        yield Finding(
+            f"unconverged-{key}",
+            "problem",
+            f"Step {key}: {one['unconverged']} of {many(one['services'], 'service')} had not converged after "
+            f"{number(one['time']['value'])} s; {one['running']} replicas were available{replaced}, and "
+            f"{one['desired']} were asked for",
+            because,
+        )
+
+
+def downtime(evidence: Evidence) -> Iterator[Finding]:
+    for key, one in rollouts(evidence.measurements).items():
+        seen, possible = one["services_down"]["value"], one["services_down"]["high"]
+        services, resolution = many(one["services"], "service"), number(one["resolution"]["value"])
+        if seen:
+            yield Finding(
+                f"downtime-{key}",
+                "problem",
+                f"Step {key}: all replicas were unavailable at once in {number(seen)} of {services}, "
+                f"the longest for at least {number(one['downtime']['value'])} s",
+                f"That is by the leader's container records, polled at most {resolution} s apart. A replica counts "
+                "from when its worker reports it running until Warren marks it for shutdown.",
+            )
+        elif possible:
+            yield Finding(
+                f"downtime-{key}",
+                "warning",
+                f"Step {key}: no poll saw a service without replicas, but {number(possible)} of {services} may have "
+                "had none between two polls",
+                f"All their replicas changed between polls that were at most {resolution} s apart.",
+            )
+
+
+def not_stopped(evidence: Evidence) -> Iterator[Finding]:
+    for key, one in rollouts(evidence.measurements).items():
+        if one["not_stopped"] and not one["unconverged"]:
+            yield Finding(
+                f"not-stopped-{key}",
+                "warning",
+                f"Step {key}: {one['not_stopped']} of the {many(one['retired'], 'container')} that Warren marked for "
+                f"shutdown were still recorded as running {number(one['duration'] - one['time']['value'])} s after "
+                "the services had converged",
+                "Either their workers did not stop them, or the workers did not report it.",
+            )
