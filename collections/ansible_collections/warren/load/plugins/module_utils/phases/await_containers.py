@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from .await_report import by_looks, by_ticks, missing, scheduler_ticks, ticks
+from .container_ids import of_run
 from .create import CAP, CAPPED
 from .early_sightings import Seen, from_journal
 from .observing import Observer, check_positive, check_run_id, is_running, nanoseconds, ready_workers
@@ -184,9 +185,14 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     wanted = _journaled(reporter, options)
     stamps: dict[str, int] = {}  # ns at which the leader took note of each service
     retries = Retries(reporter)
+    rolled_out = {
+        row["id"]: row["rollouts"][-1][2] for row in of_run(journal.read(reporter.journal.path)) if "rollouts" in row
+    }
     for service in await retries(observer.services):
         if options.owns(service.name):
             wanted.setdefault(service.name, _Wanted(service.replicas))
+            if service.id in rolled_out:  # its containers no longer date from its create
+                wanted[service.name] = _Wanted(rolled_out[service.id])
             stamps[service.name] = nanoseconds(service.created_at)
     expected = options.expected or sum(one.replicas for one in wanted.values())
     if not expected:

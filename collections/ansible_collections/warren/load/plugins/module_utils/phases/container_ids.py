@@ -50,7 +50,8 @@ def of_run(events: Iterable[dict[str, t.Any]]) -> list[dict[str, t.Any]]:
     """A row a service that had containers: their ``ids``, when its create was ``sent``, and when it was ``deleted``.
 
     Also its ``id`` and ``replicas``, and ``running``: how many Warren reported from when on, as (time, count).
-    Unix times in s, None where the journal does not tell. The row of a probe service has ``probe``.
+    A service that was scaled or updated also has ``rollouts``, as [began, converged, replicas], and may have
+    ``retired``: the containers that those stopped. Unix times in s, None where the journal does not tell. The row of a probe service has ``probe``.
     """
     sent: dict[str, dict[str, t.Any]] = {}  # by name
     rows: dict[str, dict[str, t.Any]] = {}
@@ -69,6 +70,16 @@ def of_run(events: Iterable[dict[str, t.Any]]) -> list[dict[str, t.Any]]:
         elif kind == EVENT:
             for service_id, ids in (event.get("of") or {}).items():
                 _row(rows, str(service_id))["ids"] += [str(each) for each in ids]
+        elif kind == "rollout":
+            for service_id, replicas in event["replicas"].items():
+                _row(rows, str(service_id)).setdefault("rollouts", []).append([when, None, replicas])
+        elif kind == "rolled-out":
+            for service_id in event["converged"]:
+                for rollout in _row(rows, str(service_id)).get("rollouts", [])[-1:]:
+                    rollout[1] = when
+        elif kind == "retired":
+            for service_id, ids in event["of"].items():
+                _row(rows, str(service_id)).setdefault("retired", []).extend(ids)
         elif kind == RECORDS:
             for service_id, count in (event.get("of") or {}).items():
                 _row(rows, str(service_id))["running"].append((event["at"], count))

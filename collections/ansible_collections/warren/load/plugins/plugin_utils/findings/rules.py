@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 
-from . import call_rules, container_rules, fault_rules, leftover_rules, resource_rules
+from . import call_rules, container_rules, fault_rules, leftover_rules, resource_rules, rollout_rules
 from .evidence import Evidence, Finding, lookup
 
 SEVERITIES = ("problem", "warning", "note")
@@ -64,6 +64,9 @@ RULES: tuple[Callable[[Evidence], Iterator[Finding]], ...] = (
     unreadable_records,
     container_rules.creations,
     container_rules.running,
+    rollout_rules.unconverged,
+    rollout_rules.downtime,
+    rollout_rules.not_stopped,
     container_rules.clocks,
     container_rules.containers_died,
     leftover_rules.containers_left,

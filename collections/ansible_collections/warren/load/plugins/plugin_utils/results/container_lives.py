@@ -6,7 +6,8 @@
 
 For what no host saw, Warren's records are all there is, and the numbers say so.
 
-A container that ends before its service is deleted has died. What a fault of the run ends is not counted.
+A container that ends before its service is deleted has died. What a fault, a scale step or a rolling
+update of the run ends is not counted.
 The containers of probe services count only if they are left on a host in the end.
 """
 
@@ -16,7 +17,7 @@ import dataclasses
 import math
 import typing as t
 from collections import defaultdict
-from itertools import accumulate, pairwise
+from itertools import accumulate, pairwise, product
 from statistics import median
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
@@ -53,6 +54,15 @@ class Duty:
     wanted: int
     since: float
     until: float
+    rollouts: tuple[tuple[float, float, int], ...] = ()  # began, converged, and the replicas from then on
+
+    def periods(self) -> t.Iterator[tuple[int, float, float]]:
+        """(wanted, since, until) outside of the rollouts, which their own objectives judge."""
+        wanted, since = self.wanted, self.since
+        for began, converged, replicas in self.rollouts:
+            yield wanted, since, min(began, self.until)
+            wanted, since = replicas, max(converged, self.since)
+        yield wanted, since, self.until
 
 
 def measured(
@@ -109,6 +119,7 @@ def measured(
         for life in lives
         if _counts(life.end, services[life.service]["deleted"], measurements)
         and not _given_up(life, ended, measurements)
+        and life.id not in services[life.service].get("retired", ())
     ]
     workers = {*workers, *hosts}
     first = min((duty.since for duty in duties.values()), default=math.inf)
@@ -230,7 +241,8 @@ def _duties(run: Told, measurements: Told) -> dict[int, Duty]:
         most = max((count for at, count in row["running"] if at <= until), default=0)
         if wanted := min(most, row["replicas"] or most):
             since = next(at for at, count in row["running"] if count >= wanted)
-            found[index] = Duty(wanted, max(since, awaited), until)
+            rollouts = tuple((began, end or math.inf, replicas) for began, end, replicas in row.get("rollouts", ()))
+            found[index] = Duty(wanted, max(since, awaited), until, rollouts)
     return found
 
 
@@ -243,6 +255,8 @@ def _recorded(
         for one, at in run["records"][what].items()
         if (index := service_of.get(one, -1)) in duties
         and at > duties[index].since
+        and one not in run["services"][index].get("retired", ())
+        and not (what == "came" and any(began <= at <= end for began, end, _replicas in duties[index].rollouts))
         and _counts(at, run["services"][index]["deleted"], measurements)
     }
 
@@ -265,7 +279,8 @@ def _least_running(
         for life in lives:
             start = -math.inf if life.start is None else life.start
             # Only what Warren knew when judging began gets the benefit of the doubt; a later replacement does not.
-            for begin in (duties[life.service].since, fault[1]) if life.service in duties else ():
+            duty = duties.get(life.service)
+            for begin in (*(since for _wanted, since, _until in duty.periods()), fault[1]) if duty else ():
                 if run["records"]["came"].get(life.id, math.inf) <= begin < start <= begin + slack:
                     start = begin
             steps[life.service].append((start, 1))
@@ -282,10 +297,12 @@ def _most_missing(counts: dict[int, list[Step]], duties: dict[int, Duty], fault:
     steps: list[Step] = []
     for index, duty in duties.items():
         for (start, count), (end, _next_count) in pairwise([(-math.inf, 0), *counts[index], (math.inf, 0)]):
-            for low, high in ((-math.inf, fault[0]), (fault[1], math.inf)):
-                since, until = max(start, duty.since, low), min(end, duty.until, high)
-                if since < until and count < duty.wanted:
-                    steps += [(since, duty.wanted - count), (until, count - duty.wanted)]
+            for (wanted, first, last), (low, high) in product(
+                duty.periods(), ((-math.inf, fault[0]), (fault[1], math.inf))
+            ):
+                since, until = max(start, first, low), min(end, last, high)
+                if since < until and count < wanted:
+                    steps += [(since, wanted - count), (until, count - wanted)]
     return max((count for _at, count in _summed(steps)), default=0)
 
 
@@ -375,4 +392,5 @@ def _start_times(lives: list[Life], services: list[Told], measurements: Told) ->
         life.start - services[life.service]["sent"]
         for life in lives
         if life.start is not None and life.start <= since and services[life.service]["sent"] is not None
+        if all(life.start < began for began, _end, _replicas in services[life.service].get("rollouts", ()))
     ]
