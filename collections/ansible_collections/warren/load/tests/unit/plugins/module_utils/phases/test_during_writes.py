@@ -1,0 +1,232 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+from __future__ import annotations
+
+import asyncio
+import csv
+import gzip
+import itertools
+import random
+import time
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.api.errors import NoLeader, Rejected
+from ansible_collections.warren.load.plugins.module_utils.engine import journal
+from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
+from ansible_collections.warren.load.plugins.module_utils.phases import (
+    await_containers,
+    cleanup,
+    create,
+    early_sightings,
+    settle,
+    timed_reads,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import over_rounds
+from ansible_collections.warren.load.tests.confusion.concurrent_reads import reads
+from ansible_collections.warren.load.tests.confusion.worlds import rows
+
+from .conftest import RUN_ID, DoubleLeanClient
+
+AWAIT = await_containers.Options(RUN_ID, interval=0.01)
+
+
+def options(services=3, **more):
+    return create.Options(RUN_ID, services, 1, "image", **more)
+
+
+def verdict(measurements, objective, scenario="load", audit=None):
+    judged = judge(measurements, audit or {}, rows(), scale="small", scenario=scenario)["judgements"]
+    return next((row["verdict"] for row in judged if row["id"] == objective), None)
+
+
+def samples(path):
+    with gzip.open(path, "rt") as file:
+        return list(csv.DictReader(file))
+
+
+def slow_creates(cluster, monkeypatch, seconds, then=lambda _service: None):
+    create_service = cluster.create_service
+
+    async def slow(request, deadline_s=30.0):
+        await asyncio.sleep(seconds)
+        created = await create_service(request, deadline_s)
+        then(created.service)
+        return created
+
+    monkeypatch.setattr(cluster, "create_service", slow)
+
+
+@pytest.mark.parametrize("services", [1, 3, 50, 1000])
+def test_one_hiccup_passes_and_a_lock_fails(services):
+    for seed in range(10):
+        hiccup = {"create": {"reads": reads(services, random.Random(seed), hiccup=0.3)}}
+        assert [verdict(hiccup, f"reads-during-create-{q}") for q in ("p50", "p99")] == ["pass", "pass"]
+    for seed in range(2):
+        locked = {"create": {"reads": reads(services, random.Random(seed), lock=0.8)}}
+        assert verdict(locked, "reads-during-create-p99") == "fail"
+
+
+def test_a_short_lock_in_every_write_fails_the_median():
+    locked = {"create": {"reads": reads(50, random.Random(1), lock=0.3)}}
+    assert [verdict(locked, f"reads-during-create-{q}") for q in ("p50", "p99")] == ["fail", "pass"]
+
+
+def test_reads_slow_down_on_a_large_cluster(run_phase, cluster):
+    for number in range(999):
+        cluster.add_service(f"other-{number}")
+    assert run_phase(create, options(1)).measurements["reads"]["rate_planned"] == 5
+
+
+def test_planned_reads_leave_no_gap():
+    offsets = list(itertools.islice(timed_reads.read_offsets(25, random.Random(1)), 1000))
+    assert all(0 <= later - earlier < 2 / 25 for earlier, later in itertools.pairwise(offsets))
+
+
+@pytest.mark.parametrize(("slow", "fast"), [("settle", "cleanup"), ("cleanup", "settle")])
+@pytest.mark.parametrize("lock", [0.0, 0.8])
+def test_the_slower_of_settle_and_cleanup_is_judged(slow, fast, lock):
+    for other in (None, reads(50, random.Random(1))):
+        measurements = {slow: {"reads": reads(50, random.Random(1), lock=lock)}, fast: {"reads": other}}
+        assert verdict(measurements, "reads-during-delete-p99") == ("fail" if lock else "pass")
+
+
+def test_a_shortfall_of_the_latency_phase_does_not_touch_them():
+    audit = {"generator": {"offered": False, "shortfall": "calls were not sent"}}
+    measurements = {"cleanup": {"reads": reads(50, random.Random(1))}}
+    assert verdict(measurements, "reads-during-delete-p99", audit=audit) == "pass"
+
+
+@pytest.mark.parametrize("scenario", ["leader-loss", "worker-loss"])
+def test_fault_scenarios_do_not_judge_them(scenario):
+    locked = {"create": {"reads": reads(50, random.Random(1), lock=0.8)}}
+    assert verdict(locked, "reads-during-create-p99", scenario) is None
+
+
+def test_failed_reads_fail_the_objective_and_not_the_phase(run_phase, monkeypatch):
+    async def refuse(_request):
+        raise Rejected("busy")
+
+    monkeypatch.setattr(DoubleLeanClient, "raw", lambda *_arguments: refuse)
+    ran = run_phase(create, options())
+    assert (ran.measurements["created"], ran.reporter.ended_early) == (3, None)
+    assert ran.measurements["reads"]["ok"] == 0
+    assert verdict({"create": ran.measurements}, "reads-during-create-p99") == "fail"
+
+
+def test_the_worst_round_is_judged():
+    rounds = [{"orphans": 0, "deleted": 1, "duration": 1, "reads": reads(3, random.Random(1), lock)} for lock in (1, 0)]
+    merged = over_rounds([{"measurements": one} for one in rounds])["measurements"]
+    assert verdict({"settle": merged}, "reads-during-delete-p99", "leak-detection") == "fail"
+    assert merged["reads"]["calls"] == sum(one["reads"]["calls"] for one in rounds)
+
+
+@pytest.mark.parametrize(
+    ("phase", "chosen"), [(cleanup, cleanup.Options(RUN_ID, interval=0.01)), (settle, settle.Options(RUN_ID, 0.01))]
+)
+def test_a_repeated_delete_counts_from_its_first_attempt(run_phase, cluster, monkeypatch, tmp_path, phase, chosen):
+    run_phase(create, options())
+    write, refused = cluster.write, []
+
+    async def refuse_once(method, request=None, deadline_s=30.0):
+        if not refused:
+            refused.append(request.id)
+            await asyncio.sleep(0.1)
+            raise NoLeader("no leader elected yet")
+        return await write(method, request, deadline_s)
+
+    monkeypatch.setattr(cluster, "write", refuse_once)
+    monkeypatch.setattr(cleanup, "QUIET", 0.0)
+    slowest = run_phase(phase, chosen).measurements["delete_time"]["max"]
+    assert (slowest["n"], "at_least" in slowest) == (3, False)
+    assert slowest["value"] >= 99
+    (path,) = tmp_path.glob("*-deletes-samples.csv.gz")
+    assert [row["service_id"] for row in samples(path) if row["error"]] == refused
+
+
+def test_containers_are_seen_while_services_are_created(run_phase, cluster, monkeypatch, tmp_path):
+    monkeypatch.setattr(early_sightings, "INTERVAL", 0.02)
+    slow_creates(cluster, monkeypatch, 0.1, lambda service: cluster.add_container(service, delay=0.0))
+    created = run_phase(create, options(5)).measurements
+    run_phase(await_containers, AWAIT)
+    containers = samples(tmp_path / "await_containers-samples.csv.gz")
+    assert float(containers[0]["running_unix_s"]) < created["last_acknowledged"]
+    for row in containers:
+        assert float(row["created_unix_s"]) < float(row["placed_unix_s"]) <= float(row["running_unix_s"])
+        assert float(row["not_running_unix_s"] or 0) <= float(row["placed_unix_s"])
+
+
+def test_the_gap_between_the_modules_describes_only_its_own_containers(run_phase, cluster, tmp_path):
+    began = time.time() - 60
+    events = []
+    for number in range(1, 11):
+        name = f"wl-{RUN_ID}-{number:04d}"
+        container = cluster.add_container(cluster.add_service(name, 1, began), delay=1.0)
+        events += [{"t": began, "event": kind, "service": name, "replicas": 1} for kind in ("create", "created")]
+        running = {name: [container.id]} if number < 10 else {}
+        events.append({"event": early_sightings.EVENT, "at": began + number, "running": running})
+    kept = journal.Journal(tmp_path / "journal.jsonl")
+    kept.write("create", *events)
+    kept.close()
+    measured = run_phase(await_containers, AWAIT).measurements
+    assert measured["create_to_running_resolution"]["value"] == pytest.approx(1)
+    assert measured["create_to_running_resolution_max"]["value"] >= 50
+    median, slowest = (measured["create_to_running"][name] for name in ("p50", "max"))
+    assert (median["value"], slowest["low"]) == pytest.approx((5, 10))
+    assert slowest["value"] >= 60
+
+
+def test_a_container_without_a_record_has_a_sample(run_phase, tmp_path):
+    run_phase(create, options(2))
+    run_phase(await_containers, AWAIT, deadline=0.05)
+    found = samples(tmp_path / "await_containers-samples.csv.gz")
+    assert [(row["state"], float(row["created_unix_s"]) > 1e9) for row in found] == [("unscheduled", True)] * 2
+
+
+@pytest.mark.parametrize(("took", "records", "interval"), [(0.8, 150, 1), (0.01, 10_000, 1), (0.2, 10_000, 4)])
+def test_polls_back_off_for_work_and_not_for_waiting(took, records, interval):
+    assert early_sightings.poll_interval(took, records) == pytest.approx(interval)
+
+
+def test_a_paced_rate_never_exceeds_its_cap(run_phase):
+    measured = run_phase(create, options(2, rate=10.0)).measurements
+    merged = over_rounds([{"measurements": measured}] * 2)["measurements"]
+    for one in (measured, merged):
+        assert max(one["rate"]["value"], one["server_rate"]["value"]) <= 10
+
+
+def test_a_cap_below_the_limit_is_no_failure(run_phase, cluster):
+    measured = run_phase(create, options(1, rate=0.25)).measurements
+    assert measured["rate"]["value"] == pytest.approx(0.25)
+    merged = over_rounds([{"measurements": measured}] * 2)["measurements"]
+    assert [verdict({"create": one}, "service-creation") for one in (measured, merged)] == ["not judged"] * 2
+
+
+def test_a_cap_excuses_the_scheduling_rate(run_phase, cluster):
+    run_phase(create, options(1, rate=0.25))
+    cluster.add_container(next(iter(cluster.services.values())), delay=4.0)
+    later = cluster.add_service(f"wl-{RUN_ID}-0002", 1, time.time() + 40)
+    cluster.add_container(later, delay=4.0)
+    waited = run_phase(await_containers, AWAIT).measurements
+    assert waited["scheduler"]["rate"]["capped"] == "warren_load_create_rate"
+
+
+@pytest.mark.parametrize(
+    ("times", "kept_up"),
+    [
+        ([(0, 0.01), (4, 4.01), (8, 8.01)], True),
+        ([(0, 9), (4, 13), (8, 17)], True),  # slow, but concurrent
+        ([(0, 5), (5, 10), (10, 15)], False),
+        ([(0, 10), (4, 20), (8, 30)], False),  # sent on time, but served one by one
+        ([(0, 9)], False),
+    ],
+)
+def test_a_backlog_is_not_keeping_up(times, kept_up):
+    sent = [create._Row("", begin, end, "created", 1, "", "") for begin, end in times]
+    assert create._kept_up(sent, 0.25) is kept_up
+
+
+def test_a_cluster_behind_its_cap_is_judged(run_phase, cluster, monkeypatch):
+    slow_creates(cluster, monkeypatch, 0.1)
+    assert "capped" not in run_phase(create, options(rate=100.0)).measurements["rate"]
