@@ -15,6 +15,8 @@ action_groups:
     - latency
     - probe
     - recovery
+    - rolling_update
+    - scale
     - settle
     - throughput
     # end
@@ -30,6 +32,8 @@ plugin_routing:
     latency: {action_plugin: warren.load._phase}
     probe: {action_plugin: warren.load._phase}
     recovery: {action_plugin: warren.load._phase}
+    rolling_update: {action_plugin: warren.load._phase}
+    scale: {action_plugin: warren.load._phase}
     settle: {action_plugin: warren.load._phase}
     throughput: {action_plugin: warren.load._phase}
     # end

@@ -128,6 +128,16 @@ _SAMPLER = Fields(
     }
 )
 
+_ROLLOUT: dict[str, Shape] = {
+    **dict.fromkeys(("services", "unconverged", "services_down"), Leaf("services")),
+    **dict.fromkeys(("before", "desired", "running", "updated", "retired", "not_stopped"), Leaf("containers")),
+    **dict.fromkeys(("fewest_available", "most_unavailable"), Leaf("containers")),
+    **dict.fromkeys(("time", "downtime", "resolution", "duration"), Leaf("s")),
+    "refused": Leaf("calls"),
+    "causes": _COUNTS,
+    "request_time": _spread("ms"),
+    "started": Leaf(),
+}
 _CALLS: dict[str, Shape] = {
     "calls": Leaf("calls"),
     "ok": Leaf("calls"),
@@ -370,6 +380,8 @@ MEASUREMENTS = Fields(
     {
         "containers": _CONTAINERS,
         "leaks": _LEAKS,
+        "scale": Fields(_ROLLOUT),
+        "rolling_update": Fields({**_ROLLOUT, "images": Items(Leaf()), "same_image": Leaf()}),
         "settle": Fields(
             {
                 "seconds": Leaf("s"),

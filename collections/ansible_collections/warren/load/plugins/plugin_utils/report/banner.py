@@ -15,6 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity, some
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup, only_scheduler, value_of
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.profile_lines import cost, pages_text, summary
+from ansible_collections.warren.load.plugins.plugin_utils.results import rollouts
 
 from .columns import WIDTH, Line, clean, pad, width, wrapped
 from .wording import (
@@ -85,7 +86,7 @@ def banner(document: dict[str, t.Any], folder: str = "") -> list[Line]:
 
 def figure_lines(document: dict[str, t.Any]) -> list[Line]:
     """What was measured, without what it is worth."""
-    shown = (_results, _steps, _rates, _scheduler, _throughput, _faults, _hold, _leaks, _memory, _profiles)
+    shown = (_results, _steps, _rates, _scheduler, _throughput, _faults, _rollouts, _hold, _leaks, _memory, _profiles)
     return [line for section in shown for line in section(document)]
 
 
@@ -240,7 +241,8 @@ def _rates(document: dict[str, t.Any]) -> Iterator[Line]:
 
 def _steps(document: dict[str, t.Any]) -> Iterator[Line]:
     """The main figures of each step that has its own. Above, creates are added up and latency is the last step's."""
-    steps = document["measurements"].get("steps") or {}
+    shown_apart = rollouts.rollouts(document["measurements"])
+    steps = {key: one for key, one in (document["measurements"].get("steps") or {}).items() if key not in shown_apart}
     if steps:
         yield [("Steps:", "")]
     for key, found in steps.items():
@@ -328,6 +330,14 @@ def _throughput(document: dict[str, t.Any]) -> Iterator[Line]:
             f"{_value(planned, 'rate_achieved') or 0:.0f} calls/s, {planned['error_count']} errors",
         )
         yield from _percentiles("  Response Time", planned["response_time"], "p50 p95 p99 max")
+
+
+def _rollouts(document: dict[str, t.Any]) -> Iterator[Line]:
+    facts = list(rollouts.facts(document["measurements"]))
+    if facts:
+        yield [("Scaling and Updates:", "")]
+    for name, text in facts:
+        yield from _fact(name, text)
 
 
 def _hold(document: dict[str, t.Any]) -> Iterator[Line]:
@@ -666,6 +676,7 @@ SECTIONS = (
     _rates,
     _scheduler,
     _throughput,
+    _rollouts,
     _hold,
     _leaks,
     _faults,

@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING
 from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import over_rounds
 
-from . import estimates, plan_text, probing
+from . import estimates, plan_text, probing, rollouts
 from .estimates import Options, Span
 
 Data = dict[str, t.Any]
@@ -154,6 +154,30 @@ PHASES: dict[str, Phase] = {
         resume="never",
         needs_services=True,
         judge_as="soak",
+    ),
+    "scale": Phase(
+        "Scale the services",
+        "scale",
+        settings=("scale_to", "await_deadline"),
+        arguments=rollouts.scale_arguments,
+        deadline=rollouts.scale_deadline,
+        estimate=rollouts.scale_estimate,
+        describe=rollouts.scale_lines,
+        resume="never",
+        needs_services=True,
+        beside="never",
+    ),
+    "rolling_update": Phase(
+        "Roll out an update",
+        "rolling_update",
+        settings=("update_image", "await_deadline"),
+        arguments=rollouts.update_arguments,
+        deadline=rollouts.update_deadline,
+        estimate=rollouts.update_estimate,
+        describe=rollouts.update_lines,
+        resume="never",
+        needs_services=True,
+        beside="never",
     ),
     "settle": Phase(
         "Delete the services and let the cluster settle",

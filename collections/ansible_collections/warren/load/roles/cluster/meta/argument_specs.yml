@@ -347,6 +347,17 @@ argument_specs:
           - C(leak_detection) uses V(4096) for a sandbox that it starts. A running cluster keeps its rate. Integer, 0 or more.
         type: raw
         default: 0
+      # Scaling and rolling updates
+      warren_load_scale_to:
+        description: >-
+          Replicas of each service after a C(scale) step. A number, V(double) for twice the current count, or V(initial) for the count at creation.
+        type: raw
+        default: double
+      warren_load_update_image:
+        description: >-
+          Image that a rolling update rolls out, with its registry. By default each service's own image, which gets a made-up tag in a sandbox with only
+          hollow workers.
+        type: str
       # Soak and leak detection
       warren_load_hold:
         description: How long C(soak) holds the load. Duration in seconds, 1 or more. Short name C(hold).
@@ -486,7 +497,8 @@ argument_specs:
       warren_load_repairs:
         description: >-
           Known Warren bugs that the simulator does not reproduce. V(orphans) stops the containers of deleted services, V(placement) spreads replicas, and
-          V(register-crash) survives a malformed registration. List, or separated by commas.
+          V(register-crash) survives a malformed registration. V(rolling-update) makes an update wait for each replacement.
+          List, or separated by commas.
         type: raw
       warren_load_defects:
         description: Defects that the simulator shows, such as V(slow-list=300). The README of the simulator lists them. List, or separated by commas.

@@ -754,6 +754,76 @@
   advice:
     - Container records of deleted services stay in warren.db, and every scheduler tick and heartbeat reads them all.
 
+- id: scale-converged
+  label: Services not scaled
+  sentence: After scaling, every service has exactly the requested replicas before the deadline.
+  junit_name: After scaling, every service has exactly the requested replicas before the deadline.
+  source: "performance benchmarking guide: Service Scaling, which sets no time limit"
+  statistic: count
+  path: scale.unconverged
+  unit: services
+  direction: equal
+  limits: {target: 0}
+  timed: false
+  marks: [hollow]
+  scenarios: &rollouts [load, api-throughput, scheduler-burst, leader-loss, worker-loss, soak, leak-detection]
+  if_missing: no service was scaled
+  advice: &unconverged
+    - The step's samples show the desired and the running replicas over time.
+    - Check the scheduler in the leader's log, and that the workers are ready and can pull the image.
+
+- id: update-finished
+  label: Services not updated
+  sentence: A rolling update replaces every replica before the deadline.
+  junit_name: A rolling update replaces every replica before the deadline.
+  source: "deployment strategies guide, Rolling Update: continue until all containers are updated; it sets no time limit"
+  statistic: count
+  path: rolling_update.unconverged
+  unit: services
+  direction: equal
+  limits: {target: 0}
+  timed: false
+  marks: [hollow]
+  scenarios: *rollouts
+  if_missing: no service was updated
+  advice: *unconverged
+
+- id: update-available
+  label: Fewest available
+  sentence: Every service has an available replica throughout a rolling update.
+  junit_name: Every service has an available replica throughout a rolling update.
+  source: "README: rolling updates (zero downtime); services guide: old tasks keep running while new tasks start"
+  statistic: min
+  path: rolling_update.fewest_available
+  unit: containers
+  direction: above
+  inclusive: true
+  limits: {target: 1}
+  timed: false
+  marks: [hollow]
+  scenarios: *rollouts
+  if_missing: no service was updated
+  advice:
+    - Check whether the deployer (pkg/deploy) waits for a replacement to run before it stops the next replica.
+
+- id: update-one-by-one
+  label: Most unavailable
+  sentence: A rolling update takes the replicas of a service down one at a time.
+  junit_name: A rolling update takes the replicas of a service down one at a time.
+  source: "product requirements, story 3.1: replicas update one by one; services guide, Update Strategy"
+  statistic: max
+  path: rolling_update.most_unavailable
+  unit: containers
+  direction: below
+  inclusive: true
+  limits: {target: 1}
+  timed: false
+  marks: [hollow]
+  scenarios: *rollouts
+  if_missing: no service was updated
+  advice:
+    - The services are created without an update configuration, so Warren's default parallelism and delay apply.
+
 - id: no-leftover
   label: Leftover records
   sentence: Nothing of the run is left on the cluster after cleanup.
