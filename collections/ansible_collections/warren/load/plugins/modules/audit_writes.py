@@ -31,7 +31,7 @@ attributes:
 """
 
 EXAMPLES = r"""
-- name: Did the cluster lose what it acknowledged
+- name: Check for lost writes
   warren.load.audit_writes:
     managers:
       - {name: manager-1, api_address: 10.0.0.1:8080, raft_address: 10.0.0.1:7946}

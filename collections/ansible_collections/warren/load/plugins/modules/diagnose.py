@@ -59,6 +59,22 @@ options:
 """
 
 EXAMPLES = r"""
+- name: Collect evidence on the manager's host
+  warren.load.evidence:
+    processes:
+      - name: manager-1
+        kind: manager
+        pid_file: /srv/manager-1/pid.json
+        metrics_url: http://127.0.0.1:9090/metrics
+    path: /srv
+  register: seen
+
+- name: Get the state of the cluster
+  warren.load.cluster_info:
+    managers:
+      - {name: manager-1, api_address: 10.0.0.1:8080, raft_address: 10.0.0.1:7946}
+  register: info
+
 - name: Diagnose the cluster
   warren.load.diagnose:
     managers: [manager-1]

@@ -44,7 +44,7 @@ attributes:
 """
 
 EXAMPLES = r"""
-- name: Look at this manager
+- name: Collect the logs and metrics of this manager
   warren.load.evidence:
     processes:
       - name: manager-1

@@ -129,7 +129,7 @@ attributes:
 """
 
 EXAMPLES = r"""
-- name: The leader stops for 20 seconds
+- name: Pause the leader for 20 seconds
   warren.load.fault:
     dir: /srv/manager-1/faults
     kind: pause
@@ -138,14 +138,14 @@ EXAMPLES = r"""
     pid_file: /srv/manager-1/pid.json
     seconds: 20
 
-- name: Can this host be cut off
+- name: Check whether this host supports a network cut
   warren.load.fault:
     state: queried
     dir: /srv/manager-1/faults
     kind: cut
     addresses: ["10.0.0.1:8080", "10.0.0.1:7946", "10.0.0.2:8080", "10.0.0.2:7946"]
 
-- name: Nothing is wrong any more
+- name: Revert all faults
   warren.load.fault:
     state: undone
     dir: /srv/manager-1/faults

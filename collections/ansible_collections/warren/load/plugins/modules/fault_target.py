@@ -57,7 +57,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Who leads now
+- name: Select the leader as the target
   warren.load.fault_target:
     managers:
       - {name: manager-1, api_address: 10.0.0.1:8080, raft_address: 10.0.0.1:7946}

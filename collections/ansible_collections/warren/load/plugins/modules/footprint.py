@@ -27,7 +27,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: What does the manager hold
+- name: Measure the manager's footprint
   warren.load.footprint:
     processes:
       - name: manager-1

@@ -70,7 +70,7 @@ attributes:
 """
 
 EXAMPLES = r"""
-- name: What is this host
+- name: Get facts about this host and its manager
   warren.load.host_info:
     name: manager-1
     kind: manager

@@ -51,6 +51,12 @@ options:
     type: list
     elements: str
     default: []
+  methods:
+    description: RPCs that the leader must have. Each is probed with a request that names no service.
+    type: list
+    elements: str
+    choices: [UpdateService, UpdateServiceImage]
+    default: []
   workers:
     description: How many workers should be ready.
     type: int
@@ -109,7 +115,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Look at the cluster
+- name: Check that the cluster is ready
   warren.load.preflight:
     managers:
       - {name: manager-1, api_address: 10.0.0.1:8080, raft_address: 10.0.0.1:7946}
@@ -228,6 +234,7 @@ ARGUMENTS: Arguments = {
     "owner": {"type": "dict", "default": {}},
     "lasts": {"type": "float", "default": 3600.0},
     "ended": {"type": "list", "elements": "str", "default": []},
+    "methods": {"type": "list", "elements": "str", "choices": ["UpdateService", "UpdateServiceImage"], "default": []},
     "workers": {"type": "int", "default": 1},
     "worker_names": {"type": "list", "elements": "str", "default": []},
     "to_spare": {"type": "int", "default": 0},

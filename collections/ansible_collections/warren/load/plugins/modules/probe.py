@@ -50,7 +50,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: When can the cluster be written
+- name: Measure read and write outages for a minute
   warren.load.probe:
     managers:
       - {name: manager-1, api_address: 10.0.0.1:8080, raft_address: 10.0.0.1:7946}

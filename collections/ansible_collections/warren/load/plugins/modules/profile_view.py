@@ -61,12 +61,12 @@ options:
 """
 
 EXAMPLES = r"""
-- name: What holds the manager's CPU
+- name: Show the manager's CPU time by function
   warren.load.profile_view:
     file: results/latest/profiles/manager-1-load-cpu.pb.gz
     view: cum
 
-- name: What grew
+- name: Show the growth of the heap
   warren.load.profile_view:
     file: results/latest/profiles/manager-1-after-heap.pb.gz
     base: results/latest/profiles/manager-1-baseline-heap.pb.gz

@@ -45,7 +45,7 @@ EXAMPLES = r"""
 - name: Regenerate the reports of the latest run
   warren.load.render:
 
-- name: And those of a run that came from elsewhere
+- name: Regenerate the reports of a downloaded run
   warren.load.render:
     run: downloads/20261123-120102-4f1a
 """

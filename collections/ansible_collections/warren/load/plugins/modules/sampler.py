@@ -138,7 +138,7 @@ EXAMPLES = r"""
         pid_file: /srv/manager-1/pid.json
         metrics_url: http://127.0.0.1:9090/metrics
 
-- name: What did it see
+- name: Stop sampling and fetch the samples
   warren.load.sampler:
     state: stopped
     dir: /var/lib/warren-load/mine/runs/sampler

@@ -51,7 +51,8 @@ def of_run(events: Iterable[dict[str, t.Any]]) -> list[dict[str, t.Any]]:
 
     Also its ``id`` and ``replicas``, and ``running``: how many Warren reported from when on, as (time, count).
     A service that was scaled or updated also has ``rollouts``, as [began, converged, replicas], and may have
-    ``retired``: the containers that those stopped. Unix times in s, None where the journal does not tell. The row of a probe service has ``probe``.
+    ``retired``: the containers that those stopped. Unix times in s, None where the journal does not tell.
+    The row of a probe service has ``probe``.
     """
     sent: dict[str, dict[str, t.Any]] = {}  # by name
     rows: dict[str, dict[str, t.Any]] = {}

@@ -1,0 +1,97 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The EXAMPLES of every module that users call run on a sandbox, with only addresses, paths and sizes changed."""
+
+from __future__ import annotations
+
+import importlib
+import json
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import yaml
+
+from ansible_collections.warren.load.tests.support.worlds import COLLECTION
+
+ROOT = COLLECTION.parents[3]
+# In the order in which their examples build on each other. One that is not listed runs after `await_containers`.
+FIRST = ("cluster_info", "host_info", "preflight", "create", "await_containers")
+LAST = ("recovery", "audit_writes", "fault_target", "settle", "cleanup", "fault", "report", "render", "compare")
+SMALLER = {"services": 4, "seconds": 2, "cpu_seconds": 1, "calls": 60}
+NOT_AN_ADDRESS_OF_OURS = re.compile(r"\b(?!127\.0\.0\.1\b)\d+\.\d+\.\d+\.\d+\b|:9090\b")
+
+
+def user_modules():
+    section = (COLLECTION / "README.md").read_text(encoding="utf-8").split("## Modules")[1].split("### Plumbing")[0]
+    listed = [name for cell in re.findall(r"^\| (`.*?) \|", section, re.MULTILINE) for name in re.findall(r"\w+", cell)]
+    assert {*FIRST, *LAST} < set(listed)
+    return [*FIRST, *(name for name in listed if name not in (*FIRST, *LAST)), *LAST]
+
+
+def examples(module, replacements):
+    text = importlib.import_module(f"ansible_collections.warren.load.plugins.modules.{module}").EXAMPLES
+    text = re.sub("|".join(map(re.escape, replacements)), lambda match: replacements[match[0]], text)
+    assert not NOT_AN_ADDRESS_OF_OURS.search(text), text
+    tasks = yaml.safe_load(text)
+    assert any(f"warren.load.{module}" in task for task in tasks)
+    if module != "sampler":  # its `seconds` is a timeout
+        for task in tasks:
+            arguments = task.get(f"warren.load.{module}") or {}
+            arguments.update({name: value for name, value in SMALLER.items() if name in arguments})
+    return tasks
+
+
+def test_every_example_runs(sandbox, tmp_path):
+    sandbox.variables |= {"warren_load_managers": 3, "warren_load_workers": 5, "warren_load_clock_factor": 5}
+    assert sandbox.play("cluster-up").rc == 0
+    loaded = sandbox.play(
+        "load-small",
+        services=5,
+        services_file="examples/services.yml",
+        warren_load_latency_calls=100,
+        warren_load_objectives_file=str(COLLECTION / "tests/survival/objectives.yml"),
+    )
+    assert loaded.rc == 0
+    first = (sandbox.results / "latest").resolve()
+    measurements = json.loads((first / "results.json").read_text(encoding="utf-8"))["measurements"]
+    assert measurements["await"]["running"] == 3 * 3 + 2 * 1
+    shutil.copytree(first, tmp_path / "downloads/20261123-120102-4f1a")
+    (first / "profiles").mkdir()  # a run takes none of the simulator
+    for name, recorded in (("load-cpu", "cpu"), ("baseline-heap", "heap-before"), ("after-heap", "heap-after")):
+        shutil.copy(
+            COLLECTION / f"tests/unit/fixtures/pprof/{recorded}.pb.gz", first / f"profiles/manager-1-{name}.pb.gz"
+        )
+
+    (pid_file,) = sandbox.state.glob("**/manager-1/pid.json")
+    replacements = {
+        "/srv/manager-1": str(pid_file.parent),
+        "/srv": str(tmp_path),
+        "/var/lib/warren-load": str(tmp_path / "work"),
+        "/var/lib/warren": str(tmp_path),
+        "/tmp/": f"{tmp_path}/",
+        "20261124-120102-77c0": first.name,
+        "127.0.0.1:9090": f"127.0.0.1:{sandbox.port_base + 2}",
+    }
+    for index in range(3):
+        for offset, port in enumerate((8080, 7946)):
+            replacements[f"10.0.0.{index + 1}:{port}"] = f"127.0.0.1:{sandbox.port_base + 10 * index + offset}"
+    tasks = [task for module in user_modules() for task in examples(module, replacements)]
+    play = {"hosts": "localhost", "gather_facts": False, "vars": {"ansible_python_interpreter": sys.executable}}
+    (tmp_path / "examples.yml").write_text(yaml.safe_dump([{**play, "tasks": tasks}]), encoding="utf-8")
+    (tmp_path / "ansible.cfg").write_text(f"[defaults]\ncollections_path = {ROOT / 'collections'}\n", encoding="utf-8")
+    done = subprocess.run(
+        [Path(sys.executable).with_name("ansible-playbook"), "examples.yml"],
+        cwd=tmp_path,
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        check=False,
+        timeout=600,
+    )
+    assert done.returncode == 0, done.stdout[-4000:] + done.stderr
+    assert f"ok={len(tasks)} " in done.stdout
+    assert sandbox.play("cluster-down").rc == 0
