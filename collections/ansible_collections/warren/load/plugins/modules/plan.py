@@ -13,7 +13,7 @@ short_description: Print the plan of a load test
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Prints what will be created and where, the expected duration given Warren's timers, and the number of samples for
+  - Prints what will be created and where, the expected duration with v1.6.0's timers, and the number of samples for
     each percentile.
   - Runs on the controller, touches no host and needs no running cluster.
 extends_documentation_fragment:
@@ -254,7 +254,7 @@ lines:
   elements: str
   sample: ["Plan of run 20261123-120102-4f1a, scale small"]
 plan:
-  description: The plan as data. Durations are the shortest and longest that Warren's timers allow, in seconds.
+  description: The plan as data. Durations are the shortest and longest that v1.6.0's timers allow, in seconds.
   returned: always
   type: dict
   sample:

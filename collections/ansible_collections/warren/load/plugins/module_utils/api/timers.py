@@ -2,7 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Warren's own timers, in seconds, as they are in both worlds."""
+"""The timers of Warren v1.6.0, in seconds.
+
+The Warren under test may have others. Use these for estimates, and for text that calls them assumptions; wait for
+observed conditions.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +39,7 @@ def periods(clock_factor: float = 1.0) -> list[float]:
 
 
 def cycles_seen(seconds: float, clock_factor: float = 1.0) -> str:
-    """What so many seconds see of the server's clock: ``12 scheduler ticks, 6 reconciler cycles, 4 metrics cycles``."""
+    """The cycles of the assumed timers in so many seconds: ``12 scheduler ticks, 6 reconciler cycles, ...``."""
     counts = [(math.floor(seconds * clock_factor / period + 0.05), name) for name, period in SEEN]
     seen = [f"{count} {name}{'' if count == 1 else 's'}" for count, name in counts if count]
     return ", ".join(seen) or "not one scheduler tick"

@@ -12,6 +12,7 @@ host_info returned of each: ``{"host": {...}, "processes": [...], "absent": {...
 from __future__ import annotations
 
 import dataclasses
+import math
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.images import unfit
@@ -86,7 +87,7 @@ def findings(found: dict[str, t.Any], wanted: Wanted, run_id: str | None = None)
 def memory_needed(found: dict[str, t.Any], wanted: Wanted) -> dict[str, t.Any]:
     """``{name, needed, available}`` in MB of the real worker that gets the containers; empty where that is not known.
 
-    Warren places all of them on the first of its ready nodes by name (facts/warren.md 4.2 and 11).
+    Placement is not known before the load, so this assumes the worst: v1.6.0 puts all on the first ready node by name.
     """
     first = min(found["workers_ready"], default="")
     for answer in wanted.hosts:
@@ -228,10 +229,28 @@ def _memory(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
     if there and there["available"] < there["needed"]:
         yield (
             f"{there['name']} has {there['available']} MB of memory left, and {wanted.containers} containers of "
-            f"{wanted.container_memory:g} MB each, all of which Warren places there, need {there['needed']} MB: lower "
-            "warren_load_services or warren_load_replicas, or set warren_load_container_memory to what a container of "
-            "this image takes with its shim."
+            f"{wanted.container_memory:g} MB each, all of which v1.6.0 would place there, need {there['needed']} MB: "
+            "lower warren_load_services or warren_load_replicas, or set warren_load_container_memory to what a "
+            f"container of this image takes with its shim.{_if_spread(found, wanted)}"
         )
+
+
+def _if_spread(found: dict[str, t.Any], wanted: Wanted) -> str:
+    """The remedy for a Warren that places evenly, if the load would then fit on every worker."""
+    ready = set(found["workers_ready"])
+    each = math.ceil(wanted.containers / len(ready))
+    free = [
+        answer["host"]["memory_available"] / len(real)
+        for answer in wanted.hosts
+        if (real := {one["name"] for one in answer.get("processes", []) if one["kind"] == "worker"} & ready)
+        and answer["host"]["memory_available"] is not None
+    ]
+    if each * wanted.container_memory > min(free):
+        return ""
+    return (
+        f" If this Warren spreads them evenly over its {len(ready)} workers, they fit: set "
+        "warren_load_container_memory to 0 to skip this check."
+    )
 
 
 def _left_behind(found: dict[str, t.Any], own: str | None) -> Iterator[str]:

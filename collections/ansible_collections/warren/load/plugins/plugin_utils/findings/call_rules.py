@@ -12,6 +12,7 @@ from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     HEALTH_CHECK,
+    HEARTBEAT,
     METRICS_TICK,
     MINUTE,
     RECONCILER_TICK,
@@ -26,12 +27,14 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.wording import 
 from .evidence import Evidence, Finding, listed, lookup, value_of
 
 TIMERS = (
-    (WORKER_POLL, "poll of the workers"),
-    (SCHEDULER_TICK, "tick of the scheduler and of the workers' heartbeats"),
-    (RECONCILER_TICK, "reconciler tick"),
-    (METRICS_TICK, "metrics tick"),
-    (HEALTH_CHECK, "health check of containers"),
+    (WORKER_POLL, "the workers' poll"),
+    (SCHEDULER_TICK, "the scheduler"),
+    (HEARTBEAT, "the workers' heartbeats"),
+    (RECONCILER_TICK, "the reconciler"),
+    (METRICS_TICK, "the metrics collector"),
+    (HEALTH_CHECK, "container health checks"),
 )
+SLOW_READ, TIMES_SLOWER = 50.0, 5.0  # ms, and factor over the latency phase, from which reads during writes are slow
 _OMISSION = "While the server stalls, a closed loop asks less, so that its times hide the stall (coordinated omission)."
 
 
@@ -92,6 +95,36 @@ def latency(evidence: Evidence) -> Iterator[Finding]:
         )
 
 
+def wrong_replies(evidence: Evidence) -> Iterator[Finding]:
+    if wrong := evidence.count("replies.wrong"):
+        yield Finding(
+            "wrong-replies",
+            "problem",
+            f"{wrong} of {many(evidence.count('replies.checked'), 'checked reply', 'checked replies')} "
+            f"{'was' if wrong == 1 else 'were'} wrong",
+            " ".join(f"{str(example).rstrip('.')}." for example in evidence.rows("replies.examples")[:3]),
+        )
+
+
+def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
+    """Lists that failed while services were created or deleted, or that were much slower then."""
+    idle = evidence.value("latency.response_time.p50")
+    for phase, verb in (("create", "created"), ("settle", "deleted"), ("cleanup", "deleted")):
+        calls, median = evidence.count(f"{phase}.reads.calls"), evidence.value(f"{phase}.reads.response_time.p50")
+        if errors := evidence.count(f"{phase}.reads.error_count"):
+            causes = listed(evidence.counts(f"{phase}.reads.errors"))
+            sentence = f"{errors} of {many(calls, 'list')} failed while services were {verb}{causes}"
+            yield Finding(f"reads-failed-{phase}", "problem", sentence)
+        elif median and median > max(SLOW_READ, TIMES_SLOWER * (idle or 0.0)):
+            later = f", and {number(idle)} ms in the latency phase" if idle else ""
+            yield Finding(
+                f"reads-slow-{phase}",
+                "warning",
+                f"ListServices took {number(median)} ms in the median while services were {verb}{later}",
+                "Check whether reads wait for a lock that writes hold.",
+            )
+
+
 def floor(evidence: Evidence) -> Iterator[Finding]:
     """A latency that is for the most part that of the generator's own host."""
     for name in ("p99", "p50"):
@@ -108,27 +141,40 @@ def floor(evidence: Evidence) -> Iterator[Finding]:
 
 
 def regular_stalls(evidence: Evidence) -> Iterator[Finding]:
-    """Calls that had to wait each time some clock struck."""
+    """Stalls that recur with a fixed period."""
     stalls = evidence.get("latency.stalls")
     if not isinstance(stalls, dict):
         return
     period, slower = float(stalls["period"]), value_of(stalls.get("slower"))
-    factor = value_of(evidence.environment.get("clock_factor")) or 1.0
-    named = next((name for every, name in TIMERS if abs(every / factor - period) < 0.03 * period), "")
-    within, every = f"{number(float(stalls['length']))} s", f"{number(period)} s"
     took = f"took {number(slower)} times longer" if slower else "had to wait"
-    sentence = f"Calls due up to {within} after Warren's {every} {named} {took}"
-    because = "The period tells which timer it is."
-    if not named:
-        sentence = f"Every {every}, calls due within {within} {took}"
-        because = "None of Warren's timers has that period."
-        if period == MINUTE:
-            because += " See what else its hosts do every minute, such as jobs of cron."
+    sentence = f"Every {number(period)} s, calls due within {number(float(stalls['length']))} s {took}"
+    because = _matching_timers(evidence, period)
     started, first = value_of(evidence.get("latency.started")), value_of(stalls.get("first"))
     if started is not None and first is not None:
         began = datetime.datetime.fromtimestamp(started + first, datetime.UTC)
         because += f" The first time was at {began:%H:%M:%S}.{began.microsecond // 100_000} UTC."
     yield Finding("periodic-stall", "warning", f"{sentence}, in {stalls['seen']} of {stalls['cycles']} cycles", because)
+
+
+def _matching_timers(evidence: Evidence, period: float) -> str:
+    """Which timers have that period. That makes them suspects, and no more."""
+
+    def matches(other: float) -> bool:
+        return abs(other - period) < 0.03 * period
+
+    measured = evidence.scheduler_period
+    assumed = [
+        name
+        for every, name in TIMERS
+        if matches(every / evidence.clock_factor) and not (measured and name == "the scheduler")
+    ]
+    names = ["the scheduler, as measured"] if measured and matches(measured) else []
+    if assumed:
+        names.append(f"{' and '.join(assumed)} in v1.6.0")
+    if names:
+        return f"That matches the period of {', and of '.join(names)}; a period alone does not prove the cause."
+    hint = "every minute, such as cron jobs" if matches(MINUTE) else "with that period"
+    return f"That matches no known timer. Check what Warren or its hosts do {hint}."
 
 
 def throughput(evidence: Evidence) -> Iterator[Finding]:
@@ -163,7 +209,7 @@ def retried(evidence: Evidence) -> Iterator[Finding]:
         "note" if evidence.get("faults.faults") else "warning",
         f"{many(total, 'call')} failed and {'was' if total == 1 else 'were'} repeated: {where}"
         f"{listed(dict(texts.most_common()))}",
-        "The managers, or the network to them, dropped connections or answered too late.",
+        "Check the managers' logs, and the network to them.",
     )
 
 

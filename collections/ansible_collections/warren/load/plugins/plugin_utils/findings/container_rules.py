@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import (
@@ -14,6 +15,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 
 from .evidence import MOST_DEATHS, Evidence, Finding, listed, lookup, only_scheduler
+
+SLACK = 1.0  # seconds beyond its period that the scheduler may take to place a load without a warning
 
 
 def creations(evidence: Evidence) -> Iterator[Finding]:
@@ -49,9 +52,9 @@ def running(evidence: Evidence) -> Iterator[Finding]:
     after = f" after {number(duration)} s" if duration is not None else ""
     because = ""
     if evidence.count("hollow.missed_deadlines"):
-        because = "Workers missed the deadlines of their heartbeats, which are all that tells the managers what runs."
+        because = "Workers missed heartbeat deadlines, so the managers may not have learned what runs."
     elif not evidence.count("await.nodes_ready"):
-        because = "No node was ready, and Warren creates no containers without one."
+        because = "No node was ready to run them."
     if seen := evidence.rows("await.missing"):
         because = " ".join([*map(str, seen), *([because] if because.startswith("Workers missed") else [])])
     yield Finding(
@@ -94,7 +97,7 @@ def containers_died(evidence: Evidence) -> Iterator[Finding]:
             "deaths-unnoticed",
             "problem",
             f"Warren reported {many(unnoticed, 'container')} as running that had ended more than 10 s before",
-            "A worker looks at its containers every 5 s, and reports them every 5 s.",
+            "In v1.6.0 a worker checks its containers every 5 s, and reports them every 5 s.",
         )
 
 
@@ -107,32 +110,49 @@ def placement(evidence: Evidence) -> Iterator[Finding]:
     name = max(nodes, key=lambda node: nodes[node])
     most = nodes[name]
     because = (
-        "Warren's scheduler gives all replicas that it places in one tick to the node that has the fewest of that "
-        "service, and ties go to the smallest node id."
+        "Check how the scheduler breaks ties: v1.6.0 gives all new replicas of a service to the node with the fewest "
+        "of them, and ties go to the smallest node id."
     )
     if most == total:
         yield Finding(
             "placement", "warning", f"{total} of {total} containers were placed on one of {ready} nodes", because
         )
-    elif most >= 2 * total / ready or most > 0.6 * total:
+    elif most > math.ceil(total / ready) and (most >= 2 * total / ready or most > 0.6 * total):
         sentence = f"{most} of {total} containers were placed on {name}, one of {ready} nodes"
         yield Finding("placement", "warning", sentence, because)
-    elif len(nodes) < ready:
+    elif len(nodes) < min(ready, total):
         yield Finding("placement", "note", f"{total} containers were placed on {len(nodes)} of {ready} nodes")
 
 
+def _scheduler_period(evidence: Evidence) -> tuple[float, str]:
+    """The scheduler's period in s, and where that figure comes from."""
+    if measured := evidence.scheduler_period:
+        return measured, "as measured"
+    return SCHEDULER_TICK / evidence.clock_factor, "assumed"
+
+
 def scheduling(evidence: Evidence) -> Iterator[Finding]:
+    measured, usual = evidence.scheduler_period, SCHEDULER_TICK / evidence.clock_factor
+    if measured:
+        changed = abs(measured - usual) > 0.1 * usual
+        yield Finding(
+            "scheduler-period",
+            "warning" if changed and measured > usual else "note",
+            f"The scheduler ran every {number(measured)} s",
+            f"In v1.6.0 it runs every {number(usual)} s." if changed and evidence.clock_factor == 1 else "",
+        )
     p99 = evidence.value("await.scheduling_latency.p99")
     if p99 is None:
         return
-    if p99 <= SCHEDULER_TICK:
-        sentence = f"Scheduling took {number(p99)} s at p99, which is within one 5 s tick of Warren's scheduler"
-        yield Finding("scheduling", "note", sentence)
+    sentence = f"Scheduling the load took {number(p99)} s at p99"
+    if not measured:
+        because = f"The scheduler's period was not measured; in v1.6.0 it is {number(SCHEDULER_TICK)} s."
+        yield Finding("scheduling", "warning" if p99 > SCHEDULER_TICK else "note", sentence, because)
+    elif p99 <= measured:
+        yield Finding("scheduling", "note", f"{sentence}, which is within one period of the scheduler")
     else:
-        sentence = (
-            f"Scheduling took {number(p99)} s at p99, {number(p99 - SCHEDULER_TICK)} s more than one scheduler tick"
-        )
-        yield Finding("scheduling", "warning", sentence)
+        sentence += f", {number(p99 - measured)} s more than one period of the scheduler"
+        yield Finding("scheduling", "warning" if p99 > measured + SLACK else "note", sentence)
 
 
 def burst(evidence: Evidence) -> Iterator[Finding]:
@@ -147,13 +167,14 @@ def burst(evidence: Evidence) -> Iterator[Finding]:
         sentence += f", {largest} of them in the largest"
     yield Finding("burst", "note", sentence)
     longest = max(float(row["duration"]) for row in rows)
-    if longest > SCHEDULER_TICK:
+    period, source = _scheduler_period(evidence)
+    if longest > period:
         yield Finding(
             "burst-long-tick",
             "warning",
-            f"A tick of the scheduler took {number(longest)} s, and one is due every 5 s",
-            "Warren scans every container once for every service, and commits each new record by itself; ticks that "
-            "are due meanwhile are dropped.",
+            f"A tick of the scheduler took {number(longest)} s, more than its period ({number(period)} s {source})",
+            "In v1.6.0 a tick scans every container once for every service, and commits each new record by itself; "
+            "ticks that are due meanwhile are dropped.",
         )
 
 
@@ -163,8 +184,8 @@ def clocks(evidence: Evidence) -> Iterator[Finding]:
             "impossible-times",
             "warning",
             f"{many(impossible, 'container time')} cannot be right: negative, or longer than the run waited",
-            "A clock was set during the run, or a manager does not stamp its records. The other times can fail an "
-            "objective but not pass it.",
+            "Check whether a clock was set during the run, and whether managers stamp their records. The other times "
+            "can fail an objective but not pass it.",
         )
 
 
@@ -173,8 +194,9 @@ def heartbeats(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "heartbeats-missed",
             "problem",
-            f"Hollow workers missed {many(missed, 'heartbeat deadline')}: the managers are overloaded",
-            "A heartbeat commits once for every container on its node and has to end within 5 s.",
+            f"Hollow workers missed {many(missed, 'heartbeat deadline')}",
+            "Check whether the managers are overloaded. A hollow worker allows a heartbeat 5 s, and v1.6.0 commits "
+            "once for every container in it.",
         )
     if errors := evidence.counts("hollow.errors"):
         yield Finding(

@@ -202,7 +202,7 @@ def leader_there(picture: Picture) -> t.Iterator[Finding]:
         yield Finding(
             "leader",
             f"{_names(down)} {_is_are(down)} not reached at the API port.",
-            f"{len(answering)} of {len(managers)} managers answer; Warren keeps counting dead ones as voters.",
+            f"{len(answering)} of {len(managers)} managers answer; dead ones still count as voters.",
             "Playbook cluster-up has them join again.",
         )
     yield from _alike(
@@ -214,7 +214,7 @@ def leader_there(picture: Picture) -> t.Iterator[Finding]:
         },
         "{who} lost and regained the leadership repeatedly.",
         "{count} managers lost and regained the leadership repeatedly: {who}.",
-        "A stall of 250 ms of CPU, disk or network is enough: give managers idle CPUs and a quick disk. Workers do "
+        "In v1.6.0 a stall of 250 ms is enough: give managers idle CPUs, a quick disk and network. Its workers do "
         "not follow a leader; cluster-up takes hollow ones there.",
     )
 
@@ -227,7 +227,7 @@ def managers_keep_up(picture: Picture) -> t.Iterator[Finding]:
         {name: f"It uses {share:.0f} % of a core now." for name, share in busy.items() if share >= BUSY},
         "{who} is short of CPU.",
         "{count} managers are short of CPU: {who}.",
-        "Heartbeats and the scheduler's scans grow with services times containers: fewer of them, or a faster CPU.",
+        "In v1.6.0 the scheduler's work grows with services times containers: use fewer of them, or a faster CPU.",
     )
     yield from _alike(
         "disk",
@@ -279,9 +279,9 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
         yield Finding(
             "nodes",
             f"{_names(each['name'] for each in late)} sent no heartbeat for too long.",
-            f"The oldest is {max(ages, default=0):.0f} s old; Warren marks a node as down after {HEARTBEAT:.0f} s.",
-            "Workers know one manager and must reach the leader; a heartbeat of too many containers passes its "
-            "deadline of 5 s. Restart them (cluster-down, cluster-up), or run fewer containers.",
+            f"The oldest is {max(ages, default=0):.0f} s old; v1.6.0 marks a node as down after {HEARTBEAT:.0f} s.",
+            "In v1.6.0 a worker's one manager must be the leader, and a heartbeat of too many containers misses "
+            "its deadline of 5 s. Restart them (cluster-down, cluster-up), or run fewer containers.",
         )
     ahead = [each["name"] for each in cluster["node_list"] if (each["heartbeat_age"] or 0) < -SKEW]
     if ahead:
@@ -289,7 +289,7 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
             "clock",
             f"Heartbeats of {_names(ahead)} come from the future.",
             "The managers' clocks are ahead of this machine's.",
-            "Set the clocks by NTP: the rule of 30 s goes by the leader's.",
+            "Set the clocks by NTP: the leader's clock decides when a node is down.",
         )
     if cluster.get("services") and not ready:
         yield Finding(
@@ -303,14 +303,14 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
         yield Finding(
             "placement",
             f"All {sum(counts)} containers are on one node.",
-            "Warren places all replicas of a tick on the smallest node id.",
-            "This is how Warren schedules: create services slowly, or expect one node to carry everything.",
+            "In v1.6.0 ties go to the smallest node id.",
+            "Check how the scheduler breaks ties, or expect one node to carry everything.",
         )
     if cluster.get("orphans"):
         yield Finding(
             "orphans",
             f"{cluster['orphans']} container records belong to services that are deleted.",
-            "DeleteService leaves them.",
+            "In v1.6.0 DeleteService leaves them.",
             "Playbook cleanup removes them.",
         )
     ended = cluster.get("ended", {})
@@ -333,7 +333,7 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
                 "containers",
                 f"{_names(each[0] for each in seen)} {what}; {_many(ended)} ended or never began.",
                 f"{name}, of a container that is {age:.0f} s old: {line}",
-                f"{remedy}; Warren replaces each failed container within 10 s, again and again.",
+                f"{remedy}; v1.6.0 replaces each failed container within 10 s, again and again.",
             )
     young = [age for age in ended.values() if age < LOOP]
     if len(young) >= MANY_ENDS and not explained:
@@ -341,7 +341,7 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
             "containers",
             f"Containers keep ending: {len(young)} that are less than {LOOP:.0f} s old have ended.",
             f"The latest was made {min(young):.0f} s ago.",
-            "The program of the image must go on running, as Warren ignores a service's command: try it with ctr run.",
+            "The program of the image must go on running, as v1.6.0 ignores a service's command: try it with ctr run.",
         )
     fine = {each["name"] for each in cluster["node_list"] if each not in late}
     beats = [(name, told) for name, told in picture.signs("heartbeat") if name not in fine]
@@ -372,7 +372,7 @@ def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
         {host: f"{one['silent']}." for host, one in seen.items() if one.get("silent")},
         "containerd on {who} does not answer.",
         "containerd does not answer on {count} hosts: {who}.",
-        "Start it there; Warren's worker goes on without it, and reports what it ran before.",
+        "Start it there; in v1.6.0 the worker goes on without it, and reports what it ran before.",
     )
     yield from _alike(
         "containerd",
@@ -387,7 +387,7 @@ def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
         {host: f"containerd has {one['stopped']}." for host, one in told.items() if one["stopped"] >= PILE},
         "Stopped containers pile up on {who}.",
         "Stopped containers pile up on {count} hosts: {who}.",
-        "Warren never deletes a container that ended by itself, and many of them mean that an image does not go on "
+        "v1.6.0 never deletes a container that ended by itself, and many of them mean that an image does not go on "
         "running. Playbook cleanup removes those of load tests.",
     )
     unknown, missing = {}, {}
@@ -419,7 +419,7 @@ def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
         missing,
         "{who} runs fewer containers than Warren reports.",
         "{count} hosts run fewer containers than Warren reports: {who}.",
-        "Warren takes up to 10 s to notice a death, so run this playbook again; if it stays so, see the worker's log, "
+        "v1.6.0 takes up to 10 s to notice a death, so run this playbook again; if it stays so, see the worker's log, "
         "and start the worker again.",
     )
 

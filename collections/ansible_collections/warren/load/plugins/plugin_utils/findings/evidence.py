@@ -14,7 +14,10 @@ MOST_DEATHS = 5  # hosts that are named
 
 @dataclasses.dataclass(frozen=True)
 class Finding:
-    """``sentence`` is what was seen, ``because`` what is known of the reason (or empty)."""
+    """``sentence`` is what was seen, ``because`` a possible reason or a remedy (or empty).
+
+    What this run did not measure is worded as an assumption: "In v1.6.0 ...", "Check whether ...".
+    """
 
     id: str
     severity: str
@@ -54,6 +57,16 @@ class Evidence:
     def count(self, path: str) -> int:
         """The number at ``path`` as a count, 0 where it was not measured."""
         return int(self.value(path) or 0)
+
+    @property
+    def clock_factor(self) -> float:
+        """How much faster than Warren's the simulator's timers ran."""
+        return value_of(self.environment.get("clock_factor")) or 1.0
+
+    @property
+    def scheduler_period(self) -> float | None:
+        """The period of the scheduler in s, if this run measured it."""
+        return self.value("latency.probes.scheduler_period") or self.value("throughput.probes.scheduler_period")
 
     def rows(self, path: str) -> list[t.Any]:
         """The list at ``path``, empty where it was not measured."""

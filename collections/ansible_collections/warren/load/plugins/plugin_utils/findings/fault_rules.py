@@ -67,8 +67,8 @@ def moved(evidence: Evidence) -> Iterator[Finding]:
                 "leader-moved",
                 "warning",
                 f"The leadership moved by itself, from {' to '.join(leaders[:5])}, {words}",
-                "A stall of 250 ms of the leader's CPU or disk is enough. Workers stay with the manager that led "
-                "before: what became of them says nothing about the fault.",
+                "Check the leader's CPU and disk for stalls. In v1.6.0, 250 ms are enough, and workers stay with the "
+                "former leader, so what became of them may not be due to the fault.",
             )
 
 
@@ -87,8 +87,8 @@ def lost(evidence: Evidence) -> Iterator[Finding]:
             f"After the loss of {names} all {many(workers, 'worker')} went down, the first after "
             f"{number(detection or 0)} s, and none came back: {many(evidence.count('loss.missing'), 'container')} ran "
             f"nowhere in the end{again}",
-            "A worker of Warren knows one manager for its life. When that one does not lead any more, its heartbeats "
-            "are refused, and it never turns to another one.",
+            "Check whether workers follow the leader. In v1.6.0 a worker knows only one manager, which refuses its "
+            "heartbeats once it no longer leads.",
         )
     elif down:
         one = len(hit) < 2
@@ -109,5 +109,5 @@ def lost(evidence: Evidence) -> Iterator[Finding]:
             "placed-on-lost",
             "note",
             f"{many(placed, 'container')} were placed on a worker that was gone already",
-            "Warren counts a worker as ready until 30 s after its last heartbeat.",
+            "A worker can receive containers until it is marked down.",
         )

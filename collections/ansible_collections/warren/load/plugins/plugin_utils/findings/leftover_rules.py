@@ -20,7 +20,8 @@ _LEAKED = {
     "containers": "running for each service that was deleted",
     "containers_known": "in containerd for each service that was deleted",
 }
-_WHY_DATABASE = "The records of containers of deleted services stay there."
+_WHY_RECORDS = "Check whether DeleteService removes the service's container records; in v1.6.0 it does not."
+_WHY_DATABASE = "The container records that stayed may account for that."
 
 
 def held(evidence: Evidence) -> Iterator[Finding]:
@@ -40,7 +41,7 @@ def held(evidence: Evidence) -> Iterator[Finding]:
             "warning",
             f"{many(deleted, 'service')} that {'was' if deleted == 1 else 'were'} replaced left "
             f"{many(left, 'container record')} behind{rest}",
-            "DeleteService removes only the service, and no call removes a container record.",
+            _WHY_RECORDS,
         )
     if churn["late"]:
         sentence = f"{churn['late']} of {many(churn['cycles'], 'churn')} took longer than the interval between them"
@@ -63,7 +64,7 @@ def leaked(evidence: Evidence) -> Iterator[Finding]:
             "problem",
             f"Warren leaks container records: {churned} services were deleted and {round(each * churned)} records of "
             f"theirs stayed, {number(each)} for each{still}",
-            "DeleteService removes only the service. Nothing removes the records, or stops their containers.",
+            _WHY_RECORDS,
         )
     elif each == 0:
         yield Finding("no-leaked-records", "note", f"{churned} deleted services left no container record behind")
@@ -93,7 +94,7 @@ def containers_left(evidence: Evidence) -> Iterator[Finding]:
             "warning",
             f"Warren left {many(running + stopped, 'container')} of the run on the hosts: {running} ran, {stopped} had "
             f"ended; {removed} {'was' if removed == 1 else 'were'} removed",
-            "It forgets the containers of a worker that was started again, and never deletes one that ended by itself.",
+            "In v1.6.0 a restarted worker forgets its containers, and none that ended by itself is deleted.",
         )
     for row in evidence.rows("containers.silent"):
         lasted = "to the end" if row["seconds"] is None else f"for {number(row['seconds'])} s"
@@ -101,14 +102,14 @@ def containers_left(evidence: Evidence) -> Iterator[Finding]:
             f"containerd-silent-{row['host']}",
             "problem",
             f"containerd on {row['host']} did not answer {lasted}: {row['reason']}",
-            "Warren's worker goes on without it, and reports its containers as before.",
+            "In v1.6.0 the worker continues without it, and reports its containers as before.",
         )
     if cold := evidence.get("containers.cold"):
         yield Finding(
             "image-cold",
             "note",
             f"The image was not on {', '.join(cold[:MOST_DEATHS])} before the load",
-            "Warren pulled it for every container at once. The next run starts its containers faster.",
+            "Start times include the pull, so the next run may be faster.",
         )
 
 
@@ -129,9 +130,8 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "records-stuck",
             "problem",
-            f"{many(stuck, 'container record')} of the run cannot be removed, because their node is gone: Warren leaks "
-            "them",
-            "DeleteService removes only the service, and no call removes a container record.",
+            f"{many(stuck, 'container record')} of the run could not be removed, and their node is gone",
+            "In v1.6.0 the reconciler skips such records, and no call removes them.",
         )
     if left > stuck:
         yield Finding(
@@ -139,17 +139,19 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
             "problem",
             f"{many(left - stuck, 'container record')} of the run {'was' if left - stuck == 1 else 'were'} left when "
             "the cleanup ended before it was done",
-            "This says nothing about Warren: the playbook cleanup removes them.",
+            "Run cleanup.yml to remove them.",
         )
     orphans = evidence.count("cleanup.orphans_found")
     if orphans and not evidence.get("leaks"):
         sentence = f"Cleanup found {many(orphans, 'container record')} whose service had been deleted before"
         yield Finding("orphans", "note", sentence)
-    if purged:
-        duration = evidence.value("cleanup.duration")
-        within = f" in {number(duration)} s" if duration is not None else ""
-        yield Finding(
-            "records-purged",
-            "note",
-            f"DeleteService left {many(purged + left, 'container record')} behind; the run removed {purged}{within}",
-        )
+    duration = evidence.value("cleanup.duration")
+    within = f" in {number(duration)} s" if duration is not None else ""
+    if behind := evidence.count("cleanup.containers_left_behind"):
+        sentence = f"DeleteService left {many(behind, 'container record')} behind; the run removed {purged}{within}"
+        yield Finding("records-purged", "note", sentence)
+    elif purged:  # orphans of earlier steps, or results that lack the count after the delete
+        yield Finding("records-purged", "note", f"The cleanup removed {many(purged, 'container record')}{within}")
+    if removed := evidence.count("cleanup.containers_removed_by_warren"):
+        sentence = f"Warren itself removed or stopped {many(removed, 'container record')} of the deleted services"
+        yield Finding("records-removed", "note", sentence)

@@ -30,7 +30,7 @@ def crashes(evidence: Evidence) -> Iterator[Finding]:
 
 
 def logs(evidence: Evidence) -> Iterator[Finding]:
-    reason = "Scheduler and reconciler run on every manager of Warren, and what they write on a follower is refused."
+    reason = "In v1.6.0 the scheduler and reconciler run on every manager, and their writes on a follower are refused."
     kinds = (("error", "warning", ""), ("warning", "note", ""), ("refused", "note", reason))
     for level, severity, because in kinds:
         counts = [(int(value_of(lookup(row, f"log.{level}")) or 0), row) for row in evidence.processes()]
@@ -77,7 +77,7 @@ def memory(evidence: Evidence) -> Iterator[Finding]:
 
 
 def measuring(evidence: Evidence) -> Iterator[Finding]:
-    """A peak of memory that our own measuring brought about."""
+    """A peak of memory that our own measuring may have caused."""
     phase, most = evidence.get("resources.peaks.manager.phase"), evidence.value("resources.manager_rss_max")
     if phase not in ("latency", "throughput") or "manager-memory" not in evidence.missed or most is None:
         return
@@ -86,8 +86,8 @@ def measuring(evidence: Evidence) -> Iterator[Finding]:
     yield Finding(
         "measuring-was-the-load",
         "warning",
-        f"The managers' peak of {number(most)} MB came while phase {phase} measured{asked}: the measuring was the load",
-        "A lower warren_load_latency_rate tells what the services alone take.",
+        f"The managers' peak of {number(most)} MB came while phase {phase} measured{asked}",
+        "The measuring may have been the load: a lower warren_load_latency_rate shows what the services alone take.",
     )
 
 

@@ -71,6 +71,8 @@ RULES: tuple[Callable[[Evidence], Iterator[Finding]], ...] = (
     container_rules.containers_died,
     leftover_rules.containers_left,
     container_rules.heartbeats,
+    call_rules.wrong_replies,
+    call_rules.reads_during_writes,
     call_rules.latency,
     call_rules.floor,
     call_rules.regular_stalls,

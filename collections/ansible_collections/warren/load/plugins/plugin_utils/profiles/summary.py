@@ -39,17 +39,17 @@ WARREN = r"^(github\.com/cuemby/warren/(cmd|pkg/(?!storage\.|manager\.\(\*Manage
 KNOWN: remarks.Known = (
     (
         r"scheduler\.\(\*Scheduler\)",
-        "Every 5 s the scheduler reads and decodes the record of every container once for each service, on every "
-        "manager, also on those that do not lead.",
+        "In v1.6.0 the scheduler reads and decodes the record of every container once for each service, every 5 s "
+        "and on every manager.",
     ),
-    (r"MetricsCollector\)|metrics\.\(\*Collector", "The collector of metrics reads all records every 15 s."),
+    (r"MetricsCollector\)|metrics\.\(\*Collector", "In v1.6.0 the metrics collector reads all records every 15 s."),
     (
         r"api\.\(\*Server\)\.Heartbeat",
-        "A heartbeat writes one Raft entry for the node and one for each of its containers.",
+        "In v1.6.0 a heartbeat writes one Raft entry for the node and one for each of its containers.",
     ),
     (
         r"api\.\(\*Server\)\.List(Tasks|Containers)",
-        "Each worker asks for its containers every 3 s, and all records are read and decoded for that.",
+        "In v1.6.0 each worker polls its containers every 3 s, which reads and decodes all records.",
     ),
     (r"\(\*WarrenFSM\)", "This is what replicated writes cost once they are agreed upon."),
     (

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How long a step should take, from Warren's timers and measured costs. PRIVATE to the collection.
+"""How long a step should take, from the timers of v1.6.0 and measured costs. PRIVATE to the collection.
 
 The costs come from three managers on one small machine: a sequential create takes 2 to 4 ms, a call 0.3 ms of an idle
 manager and 10 ms of a busy one, the scheduler's scan 7 us per service and container, and a purge 20 ms per record.
@@ -91,9 +91,9 @@ def recovery(options: Options) -> Span:
 
 def cleanup(options: Options, containers: int) -> Span:
     tick, deletes = RECONCILER_TICK / speed_up(options), options["services"] * CREATE[0]
-    return _earlier(options, "cleanup", 2 * tick) or (
-        deletes + tick + containers * PURGE[0],
-        deletes + 2 * tick + containers * PURGE[1],
+    return _earlier(options, "cleanup", 3 * tick) or (
+        deletes + 2 * tick + containers * PURGE[0],
+        deletes + 3 * tick + containers * PURGE[1],
     )
 
 

@@ -101,8 +101,8 @@ def hold(options: Options) -> Lines:
     if options["churn"] and not options["churn_purge"]:
         yield (
             NOTE,
-            f"Each replaced service leaves its {many(options['replicas'], 'container record')} behind, which add up "
-            "to more than the load that is held (warren_load_churn_purge is false).",
+            f"If Warren keeps them, as v1.6.0 does, each replaced service adds {many(options['replicas'], 'record')} "
+            "to the load that is held (warren_load_churn_purge is false).",
         )
 
 
@@ -151,7 +151,7 @@ def _calls(options: Options, what: str, *, planned: bool) -> Lines:
     if not planned:
         return
     seconds, factor = sending(options), options["clock_factor"] if "simulator" in options["marks"] else 1.0
-    yield "Covers", f"{_time(seconds)} of calls: {cycles_seen(seconds, factor)}"
+    yield "Covers", f"{_time(seconds)} of calls: {cycles_seen(seconds, factor)} (assumed)"
     if options["latency_arrivals"] in RISING:
         yield (
             NOTE,
@@ -161,8 +161,8 @@ def _calls(options: Options, what: str, *, planned: bool) -> Lines:
     elif seconds < TOLERANCE * options["latency_window"]:
         yield (
             NOTE,
-            f"API latency p99 can fail but not pass: {_time(seconds)} of calls are too short. Seeing each of Warren's "
-            f"timers four times takes {_time(options['latency_window'])} (warren_load_latency_seconds).",
+            f"API latency p99 can fail but not pass: {_time(seconds)} of calls are too short. Four cycles of each "
+            f"assumed timer take {_time(options['latency_window'])} (warren_load_latency_seconds).",
         )
     if "hold" not in options["phases"] and seconds < STEADY:
         yield _no_trend("soak.yml holds a load for as long as you like.")

@@ -147,12 +147,12 @@ def notes(options: Options) -> list[str]:
         found.append("The services stay (keep): run cleanup.yml when you no longer need them.")
     elif containers:
         found.append(
-            f"Warren keeps the container records of deleted services. The run removes its own (about {containers}) and "
-            "counts what is left."
+            f"If Warren keeps the container records of deleted services, as v1.6.0 does, the run removes its own "
+            f"(about {containers}) and counts what is left."
         )
     if any(kind["own"] for kind in options["kinds"]):
         found.append(
-            "Warren passes neither the environment nor the command of a service to its containers: they run what their "
+            "In v1.6.0 containers get neither the environment nor the command of their service: they run what their "
             "image says."
         )
     found += dict.fromkeys(text for label, text in _described(schedule) if label == NOTE)
@@ -160,8 +160,8 @@ def notes(options: Options) -> list[str]:
         found.append("No worker is ready: no container will be created, and none will run.")
     elif containers > HEAVY_NODE and options["heartbeats"] == "full" and options["costs"] != "ideal":
         found.append(
-            f"Warren puts the {containers} containers on one node. With more than about {HEAVY_NODE} its heartbeats "
-            "miss their deadline of 5 s, and the run may time out."
+            f"If Warren puts the {containers} containers on one node, as v1.6.0 does, the run may time out: with more "
+            f"than about {HEAVY_NODE}, that node's heartbeats may miss their deadline."
         )
     return found + [
         f"{entry['label']} will have {entry['n']} {entry['of']} and needs {entry['needed']} for an upper bound: "
@@ -194,7 +194,7 @@ def plan_facts(options: Options, plan: dict[str, t.Any]) -> list[tuple[str, str]
         ("Profiles", _profiles(options["profiles"])),
         ("Duration", f"about {span_text(seconds['total'])}: {parts}"),
         ("Assumes", _assumed(options)),
-        ("Warren's timers", ", ".join(periods)),
+        ("Assumed timers", ", ".join(periods)),
         *((entry["label"], _sample_text(entry)) for entry in plan["samples"]),
         ("Results", options["results_path"]),
     ]

@@ -124,18 +124,18 @@ def meaning(fault: dict[str, t.Any]) -> list[str]:
     found = []
     if fault["role"] == "leader" and fault["kind"] in SILENCING:
         found.append(
-            "Without its leader the cluster refuses writes until another manager leads, in 1 to 3 s. Workers stay with "
-            "the manager that they know: 30 to 40 s later all are taken for down, their containers fail, and nothing "
-            "replaces them."
+            "The cluster refuses writes until another manager leads. In Warren up to v1.6.0 that takes 1 to 3 s, and "
+            "workers stay with the manager that they know: 30 to 40 s later all are marked down, their containers "
+            "fail, and nothing replaces them."
         )
     elif fault["role"] == "worker" and fault["kind"] in SILENCING and not fault["noticed"]:
         found.append(
-            "Warren takes a worker for down 30 to 40 s after its last heartbeat, so it will not notice so short a "
+            "Warren v1.6.0 marks a worker down 30 to 40 s after its last heartbeat, and may not notice so short a "
             "fault: give a longer one with warren_load_fault_seconds to see what it does."
         )
     elif fault["role"] == "worker" and fault["kind"] in SILENCING:
         found.append(
-            "Warren takes a worker for down 30 to 40 s after its last heartbeat, and places containers on it until "
+            "Warren v1.6.0 marks a worker down 30 to 40 s after its last heartbeat, and places containers on it until "
             "then; its replicas run elsewhere after 30 to 53 s."
         )
     if fault["kind"] in FATAL:

@@ -132,7 +132,7 @@ CASES: dict[str, tuple[Any, str, str, str]] = {
         ],
         "placement",
         "All 9 containers are on one node",
-        "how Warren schedules",
+        "how the scheduler breaks ties",
     ),
     "orphans": (lambda p: p["cluster"].update(orphans=7), "orphans", "7 container records", "cleanup"),
     "pull": (

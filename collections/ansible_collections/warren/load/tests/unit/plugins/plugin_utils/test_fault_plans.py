@@ -76,14 +76,14 @@ def test_what_is_done_all_the_same():
 def test_the_plan_says_what_will_be():
     plan, _errors = planned()
     assert what(plan) == "kill of the leader, 30 s after the first create, for good"
-    assert "Workers stay with the manager that they know" in meaning(plan)[0]
+    assert "workers stay with the manager that they know" in meaning(plan)[0]
     assert "a killed manager joins again with a clean directory" in meaning(plan)[1]
     assert recovering(plan, 1.0, 1.0) == (30.0, 59.0)
     rolling, _errors = planned("worker", 5, count=3, seconds=15)
     assert (rolling["last"], recovering(rolling, 1.0, 1.0)[0]) == (90.0, 30.0)
     plan, _errors = planned("worker", 5, count=2, **{"": "cut"})
     assert what(plan) == "cut of 2 workers, one after another, 60 s after the first create, for 90 s"
-    assert meaning(plan)[0].startswith("Warren takes a worker for down 30 to 40 s after its last heartbeat, and places")
+    assert meaning(plan)[0].startswith("Warren v1.6.0 marks a worker down 30 to 40 s after its last heartbeat")
     assert "within 30 s once this controller is gone" in meaning(plan)[-1]
 
 
@@ -93,7 +93,7 @@ def test_a_worker_is_silent_for_long_enough_to_be_missed():
     assert planned("worker", 5, **{"": "slow_disk"})[0]["seconds"] == 20.0
     plan, _errors = planned("worker", 5, **{"": "pause"}, seconds=30)
     assert plan["noticed"] is False
-    assert "it will not notice so short a fault" in meaning(plan)[0]
+    assert "may not notice so short a fault" in meaning(plan)[0]
     assert planned("worker", 5, **{"": "pause"}, seconds=30, clock_factor=2)[0]["noticed"] is True
 
 

@@ -38,18 +38,18 @@ def test_the_large_run_has_it_all(large):
         "3 of 1000 creates failed (2 x no leader elected yet, 1 x deadline of 30 s passed).",
         "The outcome of 1 create is unknown: no answer came, and the name was not found.",
         "1931 of 2988 containers ran after 600 s (the others: 769 pending, 288 without a record).",
-        "Hollow workers missed 57 heartbeat deadlines: the managers are overloaded.",
+        "Hollow workers missed 57 heartbeat deadlines.",
         "4 of 3000 measured calls failed (4 x DEADLINE_EXCEEDED).",
         "12 of 3000 planned calls were not sent, because the server had not answered earlier ones.",
         "200 container records of the run were left when the cleanup ended before it was done.",
         "Hollow workers met 57 errors (57 x deadline exceeded).",
         "2600 of 2700 containers were placed on worker-1, one of 10 nodes.",
-        "Scheduling took 97.2 s at p99, 92.2 s more than one scheduler tick.",
+        "Scheduling the load took 97.2 s at p99.",
         "worker-1: its process could not be read (no permission).",
         "Looking for running containers took 171 of 600 s: it was a load of its own.",
         "2 services whose create got no answer had been created.",
         "9 creates had to be sent again, to another manager or later.",
-        "DeleteService left 2700 container records behind; the run removed 2500 in 300 s.",
+        "The cleanup removed 2500 container records in 300 s.",
         "Whether the memory of manager-0 keeps growing is not known: the load never was steady, as not all containers "
         "ran.",
     ]
@@ -70,9 +70,52 @@ def test_placement(placement, ready, sentence):
     assert sentences({"await": {"placement": placement, "nodes_ready": ready}}) == ([sentence] if sentence else [])
 
 
-def test_scheduling_is_set_beside_the_tick():
-    within = sentences({"await": {"scheduling_latency": {"p99": {"value": 4.79, "unit": "s"}}}})
-    assert within == ["Scheduling took 4.79 s at p99, which is within one 5 s tick of Warren's scheduler."]
+def probed(period):
+    return {"probes": {"scheduler_period": {"value": period, "unit": "s"}}}
+
+
+@pytest.mark.parametrize(
+    ("period", "p99", "found"),
+    [
+        (None, 4.79, [("note", "Scheduling the load took 4.79 s at p99.")]),
+        (
+            20.0,
+            4.79,
+            [
+                ("warning", "The scheduler ran every 20 s."),
+                ("note", "Scheduling the load took 4.79 s at p99, which is within one period of the scheduler."),
+            ],
+        ),
+        (
+            1.0,
+            4.0,
+            [
+                ("warning", "Scheduling the load took 4 s at p99, 3 s more than one period of the scheduler."),
+                ("note", "The scheduler ran every 1 s."),
+            ],
+        ),
+    ],
+)
+def test_scheduling_is_compared_with_the_measured_period(period, p99, found):
+    measured = {"await": {"scheduling_latency": {"p99": {"value": p99, "unit": "s"}}}, "latency": probed(period)}
+    assert [(one.severity, one.sentence) for one in find({"measurements": measured})] == found
+
+
+@pytest.mark.parametrize(("placement", "ready"), [({"a": 2, "b": 1}, 2), ({"a": 1, "b": 1, "c": 1}, 10)])
+def test_the_most_even_placement_is_no_finding(placement, ready):
+    assert sentences({"await": {"placement": placement, "nodes_ready": ready}}) == []
+
+
+@pytest.mark.parametrize(
+    ("behind", "removed", "sentence"),
+    [
+        (150, 0, "DeleteService left 150 container records behind; the run removed 150."),
+        (0, 150, "Warren itself removed or stopped 150 container records of the deleted services."),
+    ],
+)
+def test_delete_is_blamed_only_for_records_that_outlasted_it(behind, removed, sentence):
+    counts = {"containers_left_behind": behind, "containers_purged": behind, "containers_removed_by_warren": removed}
+    assert sentences({"cleanup": counts}) == [sentence]
 
 
 def measured_by(scenario):
@@ -89,7 +132,7 @@ def test_a_tick_that_takes_longer_than_a_tick_is_told():
 
     placed = "The scheduler placed 50 containers in 2 ticks, 30 of them in the largest."
     assert told(4.0) == [placed]
-    assert told(7.25) == ["A tick of the scheduler took 7.25 s, and one is due every 5 s.", placed]
+    assert told(7.25) == ["A tick of the scheduler took 7.25 s, more than its period (5 s assumed).", placed]
 
 
 @pytest.mark.parametrize("scenario", SCENARIOS)
@@ -246,20 +289,21 @@ def test_memory_that_was_not_watched_for_long_enough():
 
 
 @pytest.mark.parametrize(
-    ("period", "factor", "sentence", "because"),
+    ("period", "factor", "scheduler", "because"),
     [
-        (15.1, 1, "Calls due up to 0.9 s after Warren's 15.1 s metrics tick took 31 times longer", "tells which timer"),
-        (1.0, 5, "Calls due up to 0.9 s after Warren's 1 s tick of the scheduler and of the workers' heartbeats", ""),
-        (7.0, 1, "Every 7 s, calls due within 0.9 s took 31 times longer", "None of Warren's timers has that period."),
-        (60.0, 1, "Every 60 s, calls due within 0.9 s took 31 times longer", "cron"),
+        (15.1, 1, None, "matches the period of the metrics collector in v1.6.0; a period alone does not prove"),
+        (1.0, 5, None, "matches the period of the scheduler and the workers' heartbeats in v1.6.0;"),
+        (5.0, 1, 20.0, "matches the period of the workers' heartbeats in v1.6.0;"),
+        (20.0, 1, 20.0, "matches the period of the scheduler, as measured;"),
+        (7.0, 1, None, "matches no known timer"),
+        (60.0, 1, None, "cron"),
     ],
 )
-def test_a_stall_that_recurs_names_its_timer(period, factor, sentence, because):
+def test_a_periodic_stall_has_its_period_and_names_no_cause(period, factor, scheduler, because):
     stalls = {"period": period, "length": 0.9, "first": 4.25, "slower": 31.0, "seen": 4, "cycles": 4}
-    latency = {"started": 1767225600.0, "stalls": stalls}
-    (found,) = find({"measurements": {"latency": latency}, "environment": {"clock_factor": factor}})
-    assert found.sentence.startswith(sentence)
-    assert found.sentence.endswith(", in 4 of 4 cycles.")
+    latency = {"started": 1767225600.0, "stalls": stalls, **probed(scheduler)}
+    found = find({"measurements": {"latency": latency}, "environment": {"clock_factor": factor}})[0]
+    assert found.sentence == f"Every {period:g} s, calls due within 0.9 s took 31 times longer, in 4 of 4 cycles."
     assert because in found.because
     assert found.because.endswith("The first time was at 00:00:04.2 UTC.")
 
@@ -295,10 +339,10 @@ def test_calls_that_were_repeated_are_one_finding():
     assert found.severity == "warning"
 
 
-def test_only_records_that_can_never_go_are_warrens_leak():
+def test_stuck_records_are_counted_apart():
     found = sentences({"cleanup": {"containers_left": 5, "stuck": 2}})
     assert found == [
-        "2 container records of the run cannot be removed, because their node is gone: Warren leaks them.",
+        "2 container records of the run could not be removed, and their node is gone.",
         "3 container records of the run were left when the cleanup ended before it was done.",
     ]
 
@@ -311,7 +355,7 @@ def test_why_containers_are_missing_stands_below_that_they_are():
     measured["hollow"] = {"missed_deadlines": 2}
     (found,) = [finding for finding in find({"measurements": measured}) if finding.id == "not-running"]
     assert found.because.startswith(why[0])
-    assert "Workers missed the deadlines of their heartbeats" in found.because
+    assert "Workers missed heartbeat deadlines" in found.because
 
 
 def test_one_look_is_no_load():
@@ -466,3 +510,21 @@ def test_growth_is_a_warning_where_it_misses_its_objective(scenario, rate, sever
 def test_a_log_in_the_journal_is_named():
     rows = [{"name": "m1", "log": {"place": "/var/log/warren"}}, {"name": "m2", "log": {"place": "journalctl -u w"}}]
     assert sentences(watched(*rows)) == ["The sampler read 1 log from the journal. For m2, see journalctl -u w."]
+
+
+def test_wrong_replies_come_with_an_example():
+    (found,) = find({"measurements": {"replies": {"checked": 1000, "wrong": 100, "examples": ["The list was empty"]}}})
+    assert (found.sentence, found.because) == ("100 of 1000 checked replies were wrong.", "The list was empty.")
+
+
+@pytest.mark.parametrize(
+    ("during", "idle", "found"),
+    [
+        (90, 2, ["ListServices took 90 ms in the median while services were created, and 2 ms in the latency phase."]),
+        (400, 300, []),
+        (20, 2, []),
+    ],
+)
+def test_reads_that_are_slow_only_during_writes(during, idle, found):
+    reads = {"calls": 50, "response_time": {"p50": {"value": during}}}
+    assert sentences({"create": {"reads": reads}, "latency": {"response_time": {"p50": {"value": idle}}}}) == found

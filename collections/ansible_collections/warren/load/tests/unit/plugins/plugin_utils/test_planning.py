@@ -90,7 +90,7 @@ def options(**changes):
         (200, "await", 6.5),
         (1000, "await", 102.0),  # all records after 102 s on a busy machine
         (50, "create", 0.2),
-        (200, "cleanup", 12.6),
+        (200, "cleanup", 22.6),
         (1000, "cleanup", 60.0),
     ],
 )
@@ -172,7 +172,7 @@ def test_notes():
     assert "Warren keeps the container records of deleted services" in notes()
     assert "run cleanup.yml" in notes(keep=True)
     assert "No worker is ready" in notes(workers=0)
-    assert "its heartbeats miss their deadline of 5 s" in notes(services=1000)
+    assert "heartbeats may miss their deadline" in notes(services=1000)
     assert "miss their deadline" not in notes(services=1000, costs="ideal")
     assert "it can fail but not pass" in notes(latency_calls=100)
     assert "API latency p99 can fail but not pass: 4 s of calls" in notes(latency_rate=250.0)
@@ -188,7 +188,7 @@ def test_facts():
     assert facts["API latency p99"] == "1000 calls, enough for an upper bound (368); 3000 give a tight one"
     assert facts["Scheduler"] == "150 containers, all of them counted"
     assert "latency 50 s" in facts["Duration"]
-    assert facts["Covers"] == "50 s of calls: 10 scheduler ticks, 5 reconciler cycles, 3 metrics cycles"
+    assert facts["Covers"] == "50 s of calls: 10 scheduler ticks, 5 reconciler cycles, 3 metrics cycles (assumed)"
 
 
 @pytest.mark.parametrize(
@@ -310,7 +310,7 @@ def test_a_soak_says_how_long_and_what_it_replaces():
     short = make_plan(options(scenario="soak", hold=60))["notes"]
     assert any("takes 300 s of steady load" in note for note in short)
     kept = make_plan(options(scenario="soak", churn=10, churn_purge=False))["notes"]
-    assert any("leaves its 3 container records behind" in note for note in kept)
+    assert any("each replaced service adds 3 records" in note for note in kept)
 
 
 def test_leak_detection_repeats_its_load():

@@ -179,10 +179,10 @@ def test_what_is_left_says_whose_turn_it_was():
     records += [one(desired_state="shutdown", actual_state="complete")]
     assert [text.partition(": ")[::2] for text in cleanup.why_left(records)] == [
         (
-            "3 container records",
+            "3 leftover container records",
             "reported running again by the worker, each time before Warren's reconciler saw the failure",
         ),
-        ("2 leftover container records", "are to stop, and their worker goes on reporting them"),
+        ("2 leftover container records", "told to stop, but still reported by the worker"),
         ("1 leftover container record", "complete, but not deleted by Warren's reconciler"),
     ]
 

@@ -166,6 +166,9 @@ def test_memory_of_real_containers() -> None:
     (found,) = refusals(cluster(), dataclasses.replace(wanted, container_memory=10.0))
     assert found.startswith("worker-1 has 1000 MB of memory left, and 150 containers of 10 MB each, all of which")
     assert "need 1500 MB: lower warren_load_services or warren_load_replicas, or set warren_load_container_mem" in found
+    assert "spreads" not in found  # half of them are too many for worker-2
+    roomy = dataclasses.replace(wanted, container_memory=10.0, hosts=[hosts[0], worker("worker-2", 1000)])
+    assert "If this Warren spreads them evenly over its 2 workers, they fit" in refusals(cluster(), roomy)[0]
     # Without the first, the second gets them all.
     alone = cluster(workers_ready=["worker-2"])
     assert refusals(alone, dataclasses.replace(wanted, workers=1))[0].startswith("worker-2 has 100 MB")
