@@ -24,7 +24,7 @@
     - "Capture a heap profile: go tool pprof http://127.0.0.1:9090/debug/pprof/heap on the manager."
     - Look for memory leaks (continuously growing allocations), and for excessive caching or buffering.
     - "Profile allocations: go tool pprof -alloc_space heap.prof"
-    - Warren's manager keeps container records of deleted services for ever; a manager that saw many runs is larger for it.
+    - Check for container records of deleted services; v1.6.0 keeps them, so a manager that saw many runs is larger.
 
 - id: worker-memory
   label: Worker memory
@@ -64,7 +64,7 @@
     - Profile the manager's CPU (likely scheduler or reconciler overhead).
     - Check if database reads are slow (BoltDB).
     - Verify the network latency to the manager.
-    - Warren's scheduler scans every container once for every service, each 5 s on every manager, and reads wait behind it.
+    - Check whether reads wait for the scheduler; in v1.6.0 it scans every container once per service, every 5 s on every manager.
 
 - id: api-latency-p99
   label: API latency p99
@@ -99,7 +99,7 @@
   if_missing: no response time was measured by planned arrivals
   advice: &write
     - A write is one Raft commit, which takes one fsync on a majority of managers; check their disks and the network between them.
-    - Heartbeats commit once for every container, and share the leader with all other writes.
+    - In v1.6.0 heartbeats commit once for every container, and share the leader with all other writes.
 
 - id: write-latency-p99
   label: Write latency p99
@@ -158,9 +158,9 @@
   samples: containers
   if_missing: no container was scheduled
   advice:
-    - Warren's scheduler looks every 5 s, so up to 5 s are its timer; what is longer is work it did not get done.
-    - It scans every container once for every service (services x containers decodes a tick), and drops ticks that it misses.
-    - Its commits share the leader with the heartbeats of the workers, which commit once for every container.
+    - A container waits up to one period of the scheduler (5 s in v1.6.0); the findings give the period if it was measured.
+    - In v1.6.0 it scans every container once for every service (services x containers decodes a tick), and drops ticks that it misses.
+    - Check whether its commits wait behind heartbeats, which in v1.6.0 commit once for every container.
 
 - id: schedule-p95
   label: Scheduling p95
@@ -178,8 +178,8 @@
   samples: containers
   if_missing: no container was scheduled
   advice: &burst
-    - Read the ticks (Scheduler Burst); where one takes longer than 5 s, the next ones are dropped.
-    - Warren's scheduler scans every container once for every service, and commits each new record by itself.
+    - Read the ticks (Scheduler Burst); in v1.6.0 one that outlasts the period of 5 s drops the next ones.
+    - In v1.6.0 the scheduler scans every container once for every service, and commits each new record by itself.
 
 - id: schedule-rate
   label: Scheduling rate
@@ -231,8 +231,8 @@
   marks: [hollow]
   if_missing: no container was awaited
   advice:
-    - Scheduling takes up to 5 s, the worker's poll up to 3 s, its heartbeat up to 5 s; the rest is the image and the start.
-    - A node that has to report many containers takes long for its heartbeat, which commits once for each.
+    - In v1.6.0 scheduling takes up to 5 s, the worker's poll up to 3 s, its heartbeat up to 5 s; the rest is the image and the start.
+    - Check for slow heartbeats of nodes with many containers; v1.6.0 commits once for each.
 
 - id: cluster-size
   label: Cluster size
@@ -251,8 +251,8 @@
   marks: [hollow]
   if_missing: not every container of the run ran
   advice: &size
-    - A node that carries many containers passes the 5 s deadline of its own heartbeat, which commits once for every container.
-    - Spread the containers; Warren puts all replicas of one scheduler tick on the node with the smallest id.
+    - In v1.6.0 a node with many containers misses the 5 s deadline of its heartbeat, which commits once for every container.
+    - Check how the containers are spread; v1.6.0 puts all replicas of one scheduler tick on the node with the smallest id.
 
 - id: services-per-cluster
   label: Services per cluster
@@ -447,8 +447,8 @@
   advice:
     - "Check the nodes (warren node list): workers may be down, not registered, or out of resources."
     - Check the scheduler in the leader's log.
-    - Image names must be fully qualified (docker.io/library/nginx:alpine), or every pull fails and is repeated for ever.
-    - Workers know one manager and do not follow the leader; after a change of leader their nodes go down within 40 s.
+    - In v1.6.0 image names must be fully qualified (docker.io/library/nginx:alpine), or every pull fails and is repeated for ever.
+    - In v1.6.0 workers do not follow the leader; after a change of leader their nodes go down within 40 s.
 
 - id: containers-died
   label: Containers that died
@@ -467,7 +467,7 @@
   advice:
     - The findings say where they died, with which exit code, and how old they were.
     - "An exit code of 137 is SIGKILL: look for the kernel's out-of-memory killer in the log of the host."
-    - Warren ignores a service's command, so the program of the image itself has to go on running.
+    - Warren v1.6.0 ignores a service's command, so the program of the image itself has to go on running.
 
 - id: containerd-answers
   label: Silent containerd
@@ -503,7 +503,7 @@
   advice:
     - Read the end of the log of the process that is gone (the first error lines are in the findings).
     - "Look for the kernel's out-of-memory killer: dmesg | grep -i oom"
-    - Warren does not recover panics, so one malformed request ends a manager; and a manager cannot be restarted on its data.
+    - Warren v1.6.0 does not recover panics, so one malformed request ends a manager; and a manager cannot be restarted on its data.
 
 - id: memory-bounded
   label: Memory growth
@@ -596,7 +596,7 @@
   if_missing: the load was not held
   advice:
     - measurements.hold.ticks of results.json says when how many ran.
-    - A node whose heartbeats come too late is down for Warren, and its containers are started elsewhere.
+    - Check whether a node was marked down because its heartbeats came late.
 
 - id: looks-answered
   label: Looks unanswered
@@ -612,7 +612,7 @@
   timed: false
   if_missing: the load was not held
   advice:
-    - What ran meanwhile is not known. Reads need no leader, so no manager was reachable; see the managers' logs.
+    - What ran meanwhile is not known. Check the managers' logs, and the network to them.
 
 - id: churn-failures
   label: Failed in churn
@@ -647,7 +647,7 @@
   samples: services
   if_missing: no service was deleted
   advice:
-    - DeleteService removes only the service; its container records stay, and the workers go on running their containers.
+    - In v1.6.0 DeleteService removes only the service; its container records stay, and the workers go on running their containers.
     - cleanup.yml drives the records of our runs out; those of your own services stay.
 
 - id: leaked-services
@@ -752,7 +752,7 @@
   samples: services
   if_missing: no manager has a database that can be read, or it was one round alone, and what varies by itself takes two (warren_load_rounds)
   advice:
-    - Container records of deleted services stay in warren.db, and every scheduler tick and heartbeat reads them all.
+    - Check for container records of deleted services; in v1.6.0 they stay in warren.db, and every scheduler tick reads them all.
 
 - id: scale-converged
   label: Services not scaled
@@ -838,7 +838,7 @@
   if_missing: the run was not cleaned up
   advice:
     - Run cleanup.yml again; it finds what any run left by its name.
-    - DeleteService removes only the service; a container record goes when its node reports it complete and the reconciler sees it.
+    - In v1.6.0 a container record goes only when its node reports it complete and the reconciler sees it.
 
 - id: left-on-hosts
   label: Left on hosts
@@ -876,7 +876,7 @@
   advice:
     - measurements.audit_writes in results.json names them; samples/journal.jsonl says when each was sent and acknowledged.
     - A write that one manager acknowledged alone is lost with it; a majority has to have it first.
-    - Warren accepts names twice. Those that the run itself sent again, as nobody could say what became of the first, are counted apart (resent_doubled).
+    - Warren v1.6.0 accepts names twice. Those that the run itself sent again, as nobody could say what became of the first, are counted apart (resent_doubled).
 
 - id: wrong-target
   label: Wrong target
@@ -892,7 +892,7 @@
   scenarios: [leader-loss]
   if_missing: the leader was not meant
   advice:
-    - The leadership moved between the choice and the fault; a stall of 250 ms of the leader's CPU or disk is enough.
+    - The leadership moved between the choice and the fault; in v1.6.0 a stall of 250 ms of the leader's CPU or disk is enough.
     - Run it again, on machines that do nothing else.
 
 - id: failover-election
@@ -912,8 +912,8 @@
   scenarios: [leader-loss]
   if_missing: no other manager was seen to lead
   advice: &failover
-    - Followers wait for 0.5 to 1 s without the leader's heartbeat; what is longer are elections that nobody won.
-    - "Look for stalls of CPU and disk on the other managers: 250 ms are enough to lose a leadership."
+    - In v1.6.0 followers wait 0.5 to 1 s for the leader's heartbeat; if it took longer, check the logs for elections that nobody won.
+    - "Look for stalls of CPU and disk on the other managers: in v1.6.0, 250 ms are enough to lose a leadership."
     - Check the network between the managers (round trip below 50 ms, loss below 1 %).
 
 - id: write-outage
@@ -966,7 +966,7 @@
   scenarios: [leader-loss]
   if_missing: no other manager was probed
   advice:
-    - A manager reads from its own store, also without a leader; what holds it up is its CPU or its disk.
+    - Check the manager's CPU and disk, and whether its reads need a leader; in v1.6.0 they do not.
     - "Look at the probes' samples (samples/probe-samples.csv.gz) for the errors of that time."
 
 - id: worker-undetected
@@ -1006,9 +1006,9 @@
   scenarios: [worker-loss]
   if_missing: no worker was seen to go down
   advice: &loss
-    - The timers alone take 30 to 40 s until a worker is down, and 30 to 53 s until its containers run elsewhere.
-    - What is longer is a reconciler or scheduler that did not get done; see Scheduler latency of a load test of this scale.
-    - Warren gives all of them to one other worker, whose heartbeat commits once for each; where that takes longer than its deadline of 5 s,
+    - In v1.6.0 the timers alone take 30 to 40 s until a worker is down, and 30 to 53 s until its containers run elsewhere.
+    - If it took longer, check those timers, and whether the reconciler and scheduler keep up; see Scheduler latency of a load test of this scale.
+    - Warren v1.6.0 gives all of them to one other worker, whose heartbeat commits once for each; where that takes longer than its deadline of 5 s,
       running ones are told late.
 
 - id: replicas-restored
@@ -1046,7 +1046,7 @@
   scenarios: *faults
   if_missing: nobody looked at the containers
   advice:
-    - Warren's workers know one manager for their life, so after the loss of their leader all go down, and this row is missed by every Warren so far.
+    - Up to v1.6.0 workers know only one manager, so after the loss of their leader all go down, and this objective is missed.
     - "To judge the election alone, switch this row off in warren_load_objectives_file: - {id: replicas-missing, disabled: true}"
 
 # Warren's other published targets.
