@@ -88,7 +88,7 @@ measurements:
     rate_achieved: 16.7
     arrivals: poisson
     seed: 2318905447
-    window: {seconds: 59.9, needed: 60.0, enough: true, sees: "59.9 s saw 12 scheduler ticks, 6 reconciler cycles"}
+    window: {seconds: 59.9, needed: 60.0, enough: true, sees: over 59.9 s}
     stalls: {period: 15.0, length: 0.4, first: 3.2, slower: 31.0, seen: 4, cycles: 4}
     concurrency: 0
     send_lag: {p99: {value: 0.4, unit: ms, low: 0.3, high: 0.7, n: 1000}}

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import math
 import typing as t
 
 from .worlds import World
@@ -33,14 +34,29 @@ class Case:
     @property
     def clean(self) -> bool:
         """Whether nothing is wrong, so that any alarm is a false one."""
-        return self.name in ("nothing", "stalls at random moments", "no leak")
+        return self.name in ("nothing", "stalls at random moments", "no leak", "the scheduler ticks every second")
 
 
 P99 = "api-latency-p99"
-BY_SCHEDULER, BY_METRICS, BY_HEALTH = "5 s tick of the scheduler", "15 s metrics tick", "30 s health check"
+BY_SCHEDULER, BY_METRICS = "period of the scheduler", "period of the metrics collector"
+BY_HEALTH = "period of container health checks"
+SCHEDULER, CREATION, PERIOD = "scheduler-latency", "service-creation", "scheduler period"
 PERIODIC = "periodic-stall"
 CASES = (
-    Case("nothing", World(), {P99: (PASS,), "api-latency-p50": (PASS,), **GREEN}),
+    Case(
+        "nothing",
+        World(),
+        {P99: (PASS,), "api-latency-p50": (PASS,), SCHEDULER: (PASS,), CREATION: (PASS,), PERIOD: ("5 s",), **GREEN},
+    ),
+    Case("the scheduler ticks every second", World(tick=1.0), {SCHEDULER: (PASS,), **GREEN}),
+    Case("the scheduler ticks every 9 s", World(tick=9.0), {SCHEDULER: (PASS,), PERIOD: ("9 s",)}, scales=("small",)),
+    Case("the scheduler ticks every 13 s", World(tick=13.0), {SCHEDULER: (FAIL,), PERIOD: ("13 s",)}),
+    Case("the scheduler ticks every 20 s", World(tick=20.0), {SCHEDULER: (FAIL,), PERIOD: ("20 s",)}),
+    Case("the scheduler slows to 20 s in mid-run", World(later_tick=20.0), {SCHEDULER: (FAIL,)}),
+    Case("the scheduler stops in mid-run", World(later_tick=math.inf), {SCHEDULER: (FAIL,)}),
+    Case("reads wait for a lock that a create holds for 0.8 s", World(lock=0.8), {P99: (FAIL,)}),
+    Case("creates take 3 s after the first burst", World(slow_create=3.0), {CREATION: (FAIL,)}),
+    Case("creates take 6 s from mid-run on", World(slow_create=6.0, slow_from=0.5), {CREATION: (FAIL,)}),
     Case("stalls at random moments", World(freeze=0.1, irregular=4.0), {P99: (PASS, OPEN)}),
     Case("1 s freeze every 5 s", World(freeze=1.0, every=5.0), {P99: (FAIL,)}, BY_SCHEDULER),
     Case("1 s freeze every 15 s", World(freeze=1.0, every=15.0), {P99: (FAIL,)}, BY_METRICS),

@@ -28,18 +28,23 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler i
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Target
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import Row, load_rows
+from ansible_collections.warren.load.plugins.module_utils.phases import probe_results
 from ansible_collections.warren.load.plugins.module_utils.phases.await_report import by_ticks
 from ansible_collections.warren.load.plugins.module_utils.phases.calling import of_plan, shortfall
 from ansible_collections.warren.load.plugins.module_utils.phases.latency import Options
+from ansible_collections.warren.load.plugins.module_utils.phases.probe_services import PLACEMENT_TIMEOUT
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import rate_number, summary
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from ansible_collections.warren.load.plugins.plugin_utils.results.leaks import leaks
+from ansible_collections.warren.load.plugins.plugin_utils.results.probed import with_probes
 from ansible_collections.warren.load.plugins.plugin_utils.results.sampled import merged
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.estimates import SCAN
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import latency_plan
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
 OBJECTIVES = Path(__file__).parents[2] / "roles/load/files/objectives.yml"
+EPOCH = 1.8e9  # Unix time at the start of the window
 RUN_ID = "20260101-000000-0000"
 TIMED_OUT = "ListServices: the deadline of 10 s has passed (DEADLINE_EXCEEDED)"
 
@@ -63,6 +68,11 @@ class World:
     run_delay: float = 5.0  # ms a second that the generator waits for a CPU
     pressure: float = 10.0  # percent
     commit: float = 0.004  # what a Raft commit takes
+    tick: float = SCHEDULER_TICK  # the scheduler's period
+    later_tick: float = 0.0  # its period from the middle of the latency window on; infinite if it stops
+    lock: float = 0.0  # a create holds a lock for so long, and reads wait for it
+    slow_create: float = 0.0  # what a create takes after the first burst,
+    slow_from: float = 0.0  # from this share of the latency window on
     lost: int = 0  # acknowledged writes that are gone,
     doubled: int = 0  # and those that are there twice
     left: int = 0  # records that cleanup left
@@ -94,12 +104,16 @@ def run(world: World, scale: str, seed: int) -> tuple[dict[str, str], list[str]]
     else:
         measurements["latency"], audit = _latency(world, scale, source)
         measurements |= _load(world, scale, source)
+        measurements |= with_probes(measurements, [measurements["latency"]])
         measurements["resources"] = _resources(world, scale, source)
         measurements["cleanup"] = {"services_left": 0, "containers_left": world.left}
     judged = judge(measurements, audit, rows(), scale=scale, scenario=world.scenario)
     document = {"measurements": measurements, "audit": audit, "run": {"scenario": world.scenario}}
-    findings = [f"{finding.id}: {finding.sentence}" for finding in find(document)]
+    findings = [f"{finding.id}: {finding.sentence} {finding.because}" for finding in find(document)]
     verdicts = {row["id"]: row["verdict"] for row in judged["judgements"]}
+    if probes := measurements.get("latency", {}).get("probes"):
+        period = probes["scheduler_period"]["value"]
+        verdicts["scheduler period"] = f"{period:.2g} s" if period else "none"
     return verdicts | {"exit code": "0" if judged["green"] else "2"}, findings
 
 
@@ -122,6 +136,8 @@ def _latency(world: World, scale: str, source: random.Random) -> tuple[Document,
     options = Options(RUN_ID, calls=calls, rate=rate, window=settings["latency_window"], seed=source.getrandbits(31))
     offsets = schedule(options.arrivals, rate, calls, options.drawn_from)
     frozen, paused = _freezes(world, seconds, source), _generator(world, seconds, source)
+    probes = _probes(world, scale, seconds, frozen, source)
+    locked = _Pauses([(one.done - world.lock, one.done) for one in probes if world.lock])
     recording = Recording()
     ended = []
     for index, due in enumerate(offsets):
@@ -129,7 +145,7 @@ def _latency(world: World, scale: str, source: random.Random) -> tuple[Document,
         if source.random() < world.timed_out:
             ended.append((sent + options.timeout, index, due, sent, TIMED_OUT))
             continue
-        begun, takes = frozen.after(sent), world.service_time * source.lognormvariate(0.0, world.spread)
+        begun, takes = frozen.after(locked.after(sent)), world.service_time * source.lognormvariate(0.0, world.spread)
         done = frozen.after(begun + takes)
         if world.slower:
             done = sent + takes * (world.slower if begun > sent else 1.0)
@@ -148,8 +164,35 @@ def _latency(world: World, scale: str, source: random.Random) -> tuple[Document,
         **of_plan(recording, calls, seconds, options, watch.stalls),
         "rate_planned": rate,
         "methods": [],
+        "probes": probe_results.measurements(probes),
     }
     return measured, {"generator": watch.report(recording.send_lag(), (), shortfall(recording, offsets))}
+
+
+def _probes(
+    world: World, scale: str, seconds: float, frozen: _Pauses, source: random.Random
+) -> list[probe_results.Probe]:
+    """The probe services of a window. A tick scans all services, and reaches a probe at a random place among them."""
+    scan = SCAN * SCALES[scale]["services"] ** 2 * SCALES[scale]["replicas"]
+    ticks = [source.uniform(-world.tick, 0.0)]
+    while ticks[-1] < seconds + PLACEMENT_TIMEOUT:
+        ticks.append(ticks[-1] + (world.later_tick if world.later_tick and ticks[-1] > seconds / 2 else world.tick))
+    count = probe_results.default_count(seconds)
+    probes: list[probe_results.Probe] = []
+    for slot, due in enumerate(probe_results.probe_times(count, seconds, source.getrandbits(31))):
+        if probes and probes[-1].done > (slot + 1) * seconds / count:
+            probes[-1].slots += 1
+            continue
+        sent = max(due, probes[-1].done if probes else 0.0)
+        slow = world.slow_create if sent >= world.slow_from * seconds else 0.0
+        done = frozen.after(frozen.after(sent) + world.lock + slow + world.commit * source.lognormvariate(0.0, 0.5))
+        tick = next((one for one in ticks if one >= done), math.inf)
+        placed = frozen.after(tick + source.uniform(0.0, scan))
+        probe = probe_results.Probe(f"probe-{slot}", sent, done, id=f"probe-{slot}", created=EPOCH + done)
+        probe.polled = min(placed, max(seconds, done + PLACEMENT_TIMEOUT))
+        probe.placed = EPOCH + placed if placed <= probe.polled else None
+        probes.append(probe)
+    return probes
 
 
 def _freezes(world: World, seconds: float, source: random.Random) -> _Pauses:
@@ -184,9 +227,9 @@ def _load(world: World, scale: str, source: random.Random) -> Document:
     services, replicas = SCALES[scale]["services"], SCALES[scale]["replicas"]
     created, now = [], 0.0
     for _service in range(services):
-        now += world.commit * source.lognormvariate(0.0, 0.3)
+        now += world.lock + world.commit * source.lognormvariate(0.0, 0.3)
         created.append(now)
-    tick = source.uniform(0.0, SCHEDULER_TICK)
+    tick = source.uniform(0.0, world.tick)
     waiting, scheduling, ticks = list(created), [], 0
     while waiting:
         now = tick
@@ -197,7 +240,7 @@ def _load(world: World, scale: str, source: random.Random) -> Document:
             for _replica in range(replicas):
                 now += world.commit * source.lognormvariate(0.0, 0.3)
                 scheduling.append(now - moment - world.stepped)
-        tick += SCHEDULER_TICK * max(1, math.ceil((now - tick) / SCHEDULER_TICK))
+        tick += world.tick * max(1, math.ceil((now - tick) / world.tick))
     containers = services * replicas
     silent = sum(source.random() < world.silent for _container in range(containers))
     return {

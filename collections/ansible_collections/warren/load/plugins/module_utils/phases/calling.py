@@ -21,7 +21,7 @@ from collections import Counter
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import ENQUEUE_SLACK, ENQUEUE_TIMEOUT
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError, is_transient
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
-from ansible_collections.warren.load.plugins.module_utils.api.timers import cycles_seen, periods
+from ansible_collections.warren.load.plugins.module_utils.api.timers import periods
 from ansible_collections.warren.load.plugins.module_utils.engine import calls as engine
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, lasting, parts
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Stalls
@@ -47,6 +47,7 @@ HOPELESS = 0.2  # of the planned calls; with so many of them unserved, no other 
 TOLERANCE = 0.98  # of the window that is needed: rates are rounded
 COLUMNS = (*engine.COLUMNS, "method")
 _OF_A_PART = ("calls", "ok", "errors", "error_count", "service_time", "response_time", "server_time")
+TAIL, TAIL_SPANS = 0.02, 30  # the share of calls that holds the lower bound of a p99, and how many spans of it are kept
 SLOWEST = 10  # calls whose moments are in the results
 GAVE_UP = "the outcome was certain (warren_load_give_up=false sends them all)"
 TRIES = 3  # of the call that warms a connection
@@ -200,7 +201,8 @@ class Calls:
                 times = totals(part, counts[name], timeout=options.timeout, planned=False)
             else:
                 times = of_plan(part, counts[name], _seen(recording, seconds), options, stalls)
-            found.append({"method": name, "write": name in WRITES} | {key: times[key] for key in _OF_A_PART})
+            row = {"method": name, "write": name in WRITES} | {key: times[key] for key in _OF_A_PART}
+            found.append(row | ({"slow_spans": slow_spans(part)} if len(self.mix) > 1 else {}))
         return found
 
     def by_rate(
@@ -247,7 +249,7 @@ def of_plan(
     if recording.sending:  # the last call is sent before its share of the time is over
         found["rate_achieved"] = number(found["ok"] / max(recording.sending, seconds), "1/s", found["ok"])
     enough = seconds >= TOLERANCE * options.window
-    sees = f"{seconds:.3g} s saw {cycles_seen(seconds, options.clock_factor)}"
+    sees = f"over {seconds:.3g} s" + ("" if enough else f" of the {options.window:g} s required")
     if found["response_time"]["p99"]["value"] is not None:
         found["response_time"]["p99"] |= {"coverage": sees, "complete": enough}
     if options.arrivals in RISING:
@@ -257,7 +259,23 @@ def of_plan(
         **found,
         "window": {"seconds": seconds, "needed": options.window, "enough": enough, "sees": sees},
         "stalls": None if cycle is None else _stalls(cycle, waits),
+        "slow_spans": slow_spans(recording),
     }
+
+
+def slow_spans(recording: Recording) -> list[dict[str, t.Any]]:
+    """When the slowest calls were under way, as ``{start, end, calls}`` in Unix s. Overlapping calls share a span."""
+    calls = zip(recording.intended, recording.done, strict=True)
+    slowest = heapq.nlargest(math.ceil(TAIL * len(recording)), calls, key=lambda call: call[1] - call[0])
+    spans: list[tuple[float, float, int]] = []
+    for due, done in sorted(slowest):
+        start, end, count = spans.pop() if spans and due <= spans[-1][1] else (due, done, 0)
+        spans.append((start, max(end, done), count + 1))
+    kept = heapq.nlargest(TAIL_SPANS, spans, key=lambda span: (span[2], span[1] - span[0]))
+    return [
+        {"start": round(recording.origin + start, 3), "end": round(recording.origin + end, 3), "calls": count}
+        for start, end, count in sorted(kept)
+    ]
 
 
 def _stalls(cycle: server_stalls.Cycle, waits: Sequence[float]) -> dict[str, t.Any]:

@@ -53,7 +53,7 @@ def test_a_window_that_misses_the_server_s_timers_says_so(run_phase):
         ).measurements
         for window in (60.0, 0.2)
     )
-    assert short["window"]["sees"] == "0.2 s saw 4 scheduler ticks, 2 reconciler cycles, 1 metrics cycle"
+    assert short["window"]["sees"] == "over 0.2 s of the 60 s required"
     assert (short["window"]["enough"], enough["window"]["enough"]) == (False, True)
     for times in (lambda measured: measured, lambda measured: measured["methods"][0]):
         complete = [times(measured)["response_time"]["p99"]["complete"] for measured in (short, enough)]
