@@ -129,6 +129,7 @@ class Recording:
         part = Recording()
         part.texts = self.texts
         part.began, part.sending, part.duration = self.began, self.sending, self.duration
+        part.origin = self.origin
         part.unanswered = [one for one in self.unanswered if wanted(one[0])]
         columns = zip(self.index, self.intended, self.sent, self.done, self.outcome, self.ready, strict=True)
         for index, intended, sent, done, position, ready in columns:

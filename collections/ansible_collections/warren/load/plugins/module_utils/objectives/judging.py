@@ -31,11 +31,12 @@ generator can have added. If that misses the limit too, the row fails, however b
 could have made the difference is the row ``invalid``. And a pass is invalid where less was offered than planned.
 
 Other programs and steal time delay managers. A manager that waited for a CPU in a third of the time would have
-answered in two thirds of it: where a value would not fail then, it is ``invalid``.
+answered in two thirds of it: where a value would not fail then, it is ``invalid``. The share is that at the time of the
+measurement (``starved``) if known, else the run's average. It never excuses a refused call or a wrong reply.
 
 A measured number can say what it covers (``coverage``) and that this is not everything (``complete: false``). Then it
 can fail but not pass. ``not judged`` is also what has no value, or one that cannot be, or that says why no limit is for
-it (``unjudged``).
+it (``unjudged``). Except in that last case, a row that is ``required`` or ``promised`` then keeps the run from green.
 
 A row with ``each`` is judged apart for each RPC that was measured: a fast read cannot hide a slow write.
 
@@ -47,6 +48,7 @@ from __future__ import annotations
 
 import dataclasses
 import math
+import re
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import samples_to_bound
@@ -73,6 +75,7 @@ RUN_VERDICTS = (*VERDICTS, "error")
 _DECIDING = {"acceptable": "target", "missed": "acceptable", "critical": "critical"}
 _SIGNED = ("trend", "slope")  # the statistics that can be less than 0
 _BY_FACTOR = ("mean", "rate")  # the statistics whose interval is that of their logarithm
+_TIMED_OUT = 0.5  # share of a timeout for which a manager must have waited for a CPU to excuse it
 SWITCHED_OFF = "switched off in the objectives file"
 
 Judgement = dict[str, t.Any]
@@ -97,6 +100,8 @@ class Measured:
     """The setting that kept a rate from being higher."""
     example: str = ""
     """One of the things that were counted."""
+    starved: float | None = None
+    """The share of the value that a manager's wait for a CPU at that time can explain."""
 
 
 def judge(
@@ -170,7 +175,8 @@ def conclude(
     if broken:
         # What was measured before holds, but nothing says that the rest would have been as good.
         failed = f"the phase{'s' if len(broken) > 1 else ''} {' and '.join(broken)} failed"
-        summary = f"{summary}; and {failed}" if verdict == "fail" else f"error: {failed}; {summary}"
+        so_far = summary.partition(": ")[2]  # without its own verdict
+        summary = f"{summary}; and {failed}" if verdict == "fail" else f"error: {failed}; {so_far}"
         verdict = "fail" if verdict == "fail" else "error"
     return {"verdict": verdict, "green": green, "counts": counts, "summary": summary}
 
@@ -294,6 +300,8 @@ def _judge_row(
     if row.disabled:
         judgement["note"] = SWITCHED_OFF
         return judgement
+    if _is_required(row, measurements, marks):
+        judgement["required"] = True
     limits: dict[str, float] = {}
     for level, limit in row.limits_at(scale).items():
         found = _measured(search(limit, measurements), row) if isinstance(limit, str) else Measured(limit)
@@ -307,8 +315,6 @@ def _judge_row(
         if mark in row.not_judged_with:
             judgement["note"] = row.not_judged_with[mark]
             return judgement
-    if row.required:
-        judgement["required"] = True
     measured = _measured(search(row.path, measurements), row)
     if isinstance(measured, str):
         judgement["note"] = measured if measured != "was not measured" else row.if_missing or f"{row.path} {measured}"
@@ -335,6 +341,17 @@ def _judge_row(
     if not void and (LEVELS.index(judgement["level"]) >= LEVELS.index("missed") or verdict == "fail"):
         judgement["advice"] = list(row.advice)
     return judgement
+
+
+def _is_required(row: Row, measurements: dict[str, t.Any], marks: t.Sequence[str]) -> bool:
+    """Whether a lack of evidence keeps the run from being green."""
+    if any(mark in row.not_judged_with for mark in marks):
+        return False
+    if row.required:
+        return True
+    found = search(row.path, measurements)
+    exempt = isinstance(found, dict) and found.get("unjudged")
+    return bool(row.promised and not exempt and search(row.promised, measurements))
 
 
 class _Side:
@@ -383,12 +400,8 @@ def _is_sampled(row: Row, measured: Measured) -> bool:
 
 def _void(row: Row, measurements: dict[str, t.Any], audit: t.Any, side: _Side, measured: Measured, verdict: str) -> str:
     """Why the verdict is invalid; empty where neither the generator nor other programs make a difference."""
-    managers = (audit.get("managers") if isinstance(audit, dict) else None) or {}
-    waited = managers.get("disturbed") if _takes_cpu(row) and side.fails(measured.value) else None
-    if waited and side.verdict(_undisturbed(row, measured, waited))[0] != "fail":
-        return str(managers["disturbance"])
-    if managers.get("disturbed") and verdict == "fail" and _only_late(row, measurements):
-        return str(managers["disturbance"])  # the rows of latency say whether that explains so long a wait
+    if side.fails(measured.value) and (excuse := _busy_host(row, measurements, audit, side, measured)):
+        return excuse
     if not (row.timed or row.best):
         return ""
     best = _measured(search(row.best, measurements), row) if row.best else ""
@@ -409,12 +422,32 @@ def _void(row: Row, measurements: dict[str, t.Any], audit: t.Any, side: _Side, m
     return "; ".join([told, *audit_reasons(audit), *shortfalls(audit)])
 
 
-def _only_late(row: Row, measurements: dict[str, t.Any]) -> bool:
-    """Whether the row counts answered calls, and the others timed out or were never sent: none was refused."""
-    errors = search("latency.errors", measurements) or {}
-    return row.path == "latency.ok" and all(
-        "DEADLINE_EXCEEDED" in text or text.startswith("cut off") for text in errors
-    )
+def _busy_host(row: Row, measurements: dict[str, t.Any], audit: t.Any, side: _Side, measured: Measured) -> str:
+    """How a manager's wait for a CPU explains a value that misses its limit; empty if it does not."""
+    managers = (audit.get("managers") if isinstance(audit, dict) else None) or {}
+    counts_answers = row.path == "latency.ok"
+    starved = search("latency.response_time.max.starved", measurements) if counts_answers else measured.starved
+    waited = managers.get("disturbed") if starved is None else starved
+    if not waited:
+        return ""
+    if counts_answers:
+        explained = _only_late(search("latency.errors", measurements)) and (starved is None or starved >= _TIMED_OUT)
+    else:
+        # Failed calls count as the timeout, which makes the value a lower bound.
+        errors = search(re.sub(r"response_time\.\w+", "errors", row.path), measurements)
+        refused = measured.at_least and "response_time" in row.path and (errors is None or not _only_late(errors))
+        explained = _takes_cpu(row) and not refused and side.verdict(_undisturbed(row, measured, waited))[0] != "fail"
+    if not explained:
+        return ""
+    if starved is None:
+        return str(managers["disturbance"])
+    return f"a manager waited for a CPU that other programs or the hypervisor took, for {starved:.0%} of that time"
+
+
+def _only_late(errors: t.Any) -> bool:
+    """Whether all failed calls timed out or were cut off: none was refused, and no reply was wrong."""
+    texts = errors if isinstance(errors, dict) else ()
+    return all("DEADLINE_EXCEEDED" in text or text.startswith("cut off") for text in texts)
 
 
 def _takes_cpu(row: Row) -> bool:
@@ -564,6 +597,7 @@ def _measured(found: t.Any, row: Row) -> Measured | str:
         coverage=str(given.get("coverage") or ""),
         complete=given.get("complete") is not False,
         capped=str(given.get("capped") or ""),
+        starved=float(given["starved"]) if isinstance(given.get("starved"), (int, float)) else None,
         example=str(given.get("example") or ""),
     )
 

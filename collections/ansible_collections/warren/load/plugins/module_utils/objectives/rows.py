@@ -35,6 +35,7 @@ A row (keys with a * are required)::
     if_missing  reason to give where the path yields nothing
     scenarios   the runs that the row is judged in (default: all)
     required    the run is not green if the row cannot be judged (default no; yes for a row that the user adds)
+    promised    JMESPath: the row is required in a run for which this is true
     advisory    the value is reported, and counts only with warren_load_all_targets or if the user changes the row
     origin      the file and line of the row, for error messages
     disabled    the row is named and not judged (default no)
@@ -83,6 +84,7 @@ _TEXTS = (
     "if_missing",
     "origin",
     "measured_in",
+    "promised",
 )
 _FLAGS = ("inclusive", "timed", "exact", "size", "disabled", "required", "advisory")
 _OTHERS = ("scales", "advice", "marks", "not_judged_with", "scenarios", "timers")
@@ -132,6 +134,7 @@ class Row:
     required: bool = False
     measured_in: str = ""
     advisory: bool = False
+    promised: str = ""
 
     def limits_at(self, scale: str) -> dict[str, Limit]:
         """The limits that hold at a scale."""
@@ -239,6 +242,8 @@ def _row(entry: t.Any, position: int, shape: Fields) -> Row:
     _check_path(name, "path", entry["path"], entry["unit"], shape)
     if "best" in entry:
         _check_path(name, "best", entry["best"], entry["unit"], shape)
+    if "promised" in entry:
+        _shape(name, "promised", entry["promised"], shape)
     limits = _limits(name, entry, "limits", entry["limits"], shape)
     scales = _mapping(name, "scales", entry.get("scales"), SCALES)
     for scale, changed in scales.items():
@@ -269,6 +274,7 @@ def _row(entry: t.Any, position: int, shape: Fields) -> Row:
         samples=entry.get("samples", "calls"),
         best=entry.get("best", ""),
         measured_in=entry.get("measured_in", ""),
+        promised=entry.get("promised", ""),
         each=entry.get("each", ""),
         scenarios=tuple(_words(name, "scenarios", entry.get("scenarios"), SCENARIOS)),
         marks=("simulator", *(mark for mark in marks if mark != "simulator")),
@@ -277,13 +283,17 @@ def _row(entry: t.Any, position: int, shape: Fields) -> Row:
     )
 
 
-def _check_path(name: str, key: str, path: str, unit: str, within: Fields) -> None:
+def _shape(name: str, key: str, path: str, within: Fields) -> object:
     try:
-        shape = shape_of(compile_path(path).parsed, within)
+        return shape_of(compile_path(path).parsed, within)
     except ValueError as error:
         raise ObjectiveError(f"{name}: '{key}' is not a JMESPath expression: {error}.") from error
     except UnknownPath as error:
         raise ObjectiveError(f"{name}: '{key}' is '{path}', but {error}.") from error
+
+
+def _check_path(name: str, key: str, path: str, unit: str, within: Fields) -> None:
+    shape = _shape(name, key, path, within)
     if isinstance(shape, (Fields, Each, Items)):
         raise ObjectiveError(f"{name}: '{key}' is '{path}', which is a group of values: name one of them.")
     if isinstance(shape, Leaf) and shape.unit and dimension(shape.unit) != dimension(unit):

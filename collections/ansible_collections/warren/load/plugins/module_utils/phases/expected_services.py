@@ -64,10 +64,10 @@ class Expected:
             self.updates_began = min(self.updates_began, when)
         if kind == BEGINS and phase in ("create", "hold"):
             self._options.setdefault(phase, []).append(_workload(event["options"]))
-        elif kind == "create":
+        elif kind in ("create", "probe"):
             self._asked[event["service"]] = self._fields(event)
-        elif kind in ("created", "found") and event["id"]:
-            name, resent = event["service"], event.get("attempts", 1) > 1
+        elif kind in ("created", "found", "probed") and event["id"]:
+            name, resent = event["service"], event.get("attempts") != 1
             self.services[event["id"]] = Service(name, event["id"], self._asked.pop(name, {}), when, resent)
         elif kind in ("delete", "deleted"):
             for service in filter(None, map(self.services.get, event["ids"])):

@@ -37,10 +37,12 @@ def merged(
     """``measurements.resources`` from the loop results of module ``sampler``; nothing where no sampler was started.
 
     ``load``: when the load began and ended (Unix s, None where it is not known). What is the most, or a count, says of
-    how many processes that is, and for how much of the load somebody looked.
+    how many processes that is, and for how much of the load somebody looked. ``interrupted`` is set if evidence that
+    was being collected got lost; a result with ``started`` is of a host on which the sampler did start.
     """
     told: dict[str, t.Any] = {"managers": [], "workers": [], "others": [], "sampler": [], "unavailable": []}
     told["unreadable"] = []
+    interrupted = False
     asked = 0
     lost: list[Row] = []  # the managers and workers of hosts that gave no answer
     wanted: list[Row] = []  # all managers and workers that were to be watched
@@ -55,7 +57,9 @@ def merged(
         if "rows" not in result:
             told["unavailable"].append(_unanswered(result))
             lost += _own(result)
+            interrupted = interrupted or bool(result.get("started") and _own(result))
             continue
+        interrupted = interrupted or bool(result.get("started") and _own(result) and not result["sampler"])
         for row in result["rows"]:
             told[f"{row['kind']}s"].append({**row, "host": _host(result) or row["host"]})
         told["unavailable"] += result["unavailable"]
@@ -97,6 +101,8 @@ def merged(
             told["unavailable"].append(_unbounded(name, each))
     told["unavailable"] = list(dict.fromkeys(told["unavailable"]))
     _mark_gaps(told, lost)
+    if interrupted or (share is not None and share < 1) or any(gap["source"] != LOG for gap in told["unreadable"]):
+        told["interrupted"] = True
     return told
 
 
@@ -240,8 +246,13 @@ def located(resources: t.Mapping[str, t.Any], measurements: t.Mapping[str, t.Any
             peak["coverage"] = f"{peak['coverage']}, most in {place['phase']} after {place['after']:.0f} s"
         found[f"{kind}_rss_max"] = peak or None
         if rows := found.get(f"{kind}s"):
-            found[f"{kind}s"] = [{**row, "peaks": _peaks(row, measurements)} for row in rows]
+            found[f"{kind}s"] = [{**_without_series(row), "peaks": _peaks(row, measurements)} for row in rows]
     return found
+
+
+def _without_series(row: Row) -> Row:
+    """The series is too long for the results; samples/ has the counters that it is made of."""
+    return {key: value for key, value in row.items() if key != "cpu_wait"}
 
 
 def _peaks(row: Row, measurements: t.Mapping[str, t.Any]) -> dict[str, Row]:

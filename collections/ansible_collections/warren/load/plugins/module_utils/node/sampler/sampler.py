@@ -50,6 +50,7 @@ SHORTEST_COUNT = 90.0  # and of less than that, a trend of numbers, which no col
 CONFIDENCE = 0.99  # of a process's interval: several are looked at, and the worst counts
 LIMITS = (4.0, 1.0)  # MB/min, of loads that end soon and of those that are held (roles/load/files/objectives.yml)
 RESOLUTION = LIMITS[0]  # an interval that reaches from no growth to more than that says nothing yet
+MAX_WAIT_POINTS = 7200  # of a manager's cpu_wait: longer series are thinned
 KINDS = ("manager", "worker", "other")
 IN_MANAGER = "{} is a part of its host's manager (Warren's hybrid mode), whose memory and CPU are those of both."
 LOST = (
@@ -138,7 +139,7 @@ def collect(
 
     ``unreadable``: the records that could not be parsed; ``containerd`` has its own.
     ``window`` (Unix s) is when the load was steady; of less than ``shortest`` seconds no trend is told. The result's
-    size depends on the number of processes alone.
+    size is bounded by the number of processes.
     """
     try:
         targets, settings = sampling.load(os.path.join(folder, "settings.json"))
@@ -433,7 +434,8 @@ def _add_disturbance(
 ) -> None:
     """Add to each manager's row how long it waited for a CPU that others used, or None if not known.
 
-    ``disturbed``: other programs of its host. ``stolen``: other machines of its hypervisor.
+    ``disturbed``: other programs of its host. ``stolen``: other machines of its hypervisor. ``cpu_wait``: both over
+    time, as ``Unix s:ms so far`` with spaces between; one text costs Ansible far less than a list of numbers.
     """
     stolen = read_metric(path, sampling.STOLEN).get(sampling.OWN, {})
     waited, busy = read_metric(path, sampling.WAITED), read_metric(path, sampling.BUSY).get(sampling.OWN, {})
@@ -445,6 +447,39 @@ def _add_disturbance(
             row["disturbed"] = _number(share, "ms/s", None, 1)
             share = steal(stolen, busy, series.get(row["name"], Series()), window)
             row["stolen"] = _number(share, "ms/s", None, 1)
+            points = cpu_wait(waited.get(row["name"], {}), stolen, busy, own)
+            kept = points[:: -max(1, math.ceil(len(points) / MAX_WAIT_POINTS))][::-1]
+            row["cpu_wait"] = " ".join(f"{now:.2f}:{1e3 * total:.0f}" for now, total in kept)
+
+
+def cpu_wait(
+    waited: dict[float, float | None],
+    stolen: dict[float, float | None],
+    busy: dict[float, float | None],
+    own: list[Series],
+) -> list[tuple[float, float]]:
+    """``(Unix time, seconds so far)`` that other programs and the hypervisor can have delayed a manager.
+
+    The arguments are those of disturbance() and steal(). A stolen CPU stops whatever runs on it, so within one sample
+    the manager can have lost all of the steal time, up to the stolen fraction of the time that was wanted.
+    """
+    used_by_warren = [dict(zip(each.times, each.cpu)) for each in own]
+    times = sorted(busy)
+    points = [(now, 0.0) for now in times[:1]]
+    for before, now in zip(times, times[1:]):
+        used, lost = _step(busy, before, now), _step(stolen, before, now)
+        warren = sum(_step(each, before, now) for each in used_by_warren)
+        delay = _step(waited, before, now) * (max(0.0, 1 - warren / used) if used else 0.0)
+        if lost:
+            delay += min(lost, (now - before) * lost / (lost + used))
+        points.append((now, points[-1][1] + delay))
+    return points
+
+
+def _step(counter: dict[float, float | None], before: float, now: float) -> float:
+    """How much a counter grew from one sample to the next; 0 if it lacks one, or was reset."""
+    first, last = counter.get(before), counter.get(now)
+    return 0.0 if first is None or last is None else max(0.0, last - first)
 
 
 def disturbance(

@@ -157,6 +157,7 @@ class Sampler:
                 self._report(PROCESS_TABLE, watch, [str(error)])
         rows.append(self._line(now, OWN, process_table.usage(os.getpid())))
         self._write(self._resources, "".join(rows))
+        self._write(self._metrics, self._contention(now))
         if pages:
             self.rounds += 1
             lines = [self._pages(watch, now, clock) for watch in self.watches]
@@ -166,10 +167,7 @@ class Sampler:
                 seen = containers.look()  # once for all of them: it looks at every process of the host
                 self._look_at = clock + (time.process_time() - begun) / LOOKING
                 lines += [self._contained(watch, now, seen) for watch in workers]
-            lines += [self._waited(watch, now) for watch in self.watches if watch.target.kind == "manager"]
             own = {
-                BUSY: process_table.busy(),
-                STOLEN: process_table.stolen(),
                 "scrapes": self.scrapes,
                 "scrape_s": round(self.scrape_seconds, 4),
                 "scrapes_failed": self.scrapes_failed,
@@ -301,6 +299,15 @@ class Sampler:
         watch.contained = True
         values = zip(CONTAINERS, (seen.count, seen.memory, seen.shims))
         return "".join(f"{now:.2f},{watch.target.name},{name},{value}\n" for name, value in values)
+
+    def _contention(self, now: float) -> str:
+        """The counters of CPU contention. They are read with every sample, to be matched with single slow calls."""
+        managers = [watch for watch in self.watches if watch.target.kind == "manager"]
+        if not managers:
+            return ""
+        host = {BUSY: process_table.busy(), STOLEN: process_table.stolen()}
+        lines = [f"{now:.2f},{OWN},{name},{value:.2f}\n" for name, value in host.items() if value is not None]
+        return "".join(lines + [self._waited(watch, now) for watch in managers])
 
     @staticmethod
     def _waited(watch: Watch, now: float) -> str:

@@ -102,7 +102,8 @@ def test_a_failed_phase_is_never_green(small):
     document = assemble({**small, "phases": [{"name": "latency", "status": "failed", "error": "x"}]})
     assert not document["judgement"]["green"]
     assert document["judgement"]["verdict"] == "error"
-    assert document["judgement"]["summary"].startswith("error: the phase latency failed; pass: ")
+    assert document["judgement"]["summary"].startswith("error: the phase latency failed; ")
+    assert "pass:" not in document["judgement"]["summary"]
     VALIDATOR.validate(document)
     small["judgement"]["judgements"][0]["verdict"] = "fail"
     document = assemble(

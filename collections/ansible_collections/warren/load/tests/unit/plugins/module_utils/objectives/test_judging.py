@@ -441,7 +441,7 @@ def test_a_run_that_broke_is_never_green():
     assert conclude(passed)["green"]
     told = conclude(passed, broken=broken)
     assert (told["verdict"], told["green"]) == ("error", False)
-    assert told["summary"] == "error: the phase await failed; pass: 1 of 1 objectives passed"
+    assert told["summary"] == "error: the phase await failed; 1 of 1 objectives passed"
     told = conclude(failed, broken=broken)
     assert (told["verdict"], told["green"]) == ("fail", False)
     assert told["summary"].endswith("; and the phase await failed")

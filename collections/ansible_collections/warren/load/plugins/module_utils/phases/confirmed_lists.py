@@ -1,0 +1,45 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Reads a list again before believing that something is not in it. PRIVATE to the collection.
+
+A phase that trusts one wrong list loses its evidence, or leaves services behind. Counting wrong replies is the job of
+reply_checks.py.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+if t.TYPE_CHECKING:
+    from collections.abc import Awaitable, Callable
+
+MAX_READS = 4
+
+
+class ConfirmedList:
+    """One kind of list over time. It is read again if it is the first, or lacks something that the last one had.
+
+    A ``large`` one is costly to read, so the first is read again only if it is empty.
+    """
+
+    def __init__(self, *, large: bool = False) -> None:
+        self._large = large
+        self._ids: set[str] | None = None
+
+    async def read(self, fetch: Callable[[], Awaitable[list[t.Any]]]) -> list[t.Any]:
+        """Every item that any of the reads had, in its latest form. Two reads that agree end it, unless empty."""
+        items = await fetch()
+        ids = {item.id for item in items}
+        if not (ids >= self._ids if self._ids is not None else ids and self._large):
+            found = {item.id: item for item in items}
+            for _read in range(MAX_READS - 1):
+                again = {item.id: item for item in await fetch()}
+                agree = bool(again) and again.keys() == found.keys()
+                found |= again
+                if agree:
+                    break
+            items, ids = list(found.values()), set(found)
+        self._ids = ids
+        return items

@@ -1,0 +1,153 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Says how much of a measured time a busy host can explain, from what managers waited for a CPU at that time. Pure.
+
+PRIVATE to the collection. The result is ``starved`` in a measured number: the share of it, from 0 to 1, that the judge
+may excuse. A number without it is judged by the run's average (``audit.managers``).
+
+The tail of a latency comes from a few moments, so only these count. And a wait that is just as long while calls are
+fast does not explain the slow ones: only the excess over it does.
+"""
+
+from __future__ import annotations
+
+import bisect
+import statistics
+import typing as t
+from collections.abc import Mapping, Sequence
+
+from ansible_collections.warren.load.plugins.module_utils.phases.methods import WRITES
+
+from .sampled import DISTURBED_LIMIT
+
+TIMED = ("response_time", "service_time", "delete_time", "scheduling_latency", "create_to_running", "rate")
+TAIL = ("p99", "p999", "max")
+WINDOWS = (("started", "ended"), ("first_sent", "last_acknowledged"), ("first_delete", "last_gone"))
+MIN_QUIET, MIN_QUIET_SHARE = 5, 0.2  # samples without a slow call that a baseline needs, and their share of all
+MIN_HEADROOM = 0.5
+SLACK = 0.05  # seconds by which clocks may differ beyond what is known
+
+Data = Mapping[str, t.Any]
+Span = tuple[float, float]
+
+
+class Waits:
+    """One manager's ``cpu_wait``, on the generator's clock. Its host is ``ahead`` by so many s, to ``within`` s."""
+
+    def __init__(self, series: str, ahead: float = 0.0, within: float = 0.0) -> None:
+        points = [point.split(":") for point in series.split()]
+        # What may be no difference is none: the host may be the generator's own machine.
+        shift = ahead if abs(ahead) > within else 0.0
+        self._times = [float(when) - shift for when, _total in points]
+        self._totals = [float(total) / 1e3 for _when, total in points]
+        self._slack = SLACK + within
+
+    def _samples(self, start: float, end: float) -> range:
+        """The samples that overlap a span. Sample i is the time from point i to point i + 1."""
+        first = bisect.bisect_right(self._times, start - self._slack) - 1
+        return range(max(0, first), min(len(self._times) - 1, bisect.bisect_left(self._times, end + self._slack)))
+
+    def _sum(self, samples: range) -> tuple[float, float]:
+        """Seconds waited, and seconds that passed."""
+        first, last = samples.start, samples.stop
+        return self._totals[last] - self._totals[first], self._times[last] - self._times[first]
+
+    def mean(self, window: Span) -> float | None:
+        """The share of a window in which the manager waited; None if it was not sampled."""
+        samples = self._samples(*window)
+        if not samples:
+            return None
+        waited, passed = self._sum(samples)
+        return waited / passed
+
+    def of_tail(self, window: Span, spans: Sequence[Data]) -> float | None:
+        """The share of the slow calls' time that waiting explains, for the median call of ``spans``."""
+        covering = [self._samples(span["start"], span["end"]) for span in spans]
+        if not spans or not all(covering):
+            return None
+        samples, slow = self._samples(*window), {index for each in covering for index in each}
+        quiet = [self._sum(range(index, index + 1)) for index in samples if index not in slow]
+        baseline = None
+        if len(quiet) >= max(MIN_QUIET, MIN_QUIET_SHARE * len(samples)):
+            baseline = statistics.quantiles([waited / passed for waited, passed in quiet])[2]  # so noise is no excess
+        shares = []
+        for span, each in zip(spans, covering, strict=True):
+            waited, passed = self._sum(each)
+            share = waited / passed
+            if baseline is not None:
+                # A thread that waits all the time adds only what the baseline left of it.
+                length = max(span["end"] - span["start"], 1e-3) * max(MIN_HEADROOM, 1 - baseline)
+                share = (waited - baseline * passed) / length
+            shares += [share] * span.get("calls", 1)
+        return float(statistics.median_low(shares))
+
+
+def of_managers(resources: Data, clocks: Mapping[str, tuple[float, float]]) -> dict[str, Waits]:
+    """By name, of the managers that have a series. ``clocks``: see timeline.offsets()."""
+    return {
+        row["name"]: Waits(row["cpu_wait"], *clocks.get(row.get("host"), (0.0, 0.0)))
+        for row in resources.get("managers") or []
+        if row.get("cpu_wait")
+    }
+
+
+def annotated(measurements: Data, waits: Mapping[str, Waits], *, busy: bool) -> dict[str, t.Any]:
+    """A copy with ``starved`` in the times and rates. Unless the host was ``busy`` on average, 0 is left out."""
+    if not waits:
+        return dict(measurements)
+    first_sent = (measurements.get("create") or {}).get("first_sent")
+
+    def walk(node: t.Any, context: Data) -> t.Any:
+        if isinstance(node, list):
+            return [walk(item, context) for item in node]
+        if not isinstance(node, Mapping):
+            return node
+        context = _narrowed(context, node, first_sent)
+        timed = {key: value for key, value in node.items() if key in TIMED and isinstance(value, Mapping)}
+        found = {key: value if key in timed else walk(value, context) for key, value in node.items()}
+        if timed and "window" in context:
+            mean, tail = _shares(context, waits)
+            for key, value in timed.items():
+                if "value" in value:
+                    found[key] = mark(value, mean)
+                else:
+                    of_calls = key in ("response_time", "service_time")
+                    found[key] = {
+                        name: mark(number, tail if of_calls and name in TAIL else mean)
+                        for name, number in value.items()
+                    }
+        return found
+
+    def mark(number: t.Any, share: float | None) -> t.Any:
+        if share is None or not isinstance(number, Mapping):
+            return number
+        share = min(1.0, round(share, 3)) if 1e3 * share > DISTURBED_LIMIT else 0.0
+        return {**number, "starved": share} if share or busy else number
+
+    return t.cast("dict[str, t.Any]", walk(measurements, {}))
+
+
+def _narrowed(context: Data, node: Data, first_sent: float | None) -> Data:
+    """When and where the times in a part of the measurements were taken. It inherits what it does not say."""
+    ends = [(node.get(start), node.get(end)) for start, end in WINDOWS] + [(first_sent, node.get("last_running"))]
+    window = next((pair for pair in ends if all(isinstance(one, (int, float)) for one in pair)), None)
+    spans = node.get("slow_spans") or [
+        {"start": call["due"], "end": call["due"] + call["waited"] / 1e3} for call in node.get("slowest") or []
+    ]
+    found = {"window": window} if window else dict(context)
+    if spans:
+        found["spans"] = spans
+        found.setdefault("window", (min(span["start"] for span in spans), max(span["end"] for span in spans)))
+    if "mix" in node:  # a write waits for the followers too
+        found["manager"] = None if any(name in WRITES for name in node["mix"]) else node.get("manager")
+    return found
+
+
+def _shares(context: Data, waits: Mapping[str, Waits]) -> tuple[float | None, float | None]:
+    """The share over the whole window, and that of the slowest calls, of the manager that waited most."""
+    managers = [waits[context["manager"]]] if context.get("manager") in waits else waits.values()
+    means = [share for one in managers if (share := one.mean(context["window"])) is not None]
+    spans = context.get("spans", ())
+    tails = [share for one in managers if (share := one.of_tail(context["window"], spans)) is not None]
+    return max(means, default=None), max(tails or means, default=None)
