@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.images import unfi
 from ansible_collections.warren.load.plugins.module_utils.api.rollouts import SCALE, UPDATE, unsupported
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, SCHEDULER_TICK, WORKER_POLL
 from ansible_collections.warren.load.plugins.module_utils.phases.rolling_update import SUFFIX
-from ansible_collections.warren.load.plugins.module_utils.phases.scale import DOUBLE, scaled
+from ansible_collections.warren.load.plugins.module_utils.phases.scale import DOUBLE, MOST, scaled
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from . import estimates
@@ -72,7 +72,7 @@ class Replicas:
         }
 
     def _scale(self, settings: Settings) -> dict[str, t.Any]:
-        to = str(settings.get("scale_to") or DOUBLE) if settings.get("scale_to") != 0 else "0"
+        to = str(settings.get("scale_to", DOUBLE))
         try:
             counts = [scaled(to, one.replicas, one.initial) for one in self._groups]
         except ValueError as error:
@@ -81,6 +81,8 @@ class Replicas:
             raise RolloutError(
                 f"scale_to is {to}, which is what the services have at this step: give another number.", "scale_to"
             )
+        if max(counts) > MOST:
+            raise RolloutError(f"this step gives a service more than {MOST} replicas: repeat it less often.")
         for group, count in zip(self._groups, counts, strict=True):
             group.replicas = count
         return {"scale_to": to}

@@ -1,0 +1,63 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Steps that scale or update services: their sizes, and what is refused before a run."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
+
+RUNNING = "steps:\n- phase: create\n- phase: await\n"
+
+
+def arguments(state, *names):
+    steps = [step for step in state.schedule.steps if step["phase"] in ("scale", "rolling_update")]
+    return [tuple(state.arguments(step)[name] for name in names) for step in steps]
+
+
+def test_sizes_follow_the_steps(run):
+    steps = "- {phase: scale, repeat: 2}\n- {phase: create, with: {services: 1}}\n- phase: await\n"
+    state = run(RUNNING + steps + "- {phase: scale, with: {scale_to: initial}}\n", services=5, replicas=3)
+    sizes = [(one["containers_before"], one["containers"]) for one in state.schedule.of_phase("scale")]
+    assert sizes == [(15, 30), (30, 60), (63, 18)]
+    assert (state.sizes["containers"], state.sizes["records"], state.methods) == (63, 63, ["UpdateService"])
+    assert arguments(state, "to", "deadline") == [("double", 600), ("double", 1200), ("initial", 1050)]
+    assert arguments(run("scale", scale_to=10), "to") == [("10",), ("initial",)]
+
+
+def test_a_tag_is_made_up_only_if_no_worker_pulls_it(run):
+    assert arguments(run("rolling-update"), "image", "retag") == [("", True)]
+    for cluster in ({"container_hosts": ["worker-1"]}, {"sandbox": False}):
+        assert arguments(run("rolling-update", {"cluster": cluster}), "image", "retag") == [("", False)]
+        with pytest.raises(
+            files.ScenarioError, match=r"warren_load_update_image is 'nginx:2', which names no registry"
+        ):
+            run("rolling-update", {"cluster": cluster}, update_image="nginx:2").read_scenario()
+
+
+@pytest.mark.parametrize(
+    ("text", "line", "said"),
+    [
+        ("steps:\n- phase: scale\n", 2, "add a create step before it"),
+        ("steps:\n- phase: create\n- phase: rolling_update\n", 3, "add an await step before it"),
+        (f"{RUNNING}- phase: scale\n  with:\n    scale_to: 0\n", 6, "Warren takes 0 to mean no change"),
+        (f"{RUNNING}- {{phase: scale, with: {{scale_to: 2.5}}}}\n", 4, "give a number of replicas"),
+        (f"{RUNNING}- {{phase: scale, with: {{scale_to: false}}}}\n", 4, "give a number of replicas"),
+        (f"{RUNNING}- {{phase: scale, with: {{scale_to: 5}}, repeat: 2}}\n", 4, "what the services have"),
+        (f"{RUNNING}- {{phase: scale, repeat: 30}}\n", 4, "more than 100000 replicas"),
+        (f"{RUNNING}- phase: scale\n- {{id: more, phase: create, beside: scale}}\n", 5, "changes the services"),
+        (
+            f"{RUNNING}- phase: scale\n- {{phase: latency, beside: scale, with: {{latency_methods: UpdateService}}}}\n",
+            5,
+            "would undo",
+        ),
+        (f"{RUNNING}- phase: rolling_update\nsettings: {{scale: medium}}\n", 4, "no RPC UpdateServiceImage"),
+    ],
+)
+def test_a_step_that_cannot_work_is_refused(run, tmp_path, text, line, said):
+    with pytest.raises(files.ScenarioError) as caught:
+        run(text).read_scenario()
+    assert str(caught.value).startswith(f"{tmp_path}/mine.yml, line {line}: ")
+    assert said in str(caught.value)
