@@ -190,7 +190,7 @@ def _probes(
         placed = frozen.after(tick + source.uniform(0.0, scan))
         probe = probe_results.Probe(f"probe-{slot}", sent, done, id=f"probe-{slot}", created=EPOCH + done)
         probe.polled = min(placed, max(seconds, done + PLACEMENT_TIMEOUT))
-        probe.placed = EPOCH + placed if placed <= probe.polled else None
+        probe.placed = EPOCH + placed - world.stepped if placed <= probe.polled else None
         probes.append(probe)
     return probes
 

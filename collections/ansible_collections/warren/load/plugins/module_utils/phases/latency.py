@@ -33,6 +33,7 @@ from .calling import (
 )
 from .methods import joined, parse_mix
 from .observing import check_positive
+from .probe_results import with_ticks
 from .probe_services import ProbeServices, check_probes
 from .reply_checks import ReplyChecks
 from .retries import Retries
@@ -95,9 +96,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                     recording = await _send(call, what, offsets, options, reporter, keep)
             ended = time.time()
             warmed = await warm_up.recording()
+    probed = await probes.finish(audit.stalls)  # first: decoding would delay a create that is under way
     checks = ReplyChecks(cluster, manager, reporter)
     await checks.apply(recording)
-    probed = await probes.finish(audit.stalls)
     short = shortfall(recording, offsets) if planned else ""
     if recording.gave_up:
         reporter.problems.append(f"{short}: {GAVE_UP}")
@@ -107,7 +108,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     lag = recording.own_lag() if planned else []
     reporter.audit = {"generator": audit.report(lag, options.shares_host_with, short)}
     await calls.settle(reporter, warmed, recording)
-    return {
+    found = {
         **mix_facts(calls),
         "manager": manager,
         "started": started,
@@ -129,6 +130,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "probes": probed,
         "replies": checks.summary(),
     }
+    return with_ticks(found)
 
 
 async def _send(

@@ -85,7 +85,7 @@ def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
         value = latency["p99"]["value"] or 0.0
         latency["p99"] = number(value, "s", len(waits), value / factor, value * factor)
     for figure in latency.values():
-        figure["coverage"] = f"probes, {len(unplaced)} never placed" if unplaced else "probes"
+        figure["coverage"] = f"probe services, {len(unplaced)} never placed" if unplaced else "probe services"
         if len(waits) < len(created):  # no poll was answered, or the leader's clock was set
             figure |= {"complete": False, "coverage": f"{len(waits)} of {many(len(created), 'probe')} timed"}
     return {
@@ -100,6 +100,18 @@ def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
         "scheduling_latency": latency,
         "scheduler_period": timer_period([at for at, _wait in placements], [wait for _at, wait in placements]),
     }
+
+
+def with_ticks(calls: dict[str, t.Any]) -> dict[str, t.Any]:
+    """The measurements of timed calls, whose window says how many scheduler ticks it saw if probes found the period."""
+    period = calls["probes"] and calls["probes"]["scheduler_period"]["value"]
+    if period and (window := calls.get("window")):
+        before = window["sees"]
+        window["sees"] += f", {many(round(window['seconds'] / period), 'scheduler tick')} of {period:.2g} s"
+        for part in (calls, *calls["methods"]):
+            if part["response_time"]["p99"].get("coverage") == before:
+                part["response_time"]["p99"]["coverage"] = window["sees"]
+    return calls
 
 
 def _rate(probes: Sequence[Probe], times: Sequence[float]) -> Number:

@@ -6,7 +6,7 @@
 
 The guide's two forms are closed loops: ``ab -n 1000 -c 10`` keeps 10 calls outstanding, its shell loop has 10 clients
 that call 100 times each, one after another. Both are over in a moment, in which a server reaches what it cannot hold.
-Loops with more outstanding follow, each for a whole tick of the scheduler, as long as they reach more: only then is the
+Loops with more outstanding follow, each for 5 s (a stock scheduler tick), as long as they reach more: only then is the
 rate the highest, held, and known whose limit it is. Their times hide stalls (a stalled server is asked less), so what
 is judged are the response times of the planned arrivals.
 """
@@ -46,6 +46,7 @@ from .calling import (
 )
 from .methods import parse_mix
 from .observing import check_positive
+from .probe_results import with_ticks
 from .probe_services import ProbeServices, check_probes
 from .reply_checks import ReplyChecks
 from .retries import Retries
@@ -143,7 +144,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             rate = highest * SHARE if options.planned_calls else min(highest * SHARE, MOST_PLANNED / options.seconds)
             count = options.planned_calls or max(1, round(rate * mean_share(options.arrivals) * options.seconds))
             offsets = schedule(options.arrivals, rate, count, options.drawn_from)
-            result["planned"] = await test.planned(offsets, rate, ProbeServices(cluster, options, reporter))
+            result["planned"] = with_ticks(await test.planned(offsets, rate, ProbeServices(cluster, options, reporter)))
             result["probe_services"] = (result["planned"]["probes"] or {}).get("sent", 0)
     if test.left_out or (highest and result["planned"] is None):
         reporter.end_early()
@@ -319,8 +320,8 @@ class _Test:
                         describe=describe,
                     )
             warmed = await warm_up.recording()
+        probed = await probes.finish(audit.stalls)  # first: decoding would delay a create that is under way
         await self._checks.apply(recording)
-        probed = await probes.finish(audit.stalls)
         self._add(recording, whole=not recording.gave_up)
         less = shortfall(recording, offsets)
         if recording.gave_up:

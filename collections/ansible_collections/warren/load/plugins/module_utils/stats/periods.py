@@ -37,10 +37,10 @@ def timer_period(moments: Sequence[float], waits: Sequence[float]) -> Number:
         return unknown
     first = min(moments)
     times = [moment - first for moment in moments]
-    span, long_wait = max(times), sorted(waits)[math.ceil(0.8 * count) - 1]
+    span, long_wait = max(times), sorted(waits)[math.ceil(0.9 * count) - 1]
     if not 0 < span <= MOST_TICKS * long_wait:
         return unknown
-    lowest, highest = 1 / (2.5 * long_wait), 1 / (0.7 * long_wait)
+    lowest, highest = 1 / (2.2 * long_wait), 1 / (0.8 * long_wait)
     cycles = (highest - lowest) * span
 
     def phasor(frequency: float) -> complex:

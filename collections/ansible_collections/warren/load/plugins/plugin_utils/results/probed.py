@@ -35,7 +35,7 @@ def _create(create: Data, probed: list[Data]) -> Data:
     senders = min(create.get("concurrency") or 1, create.get("services") or 1)
     slowest = min(probed, key=lambda one: one["create_rate"]["value"])
     rate, server_rate = (_times(slowest[key], senders) for key in ("create_rate", "server_create_rate"))
-    rate["coverage"] = "probes"
+    rate["coverage"] = "probe services"
     own = create["rate"]
     if own["value"] is None or own["value"] <= rate["value"]:
         rate, server_rate = own, create.get("server_rate")

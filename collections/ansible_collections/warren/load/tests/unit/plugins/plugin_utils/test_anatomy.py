@@ -90,4 +90,6 @@ def test_the_truth_lies_within_the_bounds(start, resolution, factor, watched):
 
 def test_steps_stand_beside_their_timers():
     timers = {row["step"]: row["timer"] for row in anatomy(measured(), HOLLOW, {}) if row["timer"]}
-    assert timers == {"scheduler tick": 5, "worker poll": 3, "heartbeat": 5, "look": 1}
+    assert timers == {"worker poll": 3, "heartbeat": 5, "look": 1}
+    probed = measured() | {"latency": {"probes": {"scheduler_period": {"value": 20.0}}}}
+    assert anatomy(probed, HOLLOW, {})[STEPS.index("scheduler tick")]["timer"] == 20

@@ -79,7 +79,7 @@ def test_a_scheduler_that_did_nothing_had_no_tick():
     ("nodes", "silent", "end"),
     [
         ([node(status="down")], 1.0, "no worker is ready, and Warren creates no containers without one."),
-        ([node()], 12.0, "the scheduler is behind, it has created none for 12 s, and its tick is 5 s."),
+        ([node()], 12.0, "the scheduler has created none for 12 s."),
         ([node()], 2.0, "the scheduler was still creating them."),
         (None, 2.0, "the scheduler was still creating them."),
     ],
@@ -93,11 +93,11 @@ def test_what_has_no_record(nodes, silent, end):
     [
         (
             [node(age=41.0)],
-            ": its last heartbeat was 41 s ago and one is due every 5 s, so what runs there is not told.",
+            ": its last heartbeat was 41 s ago, so Warren may not know what runs there.",
         ),
         ([node(status="down", age=60.0)], ": the node is down, and its last heartbeat was 60 s ago."),
         ([node("worker-2")], ": the node is not registered any more."),
-        ([node()], ", though its heartbeats are in time."),
+        ([node()], ", though its last heartbeat is recent."),
         (None, "."),
     ],
 )
@@ -148,7 +148,7 @@ def test_failures_by_their_text_and_those_without_one_by_their_image():
 
 def test_of_one_tick_a_latency_is_one_draw():
     """However many containers: what is more than a tick is the scheduler's, the rest the moment of the create."""
-    spread = await_report.by_ticks({"p99": number(6.1, "s", 150, 6.0, 6.1), "max": number(None, "s", 0)}, 1)
+    spread = await_report.by_ticks({"p99": number(6.1, "s", 150, 6.0, 6.1), "max": number(None, "s", 0)}, 1, 5.0)
     assert spread["p99"] | {"low": round(spread["p99"]["low"] or 0, 3)} == {
         "value": 6.1,
         "unit": "s",
@@ -164,3 +164,8 @@ def test_of_one_tick_a_latency_is_one_draw():
 def test_what_a_look_saw_may_have_been_so_since_the_one_before():
     (seen,) = await_report.by_looks({"p50": number(6.34871, "s", 150, 6.3, 6.4)}, 1.0).values()
     assert (seen["value"], seen["low"], seen["high"]) == (6.3, 5.3, 6.4)
+
+
+def test_without_a_measured_period_none_is_assumed():
+    (p99,) = await_report.by_ticks({"p99": number(17.0, "s", 150, 16.9, 17.1)}, 1).values()
+    assert (p99["low"], p99["high"], p99["coverage"]) == (None, None, "1 tick")
