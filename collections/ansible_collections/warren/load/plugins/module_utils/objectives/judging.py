@@ -493,7 +493,7 @@ def _more_samples(row: Row, judgement: Judgement, measured: Measured) -> str:
     limit: float = judgement["limit"]
     count = measured.n or 0
     shown = quantity(limit, row.unit)
-    if measured.at_least and row.direction == "above":
+    if measured.at_least and row.direction == "above" and judgement["failing"]:
         return f"it is only known to be at least {quantity(measured.value, row.unit)}"
     if measured.at_least and row.direction == "below":
         return f"it is only known to be at least {quantity(measured.value, row.unit)}: longer than that was not waited"
