@@ -21,18 +21,18 @@ MAX_READS = 4
 class ConfirmedList:
     """One kind of list over time. It is read again if it is the first, or lacks something that the last one had.
 
-    A ``large`` one is costly to read, so the first is read again only if it is empty.
+    A ``polled`` one is large and is read again soon anyway, so it is confirmed only if it has done nothing but shrink.
     """
 
-    def __init__(self, *, large: bool = False) -> None:
-        self._large = large
+    def __init__(self, *, polled: bool = False) -> None:
+        self._polled = polled
         self._ids: set[str] | None = None
 
     async def read(self, fetch: Callable[[], Awaitable[list[t.Any]]]) -> list[t.Any]:
         """Every item that any of the reads had, in its latest form. Two reads that agree end it, unless empty."""
         items = await fetch()
         ids = {item.id for item in items}
-        if not (ids >= self._ids if self._ids is not None else ids and self._large):
+        if self._doubtful(ids):
             found = {item.id: item for item in items}
             for _read in range(MAX_READS - 1):
                 again = {item.id: item for item in await fetch()}
@@ -43,3 +43,8 @@ class ConfirmedList:
             items, ids = list(found.values()), set(found)
         self._ids = ids
         return items
+
+    def _doubtful(self, ids: set[str]) -> bool:
+        if self._ids is None:
+            return not self._polled
+        return ids < self._ids if self._polled else not ids >= self._ids
