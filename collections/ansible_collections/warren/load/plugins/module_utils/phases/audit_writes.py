@@ -23,6 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.write_audit imp
 )
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
+from .confirmed_lists import ConfirmedList
 from .observing import check_run_id
 from .retries import Retries
 
@@ -60,7 +61,11 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     deadline = max(1.0, min(LEADER_PATIENCE, reporter.time_left()))
     retries = Retries(reporter)
     answer = await retries(lambda: cluster.write("DeleteService", barrier, deadline))
-    listed = (await retries(lambda: cluster.read("ListServices", manager=answer.manager))).services
+
+    async def fetch() -> list[t.Any]:
+        return list((await retries(lambda: cluster.read("ListServices", manager=answer.manager))).services)
+
+    listed = await ConfirmedList().read(fetch)
     found = audit(said, [(one.name, one.id) for one in listed if run_id_of(one.name) == options.run_id], SETTLES)
     reporter.problems.extend(sentences(found))
     verdict = "all as acknowledged" if found.kept else f"{measurements(found)['broken']} are not as acknowledged"

@@ -136,6 +136,7 @@ class Cleanup:
         self._steps: dict[str, int] = {}  # how far each service and record has come, by id
         self._steps_taken = 0
         self._ids, self._deleted = _journaled(journal.read(reporter.journal.path), options)
+        self._never_listed = self._ids - self._deleted
         self._roll = Roll(reporter)
         self.deletes = TimedDeletes(cluster, reporter)
         self.leftovers = Leftovers()
@@ -183,6 +184,7 @@ class Cleanup:
 
     async def _read(self, observer: Observer) -> None:
         services = [service for service in await observer.services() if self._options.owns(service.name)]
+        services += await self._unlisted({service.id for service in services})
         self.retries.answered()
         self.claims = {service.id for service in services if claiming_run(service.name)}
         services = [service for service in services if service.id not in self.claims]
@@ -201,6 +203,24 @@ class Cleanup:
         for one in self.containers_left.values():
             self._reached(one.id, STOPPING if one.desired_state != "running" else 0)
         self._roll.take(self.containers_left.values())
+
+    async def _unlisted(self, listed: set[str]) -> list[t.Any]:
+        """Acknowledged services that no list has shown, and that exist if asked for by id."""
+        self._never_listed -= listed
+        found = []
+        for service_id in sorted(self._never_listed):
+            try:
+                reply = await self._cluster.read("GetService", message("GetServiceRequest")(id=service_id))
+            except NotFound:
+                reply = None
+            except WarrenError as error:  # what is listed can be deleted all the same
+                self.failures[str(error)] += 1
+                break
+            if reply is not None and reply.service.id == service_id and self._options.owns(reply.service.name):
+                found.append(reply.service)
+            else:
+                self._never_listed.discard(service_id)
+        return found
 
     @property
     def vanished(self) -> int:
@@ -254,6 +274,7 @@ class Cleanup:
                 else:
                     self.retries.answered()
                     if method == "DeleteService":
+                        self._reporter.event("deleted", ids=[request.id])
                         self._reached(request.id, GONE)
                     else:
                         self._reached(request.container_id, REPORTED[request.actual_state])

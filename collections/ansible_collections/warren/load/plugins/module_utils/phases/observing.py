@@ -18,6 +18,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
 )
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import is_run_id, owning_run
 
+from .confirmed_lists import ConfirmedList
+
 if t.TYPE_CHECKING:
     from collections import Counter
     from collections.abc import Callable
@@ -88,6 +90,9 @@ class Observer:
         self._leader_only = leader_only
         self._time_left = time_left
         self._from: str | None = None
+        self._lists = {"services": ConfirmedList(), "nodes": ConfirmedList()}
+        self._lists["containers"] = ConfirmedList(polled=not leader_only)
+        self._lengths: dict[str, int] = {}
         self.looks = 0
         self.time = 0.0
         self.bytes = 0
@@ -95,21 +100,31 @@ class Observer:
 
     async def services(self) -> list[t.Any]:
         """Every Service."""
-        return list((await self._list("ListServices")).services)
+        return await self._list("ListServices", "services")
 
     async def containers(self) -> list[t.Any]:
         """Every Container record, those of deleted services included."""
-        return list((await self._list("ListContainers")).containers)
+        return await self._list("ListContainers", "containers")
 
     async def nodes(self) -> list[t.Any]:
         """Every Node."""
-        return list((await self._list("ListNodes")).nodes)
+        return await self._list("ListNodes", "nodes")
 
-    async def _list(self, method: str) -> t.Any:
-        return decoded(method, await self.reply(method))
+    async def _list(self, method: str, field: str) -> list[t.Any]:
+        async def fetch() -> list[t.Any]:
+            return list(getattr(decoded(method, await self._reply(method)), field))
+
+        return await self._lists[field].read(fetch)
 
     async def reply(self, method: str) -> bytes:
-        """A list as it came, for who has no time to read it now."""
+        """A list as it came, for who has no time to read it now. One that has shrunk is read twice."""
+        reply = await self._reply(method)
+        if len(reply) < self._lengths.get(method, 0):
+            reply = max(await self._reply(method), reply, key=len)
+        self._lengths[method] = len(reply)
+        return reply
+
+    async def _reply(self, method: str) -> bytes:
         last: WarrenError = Unreachable("no manager is connected", sent=False)
         for name in await self._order():
             started = time.monotonic()

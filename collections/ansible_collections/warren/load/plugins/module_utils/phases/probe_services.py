@@ -219,6 +219,8 @@ class ProbeServices:
                 await self._cluster.write("DeleteService", request, self._timeout(10.0))
         except WarrenError:
             self._undeleted += 1
+        else:
+            self._reporter.event("deleted", ids=[probe.id])
 
     async def _pause(self, seconds: float) -> bool:
         """Sleep; False if the window has ended."""
