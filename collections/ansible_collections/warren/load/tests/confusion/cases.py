@@ -10,7 +10,9 @@ import dataclasses
 import math
 import typing as t
 
+from .contention import Host
 from .worlds import World
+from .wrong_replies import Lists
 
 SCALES = ("small", "medium")
 PASS, FAIL, OPEN, VOID, UNKNOWN = "pass", "fail", "inconclusive", "invalid", "not judged"
@@ -34,7 +36,14 @@ class Case:
     @property
     def clean(self) -> bool:
         """Whether nothing is wrong, so that any alarm is a false one."""
-        return self.name in ("nothing", "stalls at random moments", "no leak", "the scheduler ticks every second")
+        return self.name in (
+            "lists beside creates and deletes",
+            "a follower is 2 s behind",
+            "nothing",
+            "stalls at random moments",
+            "no leak",
+            "the scheduler ticks every second",
+        )
 
 
 P99 = "api-latency-p99"
@@ -42,6 +51,7 @@ BY_SCHEDULER, BY_METRICS = "period of the scheduler", "period of the metrics col
 BY_HEALTH = "period of container health checks"
 SCHEDULER, CREATION, PERIOD = "scheduler-latency", "service-creation", "scheduler period"
 PERIODIC = "periodic-stall"
+WRONG = "wrong-replies"
 CASES = (
     Case(
         "nothing",
@@ -54,16 +64,25 @@ CASES = (
     Case("the scheduler ticks every 20 s", World(tick=20.0), {SCHEDULER: (FAIL,), PERIOD: ("20 s",)}),
     Case("the scheduler slows to 20 s in mid-run", World(later_tick=20.0), {SCHEDULER: (FAIL,)}),
     Case("the scheduler stops in mid-run", World(later_tick=math.inf), {SCHEDULER: (FAIL,)}),
-    Case("reads wait for a lock that a create holds for 0.8 s", World(lock=0.8), {P99: (FAIL,)}),
+    Case(
+        "reads wait for a lock that a create holds for 0.8 s",
+        World(lock=0.8),
+        {P99: (FAIL,), "reads-during-create-p99": (FAIL,), "reads-during-create-p50": (FAIL,)},
+    ),
+    Case(
+        "reads wait for a lock that a delete holds for 0.8 s",
+        World(delete_lock=0.8),
+        {"reads-during-delete-p99": (FAIL,), "reads-during-delete-p50": (FAIL,)},
+    ),
     Case("creates take 3 s after the first burst", World(slow_create=3.0), {CREATION: (FAIL,)}),
     Case("creates take 6 s from mid-run on", World(slow_create=6.0, slow_from=0.5), {CREATION: (FAIL,)}),
     Case("stalls at random moments", World(freeze=0.1, irregular=4.0), {P99: (PASS, OPEN)}),
     Case("1 s freeze every 5 s", World(freeze=1.0, every=5.0), {P99: (FAIL,)}, BY_SCHEDULER),
     Case("1 s freeze every 15 s", World(freeze=1.0, every=15.0), {P99: (FAIL,)}, BY_METRICS),
     Case("1.5 s freeze every 30 s", World(freeze=1.5, every=30.0), {P99: (FAIL,)}, BY_HEALTH),
-    Case("0.3 s freeze every 3 s", World(freeze=0.3, every=3.0), {P99: (PASS,)}, "3 s poll of the workers"),
+    Case("0.3 s freeze every 3 s", World(freeze=0.3, every=3.0), {P99: (PASS,)}, "period of the workers' poll"),
     Case("0.5 s freeze every 5 s", World(freeze=0.5, every=5.0), {P99: (PASS,)}, BY_SCHEDULER),
-    Case("0.5 s freeze every 10 s", World(freeze=0.5, every=10.0), {P99: (PASS,)}, "10 s reconciler tick"),
+    Case("0.5 s freeze every 10 s", World(freeze=0.5, every=10.0), {P99: (PASS,)}, "period of the reconciler"),
     Case("0.5 s freeze every 15 s", World(freeze=0.5, every=15.0), {P99: (PASS,)}, BY_METRICS),
     Case(
         "calls take 31 times longer for 0.8 s every 15 s",
@@ -105,6 +124,23 @@ CASES = (
         World(service_time=0.3, spread=0.8, paused=0.3, pause=0.1, run_delay=300.0),
         {P99: (FAIL,), "api-latency-p50": (FAIL,)},
     ),
+    Case("stopped for 1 s every 15 s on a busy host", World(model=Host(0.4, 0.0)), {P99: (FAIL,)}),
+    Case("blocked for 1 s every 15 s on a busy host", World(model=Host(0.4, 0.4)), {P99: (FAIL,)}),
+    Case("starved for 1 s every 15 s on a busy host", World(model=Host(0.4, 1.5)), {P99: (VOID,)}),
+    Case("starved for 1 s every 15 s on an idle host", World(model=Host(0.01, 1.0)), {P99: (VOID,)}),
+    Case("the CPU is stolen for 1 s every 15 s", World(model=Host(0.01, 1.0, stolen=True)), {P99: (VOID,)}),
+    Case(
+        "5 % of the calls are refused on a starved host",
+        World(model=Host(1.5, 3.0, refused=0.05)),
+        {P99: (FAIL,), "calls-answered": (FAIL,)},
+    ),
+    Case("lists beside creates and deletes", World(model=Lists()), {WRONG: (PASS,)}),
+    Case("a follower is 2 s behind", World(model=Lists(lag=2.0, follower=True)), {WRONG: (PASS,)}),
+    Case("the leader's lists are 2 s old", World(model=Lists(lag=2.0)), {WRONG: (FAIL,)}),
+    Case("10 % of the lists are empty", World(model=Lists("empty", 0.1)), {WRONG: (FAIL,)}),
+    Case("1 % of the lists lack a service", World(model=Lists("short", 0.01)), {WRONG: (FAIL,)}),
+    Case("1 % of the lists repeat a service", World(model=Lists("doubled", 0.01)), {WRONG: (FAIL,)}),
+    Case("1 % of the lists have a wrong field", World(model=Lists("field", 0.01)), {WRONG: (FAIL,)}),
     Case("the leader's clock was set back", World(stepped=20.0), {"scheduler-latency": (UNKNOWN,)}),
     Case(
         "the sampler was killed",

@@ -43,6 +43,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan imp
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
+from .concurrent_reads import reads
+
 OBJECTIVES = Path(__file__).parents[2] / "roles/load/files/objectives.yml"
 EPOCH = 1.8e9  # Unix time at the start of the window
 RUN_ID = "20260101-000000-0000"
@@ -71,6 +73,7 @@ class World:
     tick: float = SCHEDULER_TICK  # the scheduler's period
     later_tick: float = 0.0  # its period from the middle of the latency window on; infinite if it stops
     lock: float = 0.0  # a create holds a lock for so long, and reads wait for it
+    delete_lock: float = 0.0  # the same for a delete
     slow_create: float = 0.0  # what a create takes after the first burst,
     slow_from: float = 0.0  # from this share of the latency window on
     lost: int = 0  # acknowledged writes that are gone,
@@ -84,6 +87,7 @@ class World:
     stepped: float = 0.0  # s by which the leader's clock is set back while it schedules
     unseen_managers: bool = False  # the sampler was killed
     unseen_workers: bool = False  # half of them
+    model: t.Callable[[str, int], tuple[dict[str, str], list[str]]] | None = None  # runs in place of all the above
 
 
 @functools.cache
@@ -94,6 +98,8 @@ def rows() -> list[Row]:
 
 def run(world: World, scale: str, seed: int) -> tuple[dict[str, str], list[str]]:
     """``({objective: verdict}, [id and sentence of a finding])`` of one run at the default settings of a scale."""
+    if world.model is not None:
+        return world.model(scale, seed)
     source = random.Random(seed)
     measurements: Document = {}
     audit: Document = {}
@@ -107,6 +113,8 @@ def run(world: World, scale: str, seed: int) -> tuple[dict[str, str], list[str]]
         measurements |= with_probes(measurements, [measurements["latency"]])
         measurements["resources"] = _resources(world, scale, source)
         measurements["cleanup"] = {"services_left": 0, "containers_left": world.left}
+        for phase, lock in (("create", world.lock), ("cleanup", world.delete_lock)):
+            measurements[phase]["reads"] = reads(SCALES[scale]["services"], source, lock)
     judged = judge(measurements, audit, rows(), scale=scale, scenario=world.scenario)
     document = {"measurements": measurements, "audit": audit, "run": {"scenario": world.scenario}}
     findings = [f"{finding.id}: {finding.sentence} {finding.because}" for finding in find(document)]
