@@ -172,7 +172,8 @@ rows:
     since the start and has the first of each kind, which are C(error), C(warning) and C(refused) (writes that a
     follower attempted). C(growth), C(open_files_growth) and C(goroutines_growth) are the growth per minute of memory,
     files and goroutines under steady load, or null if that was too short. Managers have C(metrics) (C(start), C(end)
-    and C(max) by name), C(disturbed) (ms per second spent waiting for a CPU that other programs used, or null if
+    and C(max) by name), C(cpu_wait) (a time series of the next two, for the report),
+    C(disturbed) (ms per second spent waiting for a CPU that other programs used, or null if
     unknown) and C(stolen) (the same for hypervisor steal time). Workers have C(containers), or null if none ran, with
     C(count), C(count_peak), and the peak MB of their processes (C(memory_peak)) and of containerd's shims
     (C(shims_peak)), with shared pages counted once.

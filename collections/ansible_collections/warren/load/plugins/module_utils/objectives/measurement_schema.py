@@ -58,7 +58,7 @@ def _spread(unit: str) -> Fields:
 _COUNTS = Each(Leaf("1"))
 _PEAKS = Each(Fields({"phase": Leaf(), "after": Leaf("s")}))
 _UNREADABLE = Items(
-    Fields({"count": Leaf("records"), **dict.fromkeys(("source", "host", "process", "example"), Leaf())})
+    Fields({"count": Leaf("records"), **dict.fromkeys(("source", "host", "process", "example", "starved"), Leaf())})
 )
 _PROCESS = Fields(
     {
@@ -560,6 +560,7 @@ MEASUREMENTS = Fields(
                 "open_files_growth": Leaf("1/min"),
                 "goroutines_growth": Leaf("1/min"),
                 "sampler": Items(_SAMPLER),
+                "interrupted": Leaf(),
                 "unreadable": _UNREADABLE,
                 "unavailable": Items(Leaf()),
             }
@@ -622,6 +623,7 @@ MEASUREMENTS = Fields(
 _PARTS_OF_A_NUMBER = (
     *("value", "unit", "low", "high", "n", "effective", "largest", "at_least", "coverage", "complete", "unjudged"),
     "example",
+    "starved",
 )
 
 

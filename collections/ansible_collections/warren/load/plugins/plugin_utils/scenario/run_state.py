@@ -299,7 +299,8 @@ class RunState:
 
     @cached
     def resources(self) -> Data:
-        rows = [row for row in self.watched_rows if "pid" not in row] + self.seen_rows
+        rows = [row for row in self.watched_rows if "pid" not in row]
+        rows += [{**row, "started": True} for row in self.seen_rows]
         return sampled.merged(rows, len(self.cluster["managers"]), self.span)
 
     @cached
