@@ -100,6 +100,8 @@ class Measured:
     """The setting that kept a rate from being higher."""
     example: str = ""
     """One of the things that were counted."""
+    timers: float = 0.0
+    """How much of a time was measured to be spent waiting for a timer, which a busy host does not lengthen."""
     starved: float | None = None
     """The share of the value that a manager's wait for a CPU at that time can explain."""
 
@@ -462,7 +464,8 @@ def _undisturbed(row: Row, measured: Measured, waited: float) -> Measured:
     factor = left if row.direction == "below" else 1 / left
     names = ("value", "low", "high", "largest")
     known = {name: value for name in names if (value := getattr(measured, name)) is not None}
-    scaled = {name: min(value, row.timers) + max(0.0, value - row.timers) * factor for name, value in known.items()}
+    timers = max(row.timers, measured.timers)
+    scaled = {name: min(value, timers) + max(0.0, value - timers) * factor for name, value in known.items()}
     return dataclasses.replace(measured, **scaled)
 
 
@@ -597,6 +600,7 @@ def _measured(found: t.Any, row: Row) -> Measured | str:
         coverage=str(given.get("coverage") or ""),
         complete=given.get("complete") is not False,
         capped=str(given.get("capped") or ""),
+        timers=scaled("timers") or 0.0,
         starved=float(given["starved"]) if isinstance(given.get("starved"), (int, float)) else None,
         example=str(given.get("example") or ""),
     )

@@ -621,7 +621,20 @@ MEASUREMENTS = Fields(
 )
 
 _PARTS_OF_A_NUMBER = (
-    *("value", "unit", "low", "high", "n", "effective", "largest", "at_least", "coverage", "complete", "unjudged"),
+    *(
+        "value",
+        "unit",
+        "low",
+        "high",
+        "n",
+        "effective",
+        "largest",
+        "timers",
+        "at_least",
+        "coverage",
+        "complete",
+        "unjudged",
+    ),
     "example",
     "starved",
 )
