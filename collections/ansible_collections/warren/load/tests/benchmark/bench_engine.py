@@ -6,8 +6,9 @@
 
     WARREN_BINARY=PATH python -m ansible_collections.warren.load.tests.benchmark.bench_engine
 
-CPU a call is the figure (limits 18 µs, and 0.2 times ghz's). A busy machine raises it, and the rate depends on the
-server too. Without WARREN_BINARY the server is the simulator: it is Python, so the rate says little.
+CPU a call is the figure (limits 15 µs, and 0.2 times ghz's). It includes checking the replies. A busy machine raises
+it, and the rate depends on the server too. Without WARREN_BINARY the server is the simulator: it is Python, so the rate
+says little.
 """
 
 from __future__ import annotations
@@ -32,10 +33,12 @@ from ansible_collections.warren.load.plugins.module_utils.engine import loop
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import COLUMNS, closed_loop, open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import Table, calls_into
+from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import Expected
+from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import ReplyTally
 from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import quantile
 from ansible_collections.warren.load.tests.support.worlds import World, python_environment, real, simulator
 
-LIMIT_US = 18.0
+LIMIT_US = 15.0
 GHZ_FACTOR = 0.2
 LAG_RATE, LAG_CALLS = 200.0, 1000
 MODULE = "ansible_collections.warren.load.tests.benchmark.bench_engine"
@@ -58,11 +61,12 @@ def engine(address: str, ca_file: str, dialect: Dialect, method: str, calls: int
             def call(_index: int) -> Awaitable[bytes]:  # as phases/calling.py does
                 return raw(b"")
 
-            await closed_loop(call, 500, outstanding)  # warm
+            ReplyTally().check(await closed_loop(call, 500, outstanding), Expected([]), 0.0)  # warm
             with tempfile.TemporaryDirectory() as folder:
                 table = Table(f"{folder}/samples.csv", COLUMNS)
                 before = time.process_time()
                 recording = await closed_loop(call, calls, outstanding, keep=calls_into(table, lambda _index: method))
+                ReplyTally().check(recording, Expected([]), 0.0)
                 cpu = time.process_time() - before
                 table.close()
             planned = await open_loop(call, schedule("poisson", LAG_RATE, LAG_CALLS, 1))

@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import Expected
-from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import FOLLOWER_LAG, ReplyChecks
+from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import FOLLOWER_LAG, ReplyTally
 from ansible_collections.warren.load.plugins.plugin_utils.results import replies
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import latency_plan
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES
@@ -28,7 +28,6 @@ from .worlds import RUN_ID, rows
 
 PROBES = 20
 REQUEST = types.SimpleNamespace(method="ListServices", message=b"")
-NOWHERE: t.Any = types.SimpleNamespace(journal=types.SimpleNamespace(path=None))
 
 
 @dataclasses.dataclass(frozen=True)
@@ -56,7 +55,7 @@ class Lists:
             reply = _reply(names, self.defect if source.random() < self.share else "")
             recording.add(index, sent, sent, done)
             recording.replies.keep(index, t.cast("t.Any", types.SimpleNamespace(request=REQUEST, reply=reply)))
-        checks = ReplyChecks(NOWHERE, "manager-1", NOWHERE)
+        checks = ReplyTally()
         checks.check(recording, Expected(_journal(lives, source)), FOLLOWER_LAG if self.follower else 0.0)
         measurements = {"replies": replies.measured([{"measurements": {"replies": checks.summary()}}])}
         return {row["id"]: row["verdict"] for row in judge(measurements, {}, rows(), scale=scale)["judgements"]}, []

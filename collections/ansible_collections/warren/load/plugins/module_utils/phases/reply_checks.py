@@ -58,27 +58,17 @@ class Defect(t.NamedTuple):
     before: float = math.inf
 
 
-class ReplyChecks:
-    """Checks the replies of one manager, in any number of recordings, and adds up the outcome."""
+class ReplyTally:
+    """Checks the replies in any number of recordings, and adds up the outcome."""
 
-    def __init__(self, cluster: Cluster, manager: str, reporter: Reporter) -> None:
-        self._cluster = cluster
-        self._manager = manager
-        self._journal = reporter.journal.path
+    def __init__(self) -> None:
         self._answered = self._checked = 0
         self._kinds = Counter[str]()
         self._examples: dict[str, str] = {}
         self._lag = 0.0
 
-    async def apply(self, recording: Recording) -> None:
-        """Turn the calls with wrong replies into failed calls. It decodes: call it when no call is being timed."""
-        expected = Expected(journal.read(self._journal))
-        # Under a fault a manager may be cut off for any time, or replay its log.
-        lag = math.inf if expected.faults else 0.0 if await self._leads() else FOLLOWER_LAG
-        self.check(recording, expected, lag)
-
     def check(self, recording: Recording, expected: Expected, lag: float) -> None:
-        """apply() for a manager that may be ``lag`` seconds behind."""
+        """Turn the calls with wrong replies into failed calls. The manager may be ``lag`` seconds behind."""
         self._lag = max(self._lag, lag)
         self._answered += len(recording) - recording.failed
         replies, recording.replies.kept = recording.replies.kept, []
@@ -105,6 +95,23 @@ class ReplyChecks:
             "lag_allowed": self._lag if math.isfinite(self._lag) else None,
             "examples": [self._examples[kind] for kind, _count in self._kinds.most_common(EXAMPLES)],
         }
+
+
+class ReplyChecks(ReplyTally):
+    """The tally of one manager in a run, by that run's journal."""
+
+    def __init__(self, cluster: Cluster, manager: str, reporter: Reporter) -> None:
+        super().__init__()
+        self._cluster = cluster
+        self._manager = manager
+        self._journal = reporter.journal.path
+
+    async def apply(self, recording: Recording) -> None:
+        """check() with the lag that this manager is allowed. It decodes: call it when no call is being timed."""
+        expected = Expected(journal.read(self._journal))
+        # Under a fault a manager may be cut off for any time, or replay its log.
+        lag = math.inf if expected.faults else 0.0 if await self._leads() else FOLLOWER_LAG
+        self.check(recording, expected, lag)
 
     async def _leads(self) -> bool:
         try:
