@@ -62,6 +62,7 @@ CASES = (
     Case("the scheduler ticks every 9 s", World(tick=9.0), {SCHEDULER: (PASS,), PERIOD: ("9 s",)}, scales=("small",)),
     Case("the scheduler ticks every 13 s", World(tick=13.0), {SCHEDULER: (FAIL,), PERIOD: ("13 s",)}),
     Case("the scheduler ticks every 20 s", World(tick=20.0), {SCHEDULER: (FAIL,), PERIOD: ("20 s",)}),
+    Case("the same on a busy host", World(tick=20.0, starved=0.6), {SCHEDULER: (FAIL,)}),
     Case("the scheduler slows to 20 s in mid-run", World(later_tick=20.0), {SCHEDULER: (FAIL,)}),
     Case("the scheduler stops in mid-run", World(later_tick=math.inf), {SCHEDULER: (FAIL,)}),
     Case(

@@ -73,6 +73,7 @@ class World:
     tick: float = SCHEDULER_TICK  # the scheduler's period
     later_tick: float = 0.0  # its period from the middle of the latency window on; infinite if it stops
     lock: float = 0.0  # a create holds a lock for so long, and reads wait for it
+    starved: float = 0.0  # share of the time in which the managers wait for a CPU
     delete_lock: float = 0.0  # the same for a delete
     slow_create: float = 0.0  # what a create takes after the first burst,
     slow_from: float = 0.0  # from this share of the latency window on
@@ -109,6 +110,8 @@ def run(world: World, scale: str, seed: int) -> tuple[dict[str, str], list[str]]
         measurements["audit_writes"] = _writes(world, scale, source)
     else:
         measurements["latency"], audit = _latency(world, scale, source)
+        if world.starved:
+            audit["managers"] = {"disturbed": world.starved, "disturbance": "the managers waited for a CPU"}
         measurements |= _load(world, scale, source)
         measurements |= with_probes(measurements, [measurements["latency"]])
         measurements["resources"] = _resources(world, scale, source)

@@ -60,6 +60,8 @@ def _await(waited: Data, probed: list[Data]) -> Data:
         if not period or figure.get("complete") is False:
             figure.update(coverage)
     overall = {name: _worst([own[name], *(one["scheduling_latency"][name] for one in probed)]) for name in own}
+    if period:  # placements in step with a timer show that it was the timer, not a lack of CPU, that they waited for
+        overall = {name: figure | {"timers": period} for name, figure in overall.items()}
     return waited | {"scheduling_latency": own, "overall_scheduling_latency": overall}
 
 
