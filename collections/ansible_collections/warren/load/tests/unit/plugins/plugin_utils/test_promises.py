@@ -1,0 +1,86 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Which missing evidence keeps a run from being green, and what a busy host excuses."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
+from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_waits, replies, sampled
+from ansible_collections.warren.load.tests.confusion.worlds import rows
+
+CLEAN = {"cleanup": {"services_left": 0, "containers_left": 0}}
+AWAITED = {"expected": 150, "running": 150}
+FAST = {"value": 1.0, "unit": "ms", "low": 0.9, "high": 1.1, "n": 1000}
+CALLS = {"calls": 100, "ok": 100, "withheld": 0}
+PLANNED = CALLS | {"rate_planned": 10, "response_time": {"p50": FAST, "p99": FAST | {"complete": False}}}
+MANAGER = {"item": {"host": "node-1", "processes": [{"name": "manager-1", "kind": "manager"}]}, "unreachable": True}
+
+
+def judged(measurements, audit=None):
+    return judge(CLEAN | measurements, audit or {}, rows(), scale="small", marks=["hollow"])
+
+
+def row(measurements, objective, audit=None):
+    return next(one for one in judged(measurements, audit)["judgements"] if one["id"] == objective)
+
+
+@pytest.mark.parametrize(
+    ("measurements", "label"),
+    [
+        ({"await": AWAITED}, "Scheduler latency (no container was scheduled)"),
+        ({"await": AWAITED | {"scheduling_latency": {"p99": FAST | {"complete": False}}}}, "Scheduler latency"),
+        ({"await": AWAITED | {"scheduling_latency": {"p99": FAST | {"value": -5}}}}, "Scheduler latency"),
+        ({"create": {"failed": 0, "ambiguous": 0}}, "Service creation"),
+        ({"create": {"failed": 0, "ambiguous": 0, "rate": 50, "reads": None}}, "Reads in create"),
+        ({"latency": CALLS | {"rate_planned": 10}}, "API latency p50"),
+        ({"latency": PLANNED | {"window": {"enough": True}}}, "API latency p99"),
+        ({"throughput": {"planned": None}}, "API latency p50"),
+        ({"resources": sampled.merged([MANAGER | {"started": True}], 1)}, "Manager memory"),
+    ],
+)
+def test_a_promised_objective_without_evidence_is_not_green(measurements, label):
+    found = judged(measurements)
+    assert (found["green"], found["verdict"]) == (False, "not judged")
+    assert label in found["summary"]
+
+
+@pytest.mark.parametrize(
+    "measurements",
+    [
+        {},
+        {"latency": PLANNED | {"window": {"enough": False}}},
+        {"latency": CALLS | {"rate_planned": None}},  # a closed loop
+        {"latency": CALLS | {"rate_planned": 10, "response_time": {"p50": FAST | {"unjudged": "the rate rose"}}}},
+        {"resources": sampled.merged([MANAGER], 1)},  # preflight said that nobody can log in
+    ],
+)
+def test_an_objective_that_does_not_apply_stays_green(measurements):
+    assert judged(measurements)["green"]
+
+
+def test_wrong_replies_of_any_step_fail_with_an_example_however_busy_the_host():
+    wrong = {"answered": 10, "checked": 8, "wrong": 2, "examples": ["ListServices returned 0 services"]}
+    right = {"answered": 5, "checked": 5, "wrong": 0, "examples": []}
+    records = [{"measurements": {"reads": {"replies": wrong}}}, {"measurements": {"replies": right}}, {}]
+    audit = {"managers": {"disturbed": 2.0, "disturbance": "manager-1 waited"}}
+    found = row({"replies": replies.measured(records)}, "wrong-replies", audit)
+    assert (found["verdict"], found["shown"]) == ("fail", "2 (13 of 15 checked)")
+    assert found["note"] == "for example, ListServices returned 0 services"
+
+
+@pytest.mark.parametrize(
+    ("starved_at", "ahead", "verdict"), [(30, 0.0, "invalid"), (45, 0.0, "fail"), (45, 15.0, "invalid")]
+)
+def test_only_a_wait_at_the_time_of_the_slow_calls_excuses_them(starved_at, ahead, verdict):
+    series = " ".join(f"{now}:{400 * now + 1000 * (now > starved_at)}" for now in range(90))
+    resources = {"managers": [{"name": "manager-1", "host": "node-1", "cpu_wait": series}]}
+    slow = {"value": 915.0, "unit": "ms", "low": 700.0, "high": 990.0, "n": 1000}
+    latency = {"started": 0, "ended": 60, "slow_spans": [{"start": 30, "end": 31, "calls": 20}]}
+    waits = cpu_waits.of_managers(resources, {"node-1": (ahead, 0.01)})
+    measurements = cpu_waits.annotated({"latency": latency | {"response_time": {"p99": slow}}}, waits, busy=True)
+    audit = {"managers": {"disturbed": 0.4, "disturbance": "manager-1 waited"}}
+    assert row(measurements, "api-latency-p99", audit)["verdict"] == verdict
