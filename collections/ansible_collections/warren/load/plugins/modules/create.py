@@ -63,6 +63,12 @@ options:
     description: Timeout for one create in seconds, including retries and the lookup after an unknown outcome.
     type: float
     default: 30.0
+  linger:
+    description:
+      - If containers already run when the last create ends, keep polling until all do, for at most this many seconds.
+      - Set it if M(warren.load.await_containers) comes next. Nothing polls while Ansible starts that module.
+    type: float
+    default: 0.0
 """
 
 EXAMPLES = r"""
@@ -142,6 +148,7 @@ ARGUMENTS: Arguments = {
     "rate": {"type": "float", "default": 0.0},
     "first": {"type": "int", "default": 1},
     "service_deadline": {"type": "float", "default": 30.0},
+    "linger": {"type": "float", "default": 0.0},
 }
 
 

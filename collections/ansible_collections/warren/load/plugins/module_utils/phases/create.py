@@ -25,7 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import lines
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, rate_number, summary
 
-from .early_sightings import polling
+from .early_sightings import Poller
 from .observing import check_positive, check_run_id, most_frequent
 from .retries import Retries
 from .timed_reads import TimedReads
@@ -51,7 +51,7 @@ class Options:
     ``concurrency`` creates at a time, each for ``service_deadline`` s.
 
     ``rate``: creates planned a second, evenly spaced; 0 to send each as soon as there is room for it. ``first``: the
-    number of the first service, more than 1 where the run has created some before.
+    number of the first service, more than 1 where the run has created some before. ``linger``: see Poller.linger().
     """
 
     run_id: str
@@ -63,6 +63,7 @@ class Options:
     first: int = 1
     service_deadline: float = DRAIN
     kinds: str = ""
+    linger: float = 0.0
 
     def __post_init__(self) -> None:
         check_run_id(self.run_id)
@@ -75,6 +76,8 @@ class Options:
         )
         if self.rate < 0:
             raise ValueError(f"rate: {self.rate} is less than 0")
+        if not self.linger >= 0:
+            raise ValueError(f"linger: {self.linger} is less than 0")
         if not self.image:
             raise ValueError("image: no image was given")
         self.workload()
@@ -152,14 +155,15 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             progress=progress,
         )
 
-    with reporter.table(COLUMNS) as table, Audit() as audit:
-        async with (
-            TimedReads(cluster, reporter, adding=options.services) as reads,
-            reads.during(),
-            polling(cluster, options.run_id, reporter) as polls,
-        ):
-            start, start_wall = time.monotonic(), time.time()
-            recording = await create_all()
+    reads, poller = TimedReads(cluster, reporter, adding=options.services), Poller(cluster, options.run_id, reporter)
+    async with reads, poller:
+        with reporter.table(COLUMNS) as table, Audit() as audit:
+            async with reads.during():
+                start, start_wall = time.monotonic(), time.time()
+                recording = await create_all()
+        numbers = [options.first + index for index in acknowledged]
+        replicas = {service_name(options.run_id, number): work.of(number).replicas for number in numbers}
+        await poller.linger(replicas, options.linger)
     if recording.unsent or len(rows) < options.services:
         reporter.end_early()
     unfollowed = recording.errors()
@@ -198,7 +202,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "first_sent": start_wall + min(row.sent for row in rows) if rows else None,
         "last_acknowledged": start_wall + max(row.done for row in there) if there else None,
         "reads": reads.measurements(),
-        "polls": polls.looks,
+        "polls": poller.polls,
     }
 
 

@@ -13,6 +13,7 @@ import contextlib
 import dataclasses
 import time
 import typing as t
+from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.client import decoded
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
@@ -22,7 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from .observing import Observer, is_running
 
 if t.TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Callable, Iterable
+    from collections.abc import Callable, Iterable, Mapping
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
@@ -31,6 +32,7 @@ EVENT = "polled"
 INTERVAL = 1.0  # seconds between polls, where they are cheap
 SHARE = 20  # polls keep a manager busy for at most one part in so many of the time
 RECORD_COST = 50e-6  # seconds: a poll that takes longer for each record has waited, which is no load on the manager
+DEADLINE_MARGIN = 2.0  # seconds of the phase that lingering leaves
 SLICE = 200  # records that are read before the timed calls get their turn
 
 
@@ -60,38 +62,65 @@ def from_journal(events: Iterable[dict[str, t.Any]], owns: Callable[[str], bool]
     return seen
 
 
-@contextlib.asynccontextmanager
-async def polling(cluster: Cluster, run_id: str, reporter: Reporter) -> AsyncIterator[Observer]:
-    """Poll while the block runs, from INTERVAL seconds on. The observer counts the polls."""
-    observer = Observer(cluster)
-    known = set(from_journal(journal.read(reporter.journal.path), lambda _name: True).running_at)
+class Poller:
+    """Polls inside ``async with``, from INTERVAL seconds on, so that fast creates have the cluster to themselves."""
 
-    async def poll() -> int:
-        reply = await observer.reply("ListContainers")
-        at = time.time()
-        records = decoded("ListContainers", reply).containers
-        running: dict[str, list[str]] = {}
-        for start in range(0, len(records), SLICE):
-            for one in records[start : start + SLICE]:
-                if one.id not in known and is_running(one) and run_id_of(one.service_name) == run_id:
-                    known.add(one.id)
-                    running.setdefault(one.service_name, []).append(one.id)
-            await asyncio.sleep(0)
-        reporter.event(EVENT, at=at, running=running)
-        return len(records)
+    def __init__(self, cluster: Cluster, run_id: str, reporter: Reporter) -> None:
+        self._run_id = run_id
+        self._reporter = reporter
+        self._observer = Observer(cluster)
+        self._known = set(from_journal(journal.read(reporter.journal.path), lambda _name: True).running_at)
+        self._running = Counter[str]()  # by service name
+        self._task: asyncio.Task[None] | None = None
 
-    async def repeat() -> None:
+    async def __aenter__(self) -> Poller:
+        self._task = asyncio.create_task(self._repeat())
+        return self
+
+    async def __aexit__(self, *_exc: object) -> None:
+        if self._task is not None:
+            self._task.cancel()
+            await asyncio.wait([self._task])
+
+    @property
+    def polls(self) -> int:
+        """How many were answered."""
+        return self._observer.looks
+
+    async def linger(self, replicas: Mapping[str, int], seconds: float) -> None:
+        """If these services' containers have begun to run, poll until all do, for at most ``seconds``.
+
+        Else the last of them would start while Ansible starts the next module, and nothing polls.
+        """
+        reporter, total = self._reporter, sum(replicas.values())
+        end = time.monotonic() + min(seconds, reporter.time_left() - DEADLINE_MARGIN)
+        while time.monotonic() < end and not reporter.stopped():
+            running = sum(min(self._running[name], count) for name, count in replicas.items())
+            if running in (0, total):
+                return
+            reporter.progress(running, total, "containers", f"{running} of {total} containers running")
+            await reporter.pause(INTERVAL / 10)
+
+    async def _repeat(self) -> None:
         pause, records = INTERVAL, 0
         while True:
             await asyncio.sleep(pause)
             began = time.monotonic()
             with contextlib.suppress(WarrenError):  # it shows as a wider resolution
-                records = await poll()
-            pause = poll_interval(observer.last_time, records) - (time.monotonic() - began)
+                records = await self._poll()
+            pause = poll_interval(self._observer.last_time, records) - (time.monotonic() - began)
 
-    task = asyncio.create_task(repeat())
-    try:
-        yield observer
-    finally:
-        task.cancel()
-        await asyncio.wait([task])
+    async def _poll(self) -> int:
+        reply = await self._observer.reply("ListContainers")
+        at = time.time()
+        records = decoded("ListContainers", reply).containers
+        running: dict[str, list[str]] = {}
+        for start in range(0, len(records), SLICE):
+            for one in records[start : start + SLICE]:
+                if one.id not in self._known and is_running(one) and run_id_of(one.service_name) == self._run_id:
+                    self._known.add(one.id)
+                    running.setdefault(one.service_name, []).append(one.id)
+            await asyncio.sleep(0)
+        self._reporter.event(EVENT, at=at, running=running)
+        self._running.update({name: len(ids) for name, ids in running.items()})
+        return len(records)

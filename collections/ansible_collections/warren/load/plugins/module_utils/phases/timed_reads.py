@@ -20,12 +20,14 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.client import decoded
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable, WarrenError
+from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit, Stalls
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import censored, summary
 
 from .calling import COLUMNS, SLOWEST, describe
+from .expected_services import Expected
 from .observing import LEADER_PATIENCE, most_frequent
 from .reply_checks import ReplyChecks
 
@@ -108,6 +110,7 @@ class TimedReads:
         self._call: Callable[[bytes], Awaitable[bytes]] | None = None
         self._keep: Callable[[Recording], None] = lambda _recording: None
         self._checks: ReplyChecks | None = None
+        self._manager = ""
         self._rate = MAX_RATE
         self._planned = 0
         self._longest = 0.0
@@ -130,7 +133,11 @@ class TimedReads:
         """What the reads add up to, or None if there were none. Replies are checked when the outer block ends."""
         if self._checks is None or not self._recording:
             return None
-        return summarize(self._recording, self._audit.stalls, self._rate) | {"replies": self._checks.summary()}
+        found = summarize(self._recording, self._audit.stalls, self._rate)
+        if Expected(journal.read(self._reporter.journal.path)).faults:
+            for figure in found["response_time"].values():
+                figure["unjudged"] = "the run injects faults, and the limit is for a cluster without any"
+        return found | {"manager": self._manager, "mix": {METHOD: 1}, "replies": self._checks.summary()}
 
     @contextlib.asynccontextmanager
     async def during(self) -> AsyncIterator[None]:
@@ -167,7 +174,7 @@ class TimedReads:
             if self._reporter.stopped():
                 return None
             try:
-                name, client = await self._cluster.leader(LEADER_PATIENCE)
+                self._manager, client = await self._cluster.leader(LEADER_PATIENCE)
                 lean = await self._stack.enter_async_context(client.lean())
                 break
             except Unreachable:
@@ -181,7 +188,7 @@ class TimedReads:
             warm_up = lean.raw(METHOD, max(STOP_POLL, min(TIMEOUT, self._reporter.time_left() / 4)))
             services += len(decoded(METHOD, await warm_up(b"")).services)
         self._rate = read_rate(services)
-        self._checks = ReplyChecks(self._cluster, name, self._reporter)
+        self._checks = ReplyChecks(self._cluster, self._manager, self._reporter)
         table = self._stack.enter_context(self._reporter.table(COLUMNS, "reads"))
         self._keep = calls_into(table, lambda _index: METHOD)
         self._recording.began, self._recording.origin = self._clock(), time.time()

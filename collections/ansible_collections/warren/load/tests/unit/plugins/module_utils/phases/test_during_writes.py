@@ -104,6 +104,13 @@ def test_fault_scenarios_do_not_judge_them(scenario):
     assert verdict(locked, "reads-during-create-p99", scenario) is None
 
 
+def test_a_scenario_with_faults_that_is_judged_as_load_does_not_judge_them(run_phase, tmp_path):
+    kept = journal.Journal(tmp_path / "journal.jsonl")
+    kept.write("recovery", {"event": journal.BEGINS})
+    kept.close()
+    assert verdict({"create": run_phase(create, options()).measurements}, "reads-during-create-p99") == "not judged"
+
+
 def test_failed_reads_fail_the_objective_and_not_the_phase(run_phase, monkeypatch):
     async def refuse(_request):
         raise Rejected("busy")
@@ -155,6 +162,28 @@ def test_containers_are_seen_while_services_are_created(run_phase, cluster, monk
     for row in containers:
         assert float(row["created_unix_s"]) < float(row["placed_unix_s"]) <= float(row["running_unix_s"])
         assert float(row["not_running_unix_s"] or 0) <= float(row["placed_unix_s"])
+
+
+def test_create_lingers_until_its_last_containers_run(run_phase, cluster, monkeypatch, tmp_path):
+    monkeypatch.setattr(early_sightings, "INTERVAL", 0.02)
+    cluster.add_container(cluster.add_service(f"wl-{RUN_ID}-0001", 1))
+    create_service, late = cluster.create_service, []
+
+    async def after_two_polls(request, deadline_s=30.0):
+        while len(late) < 2:  # noqa: ASYNC110 - the double has no events
+            await asyncio.sleep(0.01)
+        return await create_service(request, deadline_s)
+
+    def start_late(_polls):
+        late.append(len(cluster.services))
+        if late.count(3) == 3:
+            cluster.add_container(list(cluster.services.values())[-1])
+
+    cluster.on_look = start_late
+    monkeypatch.setattr(cluster, "create_service", after_two_polls)
+    ran = run_phase(create, options(2, linger=15.0))
+    seen = early_sightings.from_journal(journal.read(tmp_path / "journal.jsonl"), lambda _name: True)
+    assert (len(seen.running_at), ran.reporter.ended_early) == (2, None)
 
 
 def test_the_gap_between_the_modules_describes_only_its_own_containers(run_phase, cluster, tmp_path):
