@@ -23,7 +23,7 @@ description:
   - Any delay that the generator may have added is subtracted first. The objective is V(invalid) only if that changes
     the verdict, or if less load was sent than planned. A slow server fails however busy the generator was.
   - It is also V(invalid) if a time or rate misses its limit only because a manager waited for a CPU that other programs
-    used.
+    used. A measured number can give that share for its own time as C(starved). Refused calls are never excused.
   - The module measures nothing and sends nothing. A failed objective does not fail the task; check RV(green).
 extends_documentation_fragment:
   - warren.load.attributes
@@ -177,6 +177,7 @@ verdict:
   description:
     - The overall verdict.
     - It is V(pass) only if at least one objective passed and every other one passed or was not judged.
+    - It is V(not judged) if an objective that is C(required) or C(promised) has no evidence.
   returned: when O(measurements) is given
   type: str
   sample: pass
