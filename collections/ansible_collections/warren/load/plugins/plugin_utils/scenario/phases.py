@@ -76,6 +76,7 @@ def _settle_seconds(options: Options) -> float:
     return float(options["settle"] / options["step"]["rounds"])
 
 
+LINGER = 20.0  # seconds that a create step may go on polling: most containers start within them
 CALL_SETTINGS = (
     *(f"latency_{name}" for name in ("calls", "rate", "seconds", "arrivals", "methods", "warm_up")),
     *("give_up", "seed", "probe_services"),
@@ -90,6 +91,7 @@ PHASES: dict[str, Phase] = {
         arguments=lambda o: {
             **_workload(o),
             **_pick(o, "services", concurrency="create_concurrency", rate="create_rate"),
+            **({"linger": LINGER} if o.get("await_follows") else {}),
             "first": o["step"]["first"],
         },
         deadline=lambda o: o["create_deadline"],

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import itertools
 import typing as t
 from collections.abc import Mapping, Sequence
 
@@ -27,7 +28,16 @@ class Schedule:
     def options(self, step: Step) -> Options:
         """What the functions of the step's phase take."""
         own = {**self.settings, **step["settings"], "step": step, "phases": self.phases}
+        if step["phase"] == "create":
+            own["await_follows"] = self._await_follows(step)
         return own | {"containers": own.get("containers") or own["services"] * own["replicas"]}
+
+    def _await_follows(self, step: Step) -> bool:
+        """Whether an await is the next step, and nothing runs beside either."""
+        return any(
+            one["key"] == step["key"] and then["phase"] == "await" and not (one["companions"] or then["companions"])
+            for one, then in itertools.pairwise(self.steps)
+        )
 
     def of_phase(self, phase: str) -> list[Options]:
         return [self.options(step) for step in self.steps if step["phase"] == phase]
