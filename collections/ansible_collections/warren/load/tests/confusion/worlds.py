@@ -75,6 +75,7 @@ class World:
     lock: float = 0.0  # a create holds a lock for so long, and reads wait for it
     starved: float = 0.0  # share of the time in which the managers wait for a CPU
     delete_lock: float = 0.0  # the same for a delete
+    hiccup: float = 0.0  # the server stands still for so long, once in the creates and once in the deletes
     slow_create: float = 0.0  # what a create takes after the first burst,
     slow_from: float = 0.0  # from this share of the latency window on
     lost: int = 0  # acknowledged writes that are gone,
@@ -117,7 +118,7 @@ def run(world: World, scale: str, seed: int) -> tuple[dict[str, str], list[str]]
         measurements["resources"] = _resources(world, scale, source)
         measurements["cleanup"] = {"services_left": 0, "containers_left": world.left}
         for phase, lock in (("create", world.lock), ("cleanup", world.delete_lock)):
-            measurements[phase]["reads"] = reads(SCALES[scale]["services"], source, lock)
+            measurements[phase]["reads"] = reads(SCALES[scale]["services"], source, lock, world.hiccup)
     judged = judge(measurements, audit, rows(), scale=scale, scenario=world.scenario)
     document = {"measurements": measurements, "audit": audit, "run": {"scenario": world.scenario}}
     findings = [f"{finding.id}: {finding.sentence} {finding.because}" for finding in find(document)]
