@@ -163,9 +163,9 @@ class RunState:
 
     @cached
     def deadlines(self) -> dict[str, float]:
-        """Of each phase, with the run's settings."""
+        """The defaults of the role's variables load_*_deadline, with the run's settings."""
         options = self.cluster | {"step": {"rounds": self.cluster["rounds"]}}
-        return {name: phase.deadline(options) for name, phase in PHASES.items()}
+        return {name: PHASES[name].deadline(options) for name in ("latency", "throughput", "hold", "settle", "faults")}
 
     @cached
     def cleanup_deadline(self) -> float:
