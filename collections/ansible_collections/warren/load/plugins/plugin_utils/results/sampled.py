@@ -12,6 +12,8 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler i
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import PAGE
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 
+from .rollouts import rollouts
+
 SLACK = 3.0  # seconds between two samples, or two hosts' clocks, that make no difference
 
 BEGINS = {
@@ -264,6 +266,7 @@ def _phase_at(moment: float | None, measurements: t.Mapping[str, t.Any]) -> dict
     if moment is None:
         return None
     begins = [(fault["start"], "faults") for fault in (measurements.get("faults") or {}).get("faults") or []]
+    begins += [(one["started"], key) for key, one in rollouts(measurements).items()]
     for told, (phase, name) in BEGINS.items():
         measured = measurements.get(phase) or {}
         begins += [(one.get(name), told) for one in measured.get("round_times") or [measured]]
