@@ -13,6 +13,7 @@ fast does not explain the slow ones: only the excess over it does.
 from __future__ import annotations
 
 import bisect
+import math
 import statistics
 import typing as t
 from collections.abc import Mapping, Sequence
@@ -125,7 +126,33 @@ def annotated(measurements: Data, waits: Mapping[str, Waits], *, busy: bool) -> 
         share = min(1.0, round(share, 3)) if 1e3 * share > DISTURBED_LIMIT else 0.0
         return {**number, "starved": share} if share or busy else number
 
-    return t.cast("dict[str, t.Any]", walk(measurements, {}))
+    found: dict[str, t.Any] = walk(measurements, {})
+    if (work := _scheduler_work(found)) is not None:
+        share = max(one.mean((first_sent or 0.0, math.inf)) or 0.0 for one in waits.values())
+        figures = found["await"]["overall_scheduling_latency"]
+        for name, figure in figures.items():
+            if figure.get("value"):
+                figures[name] = mark(figure, min(1.0, share) * min(1.0, work / figure["value"]))
+    return found
+
+
+def _scheduler_work(measurements: Data) -> float | None:
+    """Seconds of a scheduling latency that can be work, and not a wait for the next tick; None without probes.
+
+    A service waits for at most two passes. A pass scans all services, which the one that placed the load did with half
+    of the containers on average. A stall of the whole manager shows in the calls beside the probes.
+    """
+    waited = measurements.get("await") or {}
+    placing = _at(waited, "scheduler", "placing", "value")
+    if placing is None or not waited.get("overall_scheduling_latency"):
+        return None
+    return float(4 * placing + (_at(measurements, "latency", "response_time", "max", "value") or 0.0) / 1e3)
+
+
+def _at(node: t.Any, *keys: str) -> t.Any:
+    for key in keys:
+        node = node.get(key) if isinstance(node, Mapping) else None
+    return node
 
 
 def _narrowed(context: Data, node: Data, first_sent: float | None) -> Data:
