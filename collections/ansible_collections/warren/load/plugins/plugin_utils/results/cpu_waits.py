@@ -143,7 +143,7 @@ def _scheduler_work(measurements: Data) -> float | None:
     of the containers on average. A stall of the whole manager shows in the calls beside the probes.
     """
     waited = measurements.get("await") or {}
-    placing = _at(waited, "scheduler", "placing", "value")
+    placing = max((tick["duration"] for tick in _at(waited, "scheduler", "rows") or []), default=None)
     if placing is None or not waited.get("overall_scheduling_latency"):
         return None
     return float(4 * placing + (_at(measurements, "latency", "response_time", "max", "value") or 0.0) / 1e3)

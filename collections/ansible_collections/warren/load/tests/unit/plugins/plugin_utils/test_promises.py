@@ -90,7 +90,7 @@ def test_only_a_wait_at_the_time_of_the_slow_calls_excuses_them(starved_at, ahea
 def test_a_busy_host_lengthens_the_work_of_the_scheduler_but_not_its_period(placing, verdict):
     resources = {"managers": [{"name": "manager-1", "cpu_wait": " ".join(f"{now}:{700 * now}" for now in range(90))}]}
     slow = {"p99": {"value": 19.9, "unit": "s"}}
-    waited = AWAITED | {"overall_scheduling_latency": slow, "scheduler": {"placing": {"value": placing}}}
+    waited = AWAITED | {"overall_scheduling_latency": slow, "scheduler": {"rows": [{"duration": placing}]}}
     measurements = cpu_waits.annotated({"await": waited}, cpu_waits.of_managers(resources, {}), busy=True)
     audit = {"managers": {"disturbed": 0.7, "disturbance": "manager-1 waited"}}
     assert row(measurements, "scheduler-latency", audit)["verdict"] == verdict
