@@ -51,8 +51,8 @@ options:
   purge:
     description:
       - Whether to purge the container records of deleted services, which keeps the load constant. Each purge takes
-        about 20 s, during which hollow workers report no states.
-      - Without it the records accumulate, and so do the containers on the workers.
+        two passes of the reconciler (20 s in v1.6.0), during which hollow workers report no states.
+      - Without it, records that Warren keeps accumulate, and so do the containers on the workers.
     type: bool
     default: true
   interval:
@@ -82,10 +82,11 @@ measurements:
   description: >-
     The measurements. C(running_least) is the lowest share of running containers at any check, and C(short_looks) counts
     the checks at which a service lacked a container. A service that churn created is ignored until its containers have
-    run, or for 60 s, after which it counts as C(slow). A service that churn deleted is ignored for 60 s, then all its
-    containers count as missing until it is replaced. C(churn) is null without churn. Its C(records_left) counts
-    container records of deleted services, and C(late) the cycles that took longer than the interval. C(ticks) has at
-    most 120 rows, each with the fewest services, the fewest running containers and the most records in its period.
+    run, or for 60 s, after which it counts as C(slow). A service that churn deleted is ignored during its purge (120 s
+    at most) and for 60 s more, then all its containers count as missing until it is replaced. C(churn) is null without
+    churn. Its C(records_left) counts container records of deleted services that Warren did not remove itself, and
+    C(late) the cycles that took longer than the interval. C(ticks) has at most 120 rows, each with the fewest services,
+    the fewest running containers and the most records in its period.
     C(started) and C(ended) are Unix times.
   returned: always
   type: dict

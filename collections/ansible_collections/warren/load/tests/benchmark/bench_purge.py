@@ -9,6 +9,9 @@
 Warren's reconciler ticks every 10 s, two of its ticks are needed, and in each it commits once a record. So the moment
 at which a purge begins decides between 11 s and 22 s. Rounds begin at moments spread over a tick, and their median is
 held against the limit of 20 s from first delete to last record gone. Rounds in which the leader changed do not count.
+
+This times the purge alone, as cleanup.yml does it. A run's own cleanup first waits for one more tick, to see whether
+Warren removes the records itself.
 """
 
 from __future__ import annotations
@@ -69,7 +72,7 @@ def main() -> int:
                 fleet.process.signal(signal.SIGUSR1)
             time.sleep(2.5 * number % 10)  # another moment between two ticks
             began = time.monotonic()
-            purged = run(world, cleanup, cleanup.Options(run_id), folder)
+            purged = run(world, cleanup, cleanup.Options(None, runs=[run_id]), folder)
             wall = time.monotonic() - began
             if not options.loud:
                 fleet.process.signal(signal.SIGUSR2)
