@@ -14,7 +14,7 @@ import dataclasses
 import typing as t
 from collections import defaultdict
 
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, number
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 
 from .observing import is_running
 from .record_watch import ENDED
@@ -22,6 +22,7 @@ from .record_watch import ENDED
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
+Bounded = dict[str, t.Any]  # a Number without a sample count
 HANDOVER = 1.0  # seconds between polls, at most; a worker reports a start up to 5 s late anyway
 
 
@@ -96,7 +97,7 @@ def by_service(records: Iterable[t.Any]) -> dict[str, list[t.Any]]:
     return grouped
 
 
-def time_to_converge(targets: Sequence[Target], waited: float) -> Number:
+def time_to_converge(targets: Sequence[Target], waited: float) -> Bounded:
     """Seconds until the last service converged. If one never did, all that is known is that it takes longer."""
     times = [one.converged for one in targets if one.converged]
     if len(times) < len(targets):
@@ -105,7 +106,7 @@ def time_to_converge(targets: Sequence[Target], waited: float) -> Number:
     return _bounded(latest, "s", earliest, latest)
 
 
-def availability(targets: Sequence[Target]) -> dict[str, Number]:
+def availability(targets: Sequence[Target]) -> dict[str, Bounded]:
     """The worst that a service went through. Values are what polls saw; intervals cover the time between polls."""
     fewest = min(one.fewest for one in targets)
     missing = max(min(one.before, one.replicas) - one.fewest for one in targets)
@@ -123,6 +124,6 @@ def availability(targets: Sequence[Target]) -> dict[str, Number]:
     return found
 
 
-def _bounded(value: float, unit: str, low: float, high: float | None) -> Number:
+def _bounded(value: float, unit: str, low: float, high: float | None) -> Bounded:
     """The bounds do not come from sampling, so there is no sample count."""
     return {**number(value, unit, low=low, high=high), "n": None}
