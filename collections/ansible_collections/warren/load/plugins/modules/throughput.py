@@ -74,7 +74,8 @@ measurements:
     second. C(limit.of) names the bottleneck, which is the C(generator), the C(server), the C(streams) that the server
     allows on a connection, or the C(callers) if more of them might reach more. C(generator_cpu) is the generator's use
     of its single CPU, and C(generator_waited) the share of time that it waited for one. C(planned) is the result of
-    M(warren.load.latency) for the scheduled calls, or null if no call was answered.
+    M(warren.load.latency) for the scheduled calls, or null if no call was answered. C(probe_services) counts the probe
+    services that were sent.
   returned: always
   type: dict
   sample:
