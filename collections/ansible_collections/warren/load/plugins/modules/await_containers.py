@@ -88,6 +88,7 @@ measurements:
     node) and seen running, C(t) seconds after the first create. C(scheduler) has the ticks of Warren's scheduler,
     inferred from the records that they created. C(poll_time) is the total time of all polls in seconds, C(poll_share)
     the same as a percentage of the phase, and C(poll_cpu_estimate) their estimated cost to the managers in CPU seconds.
+    C(probes) is as in M(warren.load.latency).
   returned: always
   type: dict
   sample:

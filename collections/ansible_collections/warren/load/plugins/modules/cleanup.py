@@ -88,7 +88,8 @@ measurements:
     What was removed and what is left. C(containers_removed_by_warren) counts records that Warren removed or stopped by
     itself, and C(containers_purged) those that the module drove out. C(containers_left_behind) counts those that
     outlasted their service's delete and a pass of the reconciler; it is null with O(runs), O(all_runs) or check mode.
-    C(orphans_found) counts container records whose service was already gone.
+    C(orphans_found) counts container records whose service was already gone. C(probes_removed) counts the probe
+    services and their records that are gone. With O(runs) or O(all_runs) it is 0, and the other counts include them.
     C(services_vanished) counts services of the run that Warren lost or somebody else deleted. C(forced) counts records
     that had to be reported as failed more than once, because their worker kept reporting them as running. C(stuck)
     counts records that remain because their node is gone. C(first_delete) and C(last_gone) are Unix times.
