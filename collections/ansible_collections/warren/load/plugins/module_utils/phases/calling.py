@@ -111,13 +111,18 @@ def describe(error: BaseException) -> str:
 
 async def encoded_requests(client: Client, run_id: str, mix: Mix) -> dict[str, list[bytes]]:
     """Requests for a mix, about the services of the run; ValueError where a method needs one and there is none."""
-    for _attempt in range(TRIES):  # one wrong list must not end the phase that is there to count wrong lists
+    updates: list[list[bytes]] = []
+    # One wrong list must neither end the phase, nor make UpdateService write a wrong number of replicas.
+    for _attempt in range(TRIES):
         services = (await client.call("ListServices")).services
         encoded = requests(run_id, [one for one in services if run_id_of(one.name) == run_id])
         lacking = [name for name in mix if not encoded[name]]
-        if not lacking:
-            return encoded
-    raise ValueError(f"methods: {lacking[0]} needs a service of run {run_id}; create one first, or leave it out")
+        if not lacking and ("UpdateService" not in mix or encoded["UpdateService"] in updates):
+            break
+        updates.append(encoded["UpdateService"])
+    if lacking:
+        raise ValueError(f"methods: {lacking[0]} needs a service of run {run_id}; create one first, or leave it out")
+    return encoded
 
 
 async def _tried(call: Callable[[], Awaitable[t.Any]], retries: Retries) -> t.Any:

@@ -162,7 +162,7 @@ def _narrowed(context: Data, node: Data, first_sent: float | None) -> Data:
     spans = node.get("slow_spans") or [
         {"start": call["due"], "end": call["due"] + call["waited"] / 1e3} for call in node.get("slowest") or []
     ]
-    found = {"window": window} if window else dict(context)
+    found: dict[str, t.Any] = {"window": window} if window else dict(context)
     if spans:
         found["spans"] = spans
         found.setdefault("window", (min(span["start"] for span in spans), max(span["end"] for span in spans)))

@@ -14,6 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import mess
 from ansible_collections.warren.load.plugins.module_utils.engine import replies
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.phases import create
+from ansible_collections.warren.load.plugins.module_utils.phases.calling import encoded_requests
 from ansible_collections.warren.load.plugins.module_utils.phases.confirmed_lists import ConfirmedList
 from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import Expected
 from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import ReplyTally
@@ -139,3 +140,16 @@ def test_a_list_is_read_again_before_something_counts_as_gone(lists, seen):
 
     assert ["".join(one.id for one in asyncio.run(confirmed.read(fetch))) for _read in seen] == seen
     assert not left
+
+
+@pytest.mark.parametrize("wrong", [[], [SERVICE | {"replicas": 4}]])
+@pytest.mark.parametrize("position", [0, 1])
+def test_one_wrong_list_does_not_get_into_the_requests(wrong, position):
+    lists = [[SERVICE], [SERVICE]]
+    lists.insert(position, wrong)
+
+    async def read(_method):
+        return message("ListServicesResponse")(services=lists.pop(0))
+
+    encoded = asyncio.run(encoded_requests(types.SimpleNamespace(call=read), RUN_ID, {"UpdateService": 1}))
+    assert encoded["UpdateService"] == [message("UpdateServiceRequest")(id="s1", replicas=3).SerializeToString()]
