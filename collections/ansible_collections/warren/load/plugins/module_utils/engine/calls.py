@@ -36,6 +36,7 @@ WATCH_PERIOD = 0.25  # seconds between two looks at progress and stop
 AGAIN = 0.01  # seconds after a failed call: where nobody can be reached calls fail at once, and would go on for ever
 UNANSWERED = 1.0  # seconds without an answer from which on a full house of calls is the server's doing, not ours
 BATCH = 512  # calls that are converted at a time: more would take new memory each time
+EDGE = 0.1  # seconds of running time in which the generator gets a request out, or a whole reply in
 CUT_OFF = "cut off: the phase ended before the reply came"
 
 
@@ -173,7 +174,7 @@ class Recording:
 
         A call that failed, or was not sent as the server was silent, counts with ``timeout`` (s) at least. With
         ``stalled``, which says how long the generator stood still between two moments, all that it can have added is
-        subtracted: its own lag, and its stalls while the call was under way. If these filled most of the time-out, a
+        subtracted: its own lag, and its stalls at either end of the call. If stalls filled most of the time-out, a
         failure says nothing about the server.
         """
         waits = [(intended, timeout) for _index, intended in self.unanswered]
@@ -184,6 +185,8 @@ class Recording:
             if stalled is not None:
                 paused = stalled(self.began + ready, self.began + done)
                 waited = max(0.0, done - ready - paused)
+                if paused and not position and waited > 2 * EDGE:
+                    waited += _stalled_midway(stalled, self.began + ready, self.began + done)
             waits.append((intended, max(waited, timeout) if position and paused < timeout / 2 else waited))
         return [waited * 1e3 for _intended, waited in sorted(waits)]
 
@@ -191,6 +194,19 @@ class Recording:
         """``(intended, sent, done, failure)`` of every call; failure "" where answered."""
         for intended, sent, done, position in zip(self.intended, self.sent, self.done, self.outcome, strict=True):
             yield intended, sent, done, self.texts[position]
+
+
+def _stalled_midway(stalled: Callable[[float, float], float], ready: float, done: float) -> float:
+    """Seconds of the generator's stalls that cannot have delayed a call: its request had left, and no reply was there.
+
+    These are the stalls with EDGE seconds of running time both before and after them.
+    """
+    start, end = ready, done
+    while start < end and (missing := EDGE - (start - ready - stalled(ready, start))) > 0:
+        start += max(missing, EDGE / 10)
+    while start < end and (missing := EDGE - (done - end - stalled(end, done))) > 0:
+        end -= max(missing, EDGE / 10)
+    return stalled(start, end) if start < end else 0.0
 
 
 def merged(parts: Sequence[Recording], each: int, duration: float) -> Recording:

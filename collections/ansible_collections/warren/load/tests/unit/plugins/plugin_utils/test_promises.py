@@ -8,6 +8,8 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
+from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Stalls
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_waits, replies, sampled
 from ansible_collections.warren.load.tests.confusion.worlds import rows
@@ -94,3 +96,13 @@ def test_a_busy_host_lengthens_the_work_of_the_scheduler_but_not_its_period(plac
     measurements = cpu_waits.annotated({"await": waited}, cpu_waits.of_managers(resources, {}), busy=True)
     audit = {"managers": {"disturbed": 0.7, "disturbance": "manager-1 waited"}}
     assert row(measurements, "scheduler-latency", audit)["verdict"] == verdict
+
+
+@pytest.mark.parametrize(
+    ("stall", "least"), [((0.0, 0.3), 700), ((0.05, 0.35), 700), ((0.35, 0.65), 1000), ((0.7, 1.0), 700), ((0, 1), 0)]
+)
+def test_a_stall_of_the_generator_excuses_only_what_it_can_have_delayed(stall, least):
+    recording, stalls = Recording(), Stalls()
+    recording.add(0, 0.0, 0.0, 1.0)
+    stalls.add(*stall)
+    assert recording.waits(10.0, stalls.within) == [pytest.approx(least, abs=1)]
