@@ -33,6 +33,8 @@ pytestmark = [
 CTR = f"{container_worlds.CTR} --namespace warren"
 PULL = f"images pull --plain-http {container_worlds.IMAGE} >/dev/null 2>&1; echo $?"
 RUN = f"{CTR} run --detach --null-io {container_worlds.IMAGE}"
+# For tests that act while latency is measured, and need to know which containers a host has at that moment.
+SLOWLY = {"warren_load_latency_calls": 60, "warren_load_latency_rate": 5, "warren_load_probe_services": 0}
 
 
 def verdicts(plays: Plays, *ids: str) -> list[str]:
@@ -55,10 +57,8 @@ def test_what_runs_on_the_hosts_decides(plays: Plays, hosts: Hosts) -> None:
     assert "worker-1: The image 127.0.0.1:1/none:latest cannot be pulled: " in said
     assert "create" not in json.loads((plays.folder / "results/latest/results.json").read_text())["measurements"]
 
-    slowly = {"warren_load_latency_calls": 60, "warren_load_latency_rate": 5}
-
     # Three of four containers die while latency is measured, and Warren replaces them before the cleanup looks.
-    play = plays.start("load-small", **slowly)
+    play = plays.start("load-small", **SLOWLY)
     plays.until_latency(play)
     ours = f"{CTR} tasks list --quiet | grep -v nobodys"
     assert hosts.run("worker-1", f"for one in $({ours} | head -3); do {CTR} tasks kill --signal KILL $one; done") == ""
@@ -74,7 +74,7 @@ def test_what_runs_on_the_hosts_decides(plays: Plays, hosts: Hosts) -> None:
     assert hosts.run("worker-1", f"{CTR} containers list --quiet").split() == ["nobodys"]
 
     # A run is killed. What it had is removed by its journal, and what is nobody's because that is asked for.
-    play = plays.start("load-small", **slowly)
+    play = plays.start("load-small", **SLOWLY)
     plays.until_latency(play)
     os.killpg(play.pid, signal.SIGKILL)
     play.wait()
@@ -86,6 +86,27 @@ def test_what_runs_on_the_hosts_decides(plays: Plays, hosts: Hosts) -> None:
     assert "These containers belong to no service and no known run: nobodys running. They are being removed." in said
     assert hosts.run("worker-1", f"{CTR} containers list --quiet") == ""
     assert re.findall(r"-id (\S+)", hosts.run("worker-1", "ps -ww -C containerd-shim -o args")) == ["strangers"]
+
+
+@pytest.mark.long
+def test_the_containers_of_probes_are_not_counted_and_do_not_stay(plays: Plays, hosts: Hosts) -> None:
+    probing = SLOWLY | {"warren_load_probe_services": 4}
+    plays.end(plays.start("load-small", **probing), code=0)
+    measured = json.loads((plays.folder / "results/latest/results.json").read_text())["measurements"]
+    assert measured["latency"]["probes"]["created"] >= 4
+    assert [measured["containers"][name] for name in ("running", "died", "left")] == [4, 0, 0]
+    assert hosts.run("worker-1", f"{CTR} containers list --quiet") == ""
+
+    play = plays.start("load-small", **probing)
+    plays.until_latency(play)
+    tasks = f"{CTR} tasks list --quiet"
+    eventually(
+        lambda: len(hosts.run("worker-1", tasks).split()) > 4, container_worlds.PATIENCE, lambda: "no probe runs"
+    )
+    os.killpg(play.pid, signal.SIGKILL)
+    play.wait()
+    plays.run("cleanup")
+    assert hosts.run("worker-1", f"{CTR} containers list --quiet") == ""
 
 
 @pytest.mark.long
@@ -103,7 +124,7 @@ def test_what_runs_on_without_its_worker_or_its_containerd(hosts: Hosts, tmp_pat
         assert [hosts.run(host, tasks) for host, tasks in here.items()] == ["", ""]
 
         # Warren reports what a worker's containerd ran when it ended.
-        play = plays.start("load-small", warren_load_latency_calls=60, warren_load_latency_rate=5)
+        play = plays.start("load-small", **SLOWLY)
         plays.until_latency(play)
         (busy,) = [host for host, tasks in here.items() if hosts.run(host, tasks)]
         assert hosts.run(busy, "pkill -KILL -x containerd") == ""
