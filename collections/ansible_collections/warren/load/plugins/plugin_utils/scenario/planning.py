@@ -92,6 +92,8 @@ def samples(options: Options) -> list[dict[str, t.Any]]:
     found = []
     for row in options["objectives"]:
         statistic, path = str(row.get("statistic", "")), str(row.get("path", ""))
+        if ".reads." in path:  # their number depends on how long the writes take
+            continue
         needed = samples_needed(statistic, str(row.get("direction")))
         counts = [
             (count, place)
