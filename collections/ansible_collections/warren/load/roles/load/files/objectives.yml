@@ -19,6 +19,7 @@
     large: {target: 512}
     massive: {target: 512}
   timed: false
+  promised: resources.interrupted
   if_missing: not every manager's process could be read
   advice:
     - "Capture a heap profile: go tool pprof http://127.0.0.1:9090/debug/pprof/heap on the manager."
@@ -40,6 +41,7 @@
   marks: [hollow]
   not_judged_with:
     hollow: hollow workers are not Warren's program
+  promised: resources.interrupted
   if_missing: no worker's process was read
   advice:
     - "Capture a heap profile: go tool pprof http://127.0.0.1:6060/debug/pprof/heap on the worker (needs --enable-pprof)."
@@ -59,6 +61,7 @@
   direction: below
   scenarios: [load, api-throughput, soak]
   limits: {target: 50, acceptable: 100, critical: 200}
+  promised: "latency.rate_planned || (throughput && !latency)"
   if_missing: no response time was measured by planned arrivals
   advice: &latency
     - Profile the manager's CPU (likely scheduler or reconciler overhead).
@@ -79,6 +82,7 @@
   direction: below
   scenarios: [load, api-throughput, soak]
   limits: {target: 200, acceptable: 500, critical: 1000}
+  promised: latency.window.enough
   if_missing: no response time was measured by planned arrivals
   advice: *latency
 
@@ -96,6 +100,7 @@
   scenarios: [load, api-throughput, soak]
   limits: {target: 500}
   samples: writes
+  promised: "latency.rate_planned || (throughput && !latency)"
   if_missing: no response time was measured by planned arrivals
   advice: &write
     - A write is one Raft commit, which takes one fsync on a majority of managers; check their disks and the network between them.
@@ -115,6 +120,7 @@
   scenarios: [load, api-throughput, soak]
   limits: {target: 2000}
   samples: writes
+  promised: latency.window.enough
   if_missing: no response time was measured by planned arrivals
   advice: *write
 
@@ -135,6 +141,7 @@
   scales:
     large: {target: 0.5}
     massive: {target: 0.5}
+  promised: create
   if_missing: no service was created
   advice:
     - Check the API latency and profile the manager's CPU usage.
@@ -156,6 +163,7 @@
   exact: true
   timed: false
   samples: containers
+  promised: await
   if_missing: no container was scheduled
   advice:
     - A container waits up to one period of the scheduler (5 s in v1.6.0); the findings give the period if it was measured.
@@ -176,6 +184,7 @@
   exact: true
   timed: false
   samples: containers
+  promised: await
   if_missing: no container was scheduled
   advice: &burst
     - Read the ticks (Scheduler Burst); in v1.6.0 one that outlasts the period of 5 s drops the next ones.
@@ -195,6 +204,7 @@
   exact: true
   timed: false
   samples: containers
+  promised: await
   if_missing: no container was scheduled
   advice: *burst
 
@@ -211,6 +221,7 @@
   limits: {target: 2}
   exact: true
   samples: creates
+  promised: create
   if_missing: no service was created
   advice:
     - Each create is one commit; commits that come at once share their fsync, so that a slow disk of the leader shows here.
@@ -229,6 +240,7 @@
   exact: true
   samples: containers
   marks: [hollow]
+  promised: await
   if_missing: no container was awaited
   advice:
     - In v1.6.0 scheduling takes up to 5 s, the worker's poll up to 3 s, its heartbeat up to 5 s; the rest is the image and the start.
@@ -305,6 +317,7 @@
   limits: {target: 50, acceptable: 100, critical: 200}
   exact: true
   samples: reads
+  promised: "create && contains(keys(create), 'reads')"
   if_missing: no read was timed while services were created
   advice: &beside
     - Check whether the write holds a lock that ListServices needs. The manager's mutex or block profile shows that.
@@ -324,6 +337,7 @@
   limits: {target: 200, acceptable: 500, critical: 1000}
   exact: true
   samples: reads
+  promised: "create && contains(keys(create), 'reads')"
   if_missing: no read was timed while services were created
   advice: *beside
 
@@ -341,6 +355,7 @@
   limits: {target: 50, acceptable: 100, critical: 200}
   exact: true
   samples: reads
+  promised: "[settle, cleanup][?delete_time.max.n > `0`]"
   if_missing: no read was timed while services were deleted
   advice: *beside
 
@@ -358,6 +373,7 @@
   limits: {target: 200, acceptable: 500, critical: 1000}
   exact: true
   samples: reads
+  promised: "[settle, cleanup][?delete_time.max.n > `0`]"
   if_missing: no read was timed while services were deleted
   advice: *beside
 
@@ -373,6 +389,7 @@
   limits: {target: 0}
   timed: false
   scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
+  promised: create
   if_missing: no service was created
   advice:
     - Check the managers' logs for errors, and verify that Raft consensus is healthy.
@@ -392,6 +409,7 @@
   scenarios: [load, api-throughput, soak]
   limits: {target: 100}
   exact: true
+  promised: "latency.rate_planned && latency.mix.ListServices"
   if_missing: the latency of ListServices was not measured by planned arrivals
   advice: *latency
 
@@ -408,6 +426,7 @@
   scenarios: [load, api-throughput, soak]
   limits: {target: latency.calls}
   timed: false
+  promised: "latency || throughput"
   if_missing: no latency was measured
   advice:
     - The errors are counted by their text in results.json (measurements.latency.errors).
@@ -425,6 +444,7 @@
   scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
   limits: {target: 0}
   timed: false
+  promised: "replies.answered > `0`"
   if_missing: no timed call was answered
   advice:
     - results.json has an example of each kind (measurements.replies.examples). Look for a cache, a swallowed error or a race in that RPC.
@@ -443,6 +463,7 @@
   limits: {target: await.expected || recovery.expected}
   timed: false
   marks: [hollow]
+  promised: "(await && !recovery && !containers.hosts) || containers.unreadable || (containers.hosts && resources.interrupted)"
   if_missing: no container was awaited or watched
   advice:
     - "Check the nodes (warren node list): workers may be down, not registered, or out of resources."
@@ -463,6 +484,7 @@
   timed: false
   not_judged_with:
     hollow: hollow workers run no containers
+  promised: "containers.unreadable || (containers.hosts && resources.interrupted)"
   if_missing: "neither a worker's host nor Warren's records told"
   advice:
     - The findings say where they died, with which exit code, and how old they were.
@@ -482,6 +504,7 @@
   timed: false
   not_judged_with:
     hollow: hollow workers need no containerd
+  promised: "containers.unreadable || (containers.hosts && resources.interrupted)"
   if_missing: no worker's host could be asked
   advice:
     - See the log of containerd on that host (journalctl -u containerd), and start it again.
@@ -499,6 +522,7 @@
   timed: false
   scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
   marks: [hollow]
+  promised: resources.interrupted
   if_missing: no process could be watched
   advice:
     - Read the end of the log of the process that is gone (the first error lines are in the findings).
@@ -539,6 +563,7 @@
   limits: {target: 1}
   timed: false
   samples: seconds of steady load
+  promised: "resources.interrupted && hold.seconds >= `300`"
   if_missing: the load was not held for long enough to tell, or not of every process (see the findings)
   advice:
     - The findings name the functions whose share of the heap grew while the load was held; profiles/ has every heap.
@@ -558,6 +583,7 @@
   limits: {target: 1}
   timed: false
   samples: seconds of steady load
+  promised: "resources.interrupted && hold.seconds >= `300`"
   if_missing: the load was not held for long enough to tell, or not every process tells its goroutines
   advice:
     - "See where they wait: go tool pprof profiles/manager-1-after-goroutine.pb.gz"
@@ -575,6 +601,7 @@
   limits: {target: 1}
   timed: false
   samples: seconds of steady load
+  promised: "resources.interrupted && hold.seconds >= `300`"
   if_missing: the load was not held for long enough to tell, or not every process tells its open files
   advice:
     - "See what they are, on the host: ls -l /proc/PID/fd"
@@ -593,6 +620,7 @@
   limits: {target: 100, acceptable: 99}
   timed: false
   marks: [hollow]
+  promised: hold
   if_missing: the load was not held
   advice:
     - measurements.hold.ticks of results.json says when how many ran.
@@ -610,6 +638,7 @@
   scenarios: [soak]
   limits: {target: 0}
   timed: false
+  promised: hold
   if_missing: the load was not held
   advice:
     - What ran meanwhile is not known. Check the managers' logs, and the network to them.
@@ -645,6 +674,7 @@
   limits: {target: 0}
   timed: false
   samples: services
+  promised: settle
   if_missing: no service was deleted
   advice:
     - In v1.6.0 DeleteService removes only the service; its container records stay, and the workers go on running their containers.
@@ -663,6 +693,7 @@
   limits: {target: 0}
   timed: false
   samples: services
+  promised: settle
   if_missing: no service was deleted
   advice:
     - Check that writes reach a leader (cluster-status.yml).
@@ -698,6 +729,7 @@
   limits: {target: 5}
   timed: false
   samples: services
+  promised: "leaks.rounds > `1` && leaks.unreadable"
   if_missing: no process tells its heap, or it was one round alone, and what varies by itself takes two (warren_load_rounds)
   advice:
     - measurements.profiles.growth of results.json names the functions; profiles/ has the heap before, and after each round.
@@ -715,6 +747,7 @@
   limits: {target: 0.1}
   timed: false
   samples: services
+  promised: "leaks.rounds > `1` && leaks.unreadable"
   if_missing: no process tells its goroutines, or it was one round alone, and what varies by itself takes two (warren_load_rounds)
   advice:
     - "See where they wait: go tool pprof profiles/manager-1-settled-goroutine.pb.gz"
@@ -767,6 +800,7 @@
   timed: false
   marks: [hollow]
   scenarios: &rollouts [load, api-throughput, scheduler-burst, leader-loss, worker-loss, soak, leak-detection]
+  promised: scale
   if_missing: no service was scaled
   advice: &unconverged
     - The step's samples show the desired and the running replicas over time.
@@ -785,6 +819,7 @@
   timed: false
   marks: [hollow]
   scenarios: *rollouts
+  promised: rolling_update
   if_missing: no service was updated
   advice: *unconverged
 
@@ -802,6 +837,7 @@
   timed: false
   marks: [hollow]
   scenarios: *rollouts
+  promised: rolling_update
   if_missing: no service was updated
   advice:
     - Check whether the deployer (pkg/deploy) waits for a replacement to run before it stops the next replica.
@@ -820,6 +856,7 @@
   timed: false
   marks: [hollow]
   scenarios: *rollouts
+  promised: rolling_update
   if_missing: no service was updated
   advice:
     - The services are created without an update configuration, so Warren's default parallelism and delay apply.
@@ -853,6 +890,7 @@
   timed: false
   not_judged_with:
     hollow: hollow workers run no containers
+  promised: "cleanup.services_left == `0` && containers.hosts && (containers.unreadable || resources.interrupted)"
   if_missing: no worker's host was cleaned up
   advice:
     - Run cleanup.yml again; it finds them by the journal of the run.
@@ -872,6 +910,7 @@
   limits: {target: 0}
   timed: false
   scenarios: &faults [leader-loss, worker-loss]
+  promised: audit_writes
   if_missing: the writes were not audited
   advice:
     - measurements.audit_writes in results.json names them; samples/journal.jsonl says when each was sent and acknowledged.
@@ -946,6 +985,7 @@
   limits: {target: 0}
   timed: false
   scenarios: *faults
+  promised: probe
   if_missing: the cluster was not probed
   advice: *failover
 
@@ -1044,6 +1084,7 @@
   timed: false
   marks: [hollow]
   scenarios: *faults
+  promised: recovery
   if_missing: nobody looked at the containers
   advice:
     - Up to v1.6.0 workers know only one manager, so after the loss of their leader all go down, and this objective is missed.
@@ -1064,6 +1105,7 @@
   inclusive: true
   timed: false
   scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
+  promised: await
   if_missing: no container was placed
   advice:
     - Check how the scheduler breaks ties, and whether it counts the containers that it has just placed.
@@ -1080,6 +1122,7 @@
   limits: {target: 100}
   advisory: true
   scenarios: [api-throughput]
+  promised: throughput
   if_missing: no throughput was measured
   advice:
     - Profile the manager's CPU during the throughput step.
@@ -1098,6 +1141,7 @@
   exact: true
   samples: deletes
   scenarios: [load, api-throughput, scheduler-burst, soak]
+  promised: "cleanup.services_deleted > `0`"
   if_missing: no service was deleted
   advice:
     - Check the leader's disk, and what else DeleteService does before it replies.
@@ -1115,6 +1159,7 @@
   advisory: true
   timed: false
   scenarios: [load, soak]
+  promised: resources.interrupted
   if_missing: no manager's process was read
   advice:
     - Run with -e profile=true, and read the CPU profile of the leader.
@@ -1135,6 +1180,7 @@
   marks: [hollow]
   not_judged_with:
     hollow: hollow workers are not Warren's program
+  promised: resources.interrupted
   if_missing: no worker's process was read
   advice:
     - Run with -e profile=true, and read the worker's CPU profile.
