@@ -65,7 +65,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Hold the load for a quarter of an hour, and replace 10 % of it each minute
+- name: Hold the load for 15 minutes, and replace 10 % of it each minute
   warren.load.hold:
     managers:
       - {name: manager-1, api_address: 10.0.0.1:8080, raft_address: 10.0.0.1:7946}

@@ -46,7 +46,14 @@ options:
 """
 
 EXAMPLES = r"""
-- name: When does every replica run again
+- name: Signal that the creates and the fault are over
+  ansible.builtin.copy:
+    dest: /var/lib/warren-load/runs/20261123-120102-4f1a/{{ item }}
+    content: '{"lost": [], "silent": false}'
+    mode: "0600"
+  loop: [load-over, fault-over]
+
+- name: Wait until every replica runs again
   warren.load.recovery:
     managers:
       - {name: manager-1, api_address: 10.0.0.1:8080, raft_address: 10.0.0.1:7946}
@@ -55,6 +62,7 @@ EXAMPLES = r"""
     run_id: 20261123-120102-4f1a
     work_dir: /var/lib/warren-load/runs/20261123-120102-4f1a/recovery
     beside: /var/lib/warren-load/runs/20261123-120102-4f1a
+    deadline: 300
 """
 
 RETURN = r"""

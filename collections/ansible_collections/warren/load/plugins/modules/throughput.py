@@ -58,7 +58,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Measure how many lists of all services a second there can be
+- name: Find the highest rate of ListServices calls
   warren.load.throughput:
     managers:
       - {name: manager-1, api_address: 10.0.0.1:8080, raft_address: 10.0.0.1:7946}
