@@ -14,10 +14,11 @@ Data = Mapping[str, t.Any]
 
 
 def rollouts(measurements: Data) -> dict[str, Data]:
-    """The measurements of each such step, by its key."""
+    """The measurements of each such step, by its key, in the order in which they ran."""
     steps = {key: one for key, one in (measurements.get("steps") or {}).items() if _is_rollout(one)}
     phases = {name: measurements[name] for name in ("scale", "rolling_update") if _is_rollout(measurements.get(name))}
-    return {name: one for name, one in phases.items() if one not in steps.values()} | steps
+    found = {name: one for name, one in phases.items() if one not in steps.values()} | steps
+    return dict(sorted(found.items(), key=lambda item: item[1]["started"]))
 
 
 def facts(measurements: Data) -> Iterator[tuple[str, str]]:
