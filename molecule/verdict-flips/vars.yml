@@ -21,10 +21,10 @@ verdict_flips:
   - {defect: leak=1, port: 21700, missed: [memory-bounded], long: true}
   - {defect: slow-list=1500, port: 21800, missed: [api-latency-p50, api-latency-p99, list-average]}
   - {defect: orphan=10, port: 21800, missed: [no-leftover]}
-  # Warren's workers know one manager, the one that died.
+  # Warren's workers know one manager, the one that died. Without them, no probe service is placed.
   - defect: crash=15
     port: 21800
-    missed: [containers-running, process-stability]
+    missed: [containers-running, process-stability, scheduler-latency]
     with: {warren_load_managers: 3, warren_load_await_deadline: 15}
   # Every 5 s: with the fast clock it would stand still for ever.
   - defect: freeze=1500
