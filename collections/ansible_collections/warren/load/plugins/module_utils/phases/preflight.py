@@ -37,8 +37,8 @@ class Options(Wanted):
     owner: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     lasts: float = 3600.0
     ended: list[str] = dataclasses.field(default_factory=list)
-    methods: list[str] = dataclasses.field(default_factory=list)
     check_mode: bool = False
+    methods: list[str] = dataclasses.field(default_factory=list)
 
     def __post_init__(self) -> None:
         check_positive(workers=self.workers, leader_timeout=self.leader_timeout, lasts=self.lasts)
