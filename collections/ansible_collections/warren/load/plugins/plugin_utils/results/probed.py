@@ -38,7 +38,7 @@ def _create(create: Data, probed: list[Data]) -> Data:
     rate["coverage"] = "probe services"
     own = create["rate"]
     if own["value"] is None or own["value"] <= rate["value"]:
-        rate, server_rate = own, create.get("server_rate", own)
+        rate, server_rate = own, create.get("server_rate") or own
     failed = sum(one["failed"] for one in probed)
     return create | {"overall_rate": rate, "overall_server_rate": server_rate, "probes_failed": failed}
 
