@@ -27,6 +27,7 @@ TAIL = ("p99", "p999", "max")
 WINDOWS = (("started", "ended"), ("first_sent", "last_acknowledged"), ("first_delete", "last_gone"))
 MIN_QUIET, MIN_QUIET_SHARE = 5, 0.2  # samples without a slow call that a baseline needs, and their share of all
 MIN_HEADROOM = 0.5
+READS_PER_CREATE = 10  # a create is assumed to wait for a CPU at most this many times as long as a read takes
 SLACK = 0.05  # seconds by which clocks may differ beyond what is known
 
 Data = Mapping[str, t.Any]
@@ -133,7 +134,29 @@ def annotated(measurements: Data, waits: Mapping[str, Waits], *, busy: bool) -> 
         for name, figure in figures.items():
             if figure.get("value"):
                 figures[name] = mark(figure, min(1.0, share) * min(1.0, work / figure["value"]))
+    if (share := _of_probe_creates(found, waits)) is not None:
+        found["create"]["overall_rate"] = mark(found["create"]["overall_rate"], share)
     return found
+
+
+def _of_probe_creates(measurements: Data, waits: Mapping[str, Waits]) -> float | None:
+    """The share of the probes' create time that waiting explains; None unless they set the creation rate.
+
+    The manager that answered the reads beside them cannot have starved much more than those reads show.
+    """
+    latency = measurements.get("latency") or {}
+    create, read = (_at(latency, *path, "mean", "value") for path in (("probes", "create_time"), ("service_time",)))
+    if not (
+        create
+        and read
+        and "ended" in latency
+        and _at(measurements, "create", "overall_rate", "coverage") == "probe services"
+    ):
+        return None
+    shares = {name: one.mean((latency["started"], latency["ended"])) or 0.0 for name, one in waits.items()}
+    if latency["manager"] in shares:
+        shares[latency["manager"]] = min(shares[latency["manager"]], READS_PER_CREATE * read / create)
+    return max(shares.values())
 
 
 def _scheduler_work(measurements: Data) -> float | None:

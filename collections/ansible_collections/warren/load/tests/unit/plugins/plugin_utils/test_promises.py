@@ -106,3 +106,24 @@ def test_a_stall_of_the_generator_excuses_only_what_it_can_have_delayed(stall, l
     recording.add(0, 0.0, 0.0, 1.0)
     stalls.add(*stall)
     assert recording.waits(10.0, stalls.within) == [pytest.approx(least, abs=1)]
+
+
+@pytest.mark.parametrize(
+    ("read_ms", "follower_waits", "verdict"), [(10, 0.0, "fail"), (900, 0.0, "invalid"), (10, 0.75, "invalid")]
+)
+def test_a_busy_host_does_not_excuse_slow_probe_creates_beside_fast_reads(read_ms, follower_waits, verdict):
+    rate = {"value": 0.33, "unit": "1/s", "low": 0.3, "high": 0.36, "n": 19, "coverage": "probe services"}
+    latency = {
+        "manager": "leader",
+        "started": 0,
+        "ended": 60,
+        "service_time": {"mean": {"value": read_ms}},
+        "probes": {"create_time": {"mean": {"value": 3000}}},
+    }
+    waits = {
+        name: cpu_waits.Waits(" ".join(f"{second}:{1e3 * share * second}" for second in range(61)))
+        for name, share in (("leader", 0.75), ("follower", follower_waits))
+    }
+    measurements = {"create": {"overall_rate": rate, "overall_server_rate": rate}, "latency": latency}
+    audit = {"managers": {"disturbed": 0.75, "disturbance": "the leader waited"}}
+    assert row(cpu_waits.annotated(measurements, waits, busy=True), "service-creation", audit)["verdict"] == verdict
