@@ -186,7 +186,7 @@ class Recording:
                 paused = stalled(self.began + ready, self.began + done)
                 waited = max(0.0, done - ready - paused)
                 if paused and not position and waited > 2 * EDGE:
-                    waited += _stalled_midway(stalled, self.began + ready, self.began + done)
+                    waited += stalled_midway(stalled, self.began + ready, self.began + done)
             waits.append((intended, max(waited, timeout) if position and paused < timeout / 2 else waited))
         return [waited * 1e3 for _intended, waited in sorted(waits)]
 
@@ -196,7 +196,7 @@ class Recording:
             yield intended, sent, done, self.texts[position]
 
 
-def _stalled_midway(stalled: Callable[[float, float], float], ready: float, done: float) -> float:
+def stalled_midway(stalled: Callable[[float, float], float], ready: float, done: float) -> float:
     """Seconds of the generator's stalls that cannot have delayed a call: its request had left, and no reply was there.
 
     These are the stalls with EDGE seconds of running time both before and after them.

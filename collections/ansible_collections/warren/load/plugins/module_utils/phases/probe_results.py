@@ -42,7 +42,7 @@ class Probe:
     sent: float
     done: float = 0.0
     slots: int = 1  # its own, and those that passed while its create was outstanding
-    stalled: float = 0.0  # seconds of its create in which the generator stood still
+    stalled: float = 0.0  # seconds that stalls of the generator can have added to its create
     id: str = ""  # empty if the create failed
     error: str = ""
     created: float = 0.0

@@ -20,6 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import NotF
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import probe_name, probing_run
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
+from ansible_collections.warren.load.plugins.module_utils.engine.calls import stalled_midway
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from .container_ids import Roll
@@ -127,7 +128,8 @@ class ProbeServices:
                 f"{many(self._undeleted, 'probe service')} could not be deleted, which is left to the cleanup"
             )
         for one in self._probes:
-            one.stalled = stalls.within(one.sent, one.done) if stalls else 0.0
+            if stalls:
+                one.stalled = stalls.within(one.sent, one.done) - stalled_midway(stalls.within, one.sent, one.done)
         return measurements(self._probes)
 
     async def _create_after_tick(self) -> None:

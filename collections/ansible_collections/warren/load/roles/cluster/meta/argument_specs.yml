@@ -231,8 +231,8 @@ argument_specs:
       warren_load_all_targets:
         description: >-
           Whether Warren's other published targets count towards the verdict: spread over workers, request rate, delete latency, CPU, Raft apply and
-          reconciliation. They are reported either way.
-        type: bool
+          reconciliation. They are reported either way. Boolean.
+        type: raw
         default: false
       warren_load_objectives_file:
         description: A file that changes, adds or switches off objectives by their id. C(docs/objectives.md) has an example.

@@ -15,7 +15,7 @@ def test_a_comment_says_it_all(small):
     text = markdown(assemble(small))
     lines = text.splitlines()
     assert lines[0] == "### ✅ Warren load test: PASS"
-    assert lines[2] == "**11 of 19 objectives passed, 8 were not judged**"
+    assert lines[2] == "**11 of 34 objectives passed, 23 were not judged**"
     assert "| ✓ | Manager memory | 61.4 MB | &lt; 256 | &lt; 512 | target | pass | simulator |" in lines
     assert "> The managers are simulated: latency and memory are not those of Warren." in lines
     assert text.index("**Findings**") < text.index("<details><summary>Environment</summary>")

@@ -90,8 +90,8 @@ def test_a_wrong_change_is_one_sentence_with_its_id(changes, sentence):
     assert "\n" not in str(caught.value)
 
 
-def test_the_example_of_the_readme_works():
-    text = (ROLE / "README.md").read_text(encoding="utf-8")
+def test_the_example_in_the_docs_works():
+    text = (ROLE.parents[1] / "docs/objectives.md").read_text(encoding="utf-8")
     (example,) = re.findall(r"```yaml\n(- id: .*?)```", text, re.DOTALL)
     rows = merged(*yaml.safe_load(example))
     assert rows["api-latency-p99"].limits_at("medium")["target"] == 100
