@@ -157,8 +157,9 @@ class _Sightings:
 class _Workers:
     """Looks at the nodes now and then: without a worker that is ready nothing comes to run."""
 
-    def __init__(self, observer: Observer) -> None:
+    def __init__(self, observer: Observer, reporter: Reporter) -> None:
         self._observer = observer
+        self._reporter = reporter
         self._looked = self._ready_at = time.monotonic()
         self.text = ""  # for who watches, where some are not ready
 
@@ -172,6 +173,7 @@ class _Workers:
             except WarrenError:
                 return None  # the next look at the containers tells it
             ready = len(ready_workers(nodes))
+            self._reporter.event("workers", ready=ready)
             self.text = f", {ready} of {many(len(nodes), 'node')} ready" if ready < len(nodes) else ""
             if ready:
                 self._ready_at = now
@@ -203,7 +205,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     sightings = _Sightings(options, from_journal(events, options.owns))
     capped = any(event.get("event") == CAPPED and event["first"] >= options.first for event in events)
     polls = Observer(cluster)
-    workers = _Workers(observer)
+    workers = _Workers(observer, reporter)
     changes = Changes(reporter)
     started = time.monotonic()
     settled = False
