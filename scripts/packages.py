@@ -116,7 +116,7 @@ def pin_host_libraries(command: list[str], env: dict[str, str]) -> int:
     """Writes libraries.txt: the tested versions of what hosts need, and dependencies that suit every host's Python."""
     # The others of its requirements are a controller's.
     own = (ROOT / COLLECTION / "requirements.txt").read_text(encoding="utf-8")
-    names = "|".join(re.findall(r"^(?!ansible|junit)[\w-]+", own, re.MULTILINE))
+    names = "|".join(re.findall(r"^(?!ansible|junit|plotly)[\w-]+", own, re.MULTILINE))
     pin = rf"^(?!.*== 'darwin')(?:{names})==\S+"  # not the older ones for Intel Macs
     copied = "\n".join(re.findall(pin, CONSTRAINTS.read_text(encoding="utf-8"), re.MULTILINE))
     file = f"{COLLECTION}/roles/generator/files/libraries.txt"

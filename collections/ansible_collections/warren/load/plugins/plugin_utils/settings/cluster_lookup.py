@@ -39,7 +39,7 @@ SETTLED = (
 FOUND_ONCE = ("cluster_login",)
 _settled: dict[str, dict[str, t.Any]] = {}
 _found: dict[tuple[str, str], t.Any] = {}
-CONTROLLER_ONLY = ("ansible", "junit-xml")
+CONTROLLER_ONLY = ("ansible", "junit-xml", "plotly")
 
 
 def running(directory: str) -> list[dict[str, t.Any]]:

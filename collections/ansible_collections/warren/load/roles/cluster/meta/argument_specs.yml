@@ -351,7 +351,7 @@ argument_specs:
       warren_load_scale_to:
         description: >-
           Replicas of each service after a C(scale) step. A number, V(double) for twice the current count, or V(initial) for the count at creation.
-        type: raw
+        type: str
         default: double
       warren_load_update_image:
         description: >-
