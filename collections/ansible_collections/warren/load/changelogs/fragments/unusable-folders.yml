@@ -1,3 +1,0 @@
----
-bugfixes:
-  - A read-only state folder or home folder on a host gets one sentence with the remedy that fits.
