@@ -1,0 +1,79 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Group the objectives that a run missed by their likely cause. Pure. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+
+Judgement = t.Mapping[str, t.Any]
+
+# Prefixes of objective ids by family, causes before their symptoms.
+FAMILIES = {
+    "crash": ("process-stability",),
+    "replies": ("wrong-replies",),
+    "writes": ("lost-writes",),
+    "failover": ("writes-recovered", "failover-", "write-outage", "read-outage", "wrong-target"),
+    "calls": ("calls-answered", "api-latency", "write-latency", "list-average", "request-rate", "looks-answered"),
+    "reads": ("reads-during",),
+    "creates": ("failed-creations", "service-creation", "create-p99", "churn-failures"),
+    "workers": ("worker-undetected", "worker-detection", "replicas-"),
+    "containers": ("containerd-", "containers-died", "containers-running", "load-held", "schedule", "start-p99"),
+    "rollout": ("scale-converged", "update-"),
+    "memory": ("manager-memory", "worker-memory", "memory-", "goroutines-plateau", "files-plateau"),
+    "leaks": ("leaked-",),
+    "cleanup": ("no-leftover", "left-on-hosts", "delete-p99"),
+}
+_NEED_THE_API = ("calls", "reads", "creates", "containers", "cleanup")
+
+
+def family(entry: Judgement) -> str:
+    """The family of an objective; one that the user added is a family of its own."""
+    name = str(entry["id"])
+    return next((found for found, prefixes in FAMILIES.items() if name.startswith(prefixes)), name)
+
+
+def grouped(missed: t.Sequence[Judgement]) -> list[list[Judgement]]:
+    """The objectives in groups of one cause. The cause leads its group, and the most basic cause comes first."""
+    prefixes = [prefix for known in FAMILIES.values() for prefix in known]
+    groups: list[list[Judgement]] = []
+    for entry in sorted(missed, key=lambda one: _rank(str(one["id"]), prefixes)):
+        group = next((group for group in groups if _explains(group[0], entry, missed)), None)
+        if group is None:
+            groups.append([entry])
+        else:
+            group.append(entry)
+    return groups
+
+
+def is_root(entry: Judgement) -> bool:
+    """Whether missing the objective makes others fail too."""
+    return family(entry) in ("crash", "replies", "writes")
+
+
+def _rank(name: str, prefixes: list[str]) -> int:
+    return next((place for place, prefix in enumerate(prefixes) if name.startswith(prefix)), len(prefixes))
+
+
+def _explains(cause: Judgement, entry: Judgement, missed: t.Sequence[Judgement]) -> bool:
+    kind, other = family(cause), family(entry)
+    if kind == other:
+        return True
+    if kind == "crash":
+        return other in _NEED_THE_API
+    unanswered = sum(_unanswered(one) for one in missed)
+    if kind == "replies":
+        # A wrong reply counts as a failed call, and a failed call as the timeout.
+        failed_calls = bool(entry.get("at_least") or _unanswered(entry))
+        return other in ("calls", "reads") and failed_calls and 2 * (cause["value"] or 0) >= unanswered
+    if kind == "calls":
+        return other == "reads" or (other in _NEED_THE_API and unanswered > 0)
+    return False
+
+
+def _unanswered(entry: Judgement) -> float:
+    if not str(entry["id"]).startswith("calls-answered") or entry.get("value") is None:
+        return 0.0
+    return float((entry.get("limit") or 0) - entry["value"])

@@ -1,0 +1,64 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The command that repeats a run. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, is_secret
+
+_PREFIX = "warren_load_"
+_SHORT_NAMES = ("scale", "services", "replicas", "scenario", "profile")
+_BARE = re.compile(r"[\w./:@+,-]+")
+_SCALES = ("small", "medium", "large", "massive")
+_SCENARIOS = ("api-throughput", "leader-loss", "leak-detection", "rolling-update", "scheduler-burst", "worker-loss")
+
+
+def settings(extra_vars: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """The extra variables that configure a run, without secrets and vaulted values."""
+    found = {}
+    for name, value in extra_vars.items():
+        if (name.startswith(_PREFIX) or name in _SHORT_NAMES) and not is_secret(name):
+            try:
+                found[str(name)] = json.loads(json.dumps(value))
+            except (TypeError, ValueError):
+                continue
+    return found
+
+
+def command(run: t.Mapping[str, t.Any]) -> str:
+    """A shell command from ``run.command``; without that, from what else the run says of itself."""
+    recorded = run.get("command") or _derived(run)
+    words = ["ansible-playbook"]
+    for inventory in recorded["inventory"]:
+        words += ["-i", inventory]
+    words += recorded["playbooks"]
+    given = {name: value for name, value in recorded["settings"].items() if REMOVED not in str(value)}
+    if run.get("seed") not in (None, ""):
+        given[f"{_PREFIX}seed"] = run["seed"]
+    for name, value in given.items():
+        bare = isinstance(value, (str, int, float)) and _BARE.fullmatch(str(value))
+        words += ["-e", f"{name}={value}" if bare else json.dumps({name: value}, ensure_ascii=False)]
+    return shlex.join(map(str, words))
+
+
+def _derived(run: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    scenario, scale = str(run.get("scenario") or "load").replace("_", "-"), run.get("scale")
+    given = {name: run[name] for name in ("services", "replicas") if run.get(name)}
+    if scenario == "load":
+        playbook = f"load_{scale if scale in _SCALES else 'custom'}"
+    else:
+        playbook = scenario.replace("-", "_") if scenario in (*_SCENARIOS, "soak", "scale") else "scenario"
+        given |= {f"{_PREFIX}scale": scale} if scale in _SCALES else {}
+        given |= {f"{_PREFIX}scenario": "FILE"} if playbook == "scenario" else {}
+    if run.get("fail_at") not in (None, "missed"):
+        given[f"{_PREFIX}fail_at"] = run["fail_at"]
+    if run.get("profiling"):
+        given[f"{_PREFIX}profile"] = "true"
+    return {"playbooks": [f"warren.load.{playbook}"], "inventory": ["INVENTORY"], "settings": given}

@@ -1,0 +1,133 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Build what every report says from a results document. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import datetime
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import MEANING
+
+from . import wording
+from .command import command
+from .model import Fact, Finding, Note, Objective, Problem, Report, Section, Table, Trust
+from .problems import deciding_limit, problems
+from .sections import sections
+
+__all__ = ["Fact", "Finding", "Note", "Objective", "Problem", "Report", "Section", "Table", "Trust", "content"]
+
+
+def content(document: dict[str, t.Any]) -> Report:
+    """The report of a run."""
+    run, judgement = document["run"], document["judgement"]
+    findings = tuple(_finding(one) for one in document["findings"])
+    headline, sentence = wording.verdict_parts(document)
+    return Report(
+        run_id=str(run.get("id")),
+        subject=_subject(run),
+        started=str(run.get("started") or ""),
+        verdict=judgement["verdict"],
+        green=bool(judgement.get("green")),
+        headline=headline,
+        sentence=sentence,
+        trust=_trust(document),
+        problems=problems(document, findings),
+        objectives=tuple(_objective(entry) for entry in judgement["objectives"]),
+        findings=findings,
+        sections=sections(document),
+        anatomy=_anatomy(document.get("anatomy") or []),
+        slowest=_slowest((document["measurements"].get("latency") or {}).get("slowest") or []),
+        environment=tuple(
+            Fact(name, text, "mark" if name == "Program" and text.startswith("the simulator") else "")
+            for name, text in wording.environment_facts(document)
+        ),
+        command=command(run),
+        command_recorded=bool(run.get("command")),
+    )
+
+
+def _subject(run: t.Mapping[str, t.Any]) -> str:
+    parts = [] if run.get("scenario") in (None, "load") else [str(run["scenario"])]
+    parts.append(f"scale {run.get('scale') or 'custom'}")
+    if run.get("services") and run.get("replicas"):
+        parts.append(f"{run['services']} services of {run['replicas']}")
+    if isinstance(run.get("duration"), (int, float)):
+        parts.append(f"{run['duration']:.0f} s")
+    return ", ".join(parts)
+
+
+def _trust(document: t.Mapping[str, t.Any]) -> Trust:
+    generator = (document.get("audit") or {}).get("generator")
+    return Trust(
+        fit=bool(generator.get("valid", True)) if isinstance(generator, dict) else None,
+        audit=wording.audit_text(document),
+        calibration=wording.calibration_text(document),
+        marks=tuple(Fact(mark, wording.MARK_SENTENCES.get(mark, mark)) for mark in document["run"].get("marks") or []),
+        incomplete=str(document["run"].get("incomplete") or ""),
+    )
+
+
+def _finding(one: t.Mapping[str, t.Any]) -> Finding:
+    name = str(one.get("id"))
+    # The shared host is a mark already. What the caller gave can be a lost file, whatever its severity.
+    needs_action = (one["severity"] != "note" and name != "shared-host") or name == "given"
+    return Finding(name, one["severity"], one["sentence"], one["because"], needs_action)
+
+
+def _objective(entry: t.Mapping[str, t.Any]) -> Objective:
+    verdict, advisory = entry["verdict"], entry.get("advisory") or "not judged"
+    ends = [entry.get("low"), entry.get("high")]
+    exact = ends[0] == ends[1]
+    return Objective(
+        id=entry["id"],
+        label=entry["label"],
+        sentence=str(entry.get("sentence") or ""),
+        kind="judged" if verdict != "not judged" else "not judged" if advisory == "not judged" else "advisory",
+        verdict=verdict,
+        advisory="" if advisory == "not judged" else advisory,
+        sign=wording.SIGNS.get(verdict, "–"),
+        level=entry["level"] or "",
+        value=wording.value_text(entry),
+        interval="" if exact else " to ".join("–" if end is None else number(end) for end in ends),
+        limit=deciding_limit(entry),
+        target=wording.limit_text(entry, "target"),
+        acceptable=wording.limit_text(entry, "acceptable"),
+        detail=wording.worth_text(entry),
+        decided=wording.decided_text(entry),
+        note=entry["note"],
+        marks=tuple(wording.touching(entry)),
+        direction=entry["direction"],
+        advice=tuple(entry["advice"]),
+    )
+
+
+def _anatomy(steps: t.Sequence[t.Mapping[str, t.Any]]) -> Table | None:
+    """Where the time goes between a create and its running containers, on average."""
+    rows = tuple(
+        (
+            row["step"],
+            MEANING[row["step"]],
+            wording.seconds_text(row["low"], row["high"]),
+            wording.seconds_text(0.0, row["timer"]),
+        )
+        for row in steps
+    )
+    return Table(("Step", "", "Takes", "Timer"), rows, ()) if rows else None
+
+
+def _slowest(calls: t.Sequence[t.Mapping[str, t.Any]]) -> Table | None:
+    """When the slowest calls were due, to be looked up in logs."""
+    rows = tuple(
+        (
+            datetime.datetime.fromtimestamp(call["due"], datetime.UTC).isoformat(timespec="milliseconds"),
+            str(call["method"]),
+            quantity(call["waited"], "ms"),
+            str(call["error"]),
+        )
+        for call in calls
+    )
+    return Table(("Due, by the generator's clock", "Call", "Took", "Error"), rows, ()) if rows else None

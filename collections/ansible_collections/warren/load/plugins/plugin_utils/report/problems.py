@@ -1,0 +1,99 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Why a run did not pass: what failed, the evidence and what to try next, by cause. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.objectives import causes
+
+from .model import Finding, Problem
+from .wording import limit_text, value_text
+
+# Prefixes of the ids of the findings that are evidence for a family of objectives.
+_EVIDENCE = {
+    "crash": ("process-", "log-"),
+    "replies": ("wrong-replies",),
+    "writes": ("writes-",),
+    "failover": ("writes-never", "write-outage", "later-outage", "leader", "wrong-target"),
+    "calls": ("latency-", "throughput-errors", "periodic-stall", "measuring-was", "manager-disturbed"),
+    "reads": ("reads-",),
+    "creates": ("create-", "churn-slow", "churn-late"),
+    "workers": ("workers-", "placed-on-lost", "containers-missing"),
+    "containers": ("containerd-", "containers-", "not-running", "load-short", "scheduling", "workers-down", "burst-"),
+    "rollout": ("unconverged-", "downtime-", "not-stopped-"),
+    "memory": ("memory-grows", "fills-up"),
+    "leaks": ("leak",),
+    "cleanup": ("records-left", "records-stuck", "services-left", "left-on-hosts", "orphans"),
+}
+_DISTURBED = ("audit-void", "less-offered", "send-lag", "manager-disturbed", "host-floor")
+_NEXT = {
+    "invalid": "Run again on an idle host, or give the generator a host of its own.",
+    "inconclusive": "Run again with more samples (warren_load_latency_calls for API latency).",
+}
+
+
+def problems(document: t.Mapping[str, t.Any], findings: t.Sequence[Finding]) -> tuple[Problem, ...]:
+    """The problems of a run, the one to read first at the front. A run that passed has none."""
+    judgement = document["judgement"]
+    if judgement["verdict"] == "pass":
+        return ()
+    rows = judgement["objectives"]
+    left = [finding for finding in findings if finding.severity != "note"]
+    found: dict[str, list[Problem]] = {}
+    for verdict in ("fail", "invalid", "inconclusive"):
+        for group in causes.grouped([entry for entry in rows if entry["verdict"] == verdict]):
+            problem = _of_objectives(group, left)
+            left = [finding for finding in left if finding not in problem.findings]
+            found.setdefault(verdict, []).append(problem)
+    broken = [
+        Problem(finding.sentence, "error", (), (), (finding.because,) if finding.because else (), findings=(finding,))
+        for finding in findings
+        if finding.id.startswith("phase-failed")
+    ]
+    unproven = [entry for entry in rows if entry.get("required") and entry["verdict"] == "not judged"]
+    if unproven and not broken:
+        evidence = tuple(f"{entry['label']}: {entry['note']}" for entry in unproven)
+        problem = Problem("Required objectives could not be judged", "not judged", (), evidence, ())
+        broken.append(dataclasses.replace(problem, objectives=tuple(entry["id"] for entry in unproven)))
+    return (*found.get("fail", ()), *broken, *found.get("invalid", ()), *found.get("inconclusive", ()))
+
+
+def deciding_limit(entry: t.Mapping[str, t.Any]) -> str:
+    """The limit that decides an objective's verdict: ``< 100``."""
+    return limit_text({**entry, "limits": {"deciding": entry.get("limit")}}, "deciding")
+
+
+def _of_objectives(group: t.Sequence[t.Mapping[str, t.Any]], findings: t.Sequence[Finding]) -> Problem:
+    cause, verdict = group[0], group[0]["verdict"]
+    families = dict.fromkeys(causes.family(entry) for entry in group)
+    prefixes = [prefix for name in families for prefix in _EVIDENCE.get(name, ())] if verdict == "fail" else _DISTURBED
+    related = tuple(dict.fromkeys(one for prefix in prefixes for one in findings if one.id.startswith(prefix)))
+    evidence = [f"{one.sentence} {one.because}".strip() for one in related]
+    note = str(cause["note"])
+    if note and not any(note.removeprefix("for example, ") in text for text in evidence):
+        evidence.insert(0, note)
+    if not evidence and cause.get("shown"):
+        evidence.append(f"Measured {cause['shown']}.")
+    if verdict != "fail":
+        steps = [_NEXT[verdict]]
+    else:
+        advising = [cause] if causes.is_root(cause) else group
+        steps = list(dict.fromkeys(line for entry in advising for line in entry["advice"]))
+    return Problem(
+        title=_missed(cause),
+        verdict=verdict,
+        symptoms=tuple(_missed(entry) for entry in group[1:]),
+        evidence=tuple(evidence),
+        next_steps=tuple(steps),
+        objectives=tuple(entry["id"] for entry in group),
+        findings=related,
+    )
+
+
+def _missed(entry: t.Mapping[str, t.Any]) -> str:
+    return f"{entry['label']}: {value_text(entry)} (limit {deciding_limit(entry)})"

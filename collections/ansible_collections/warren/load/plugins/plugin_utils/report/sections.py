@@ -1,0 +1,266 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a run measured, as sections of facts and tables. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup, value_of
+from ansible_collections.warren.load.plugins.plugin_utils.profiles.profile_lines import cost, pages_text, summary
+from ansible_collections.warren.load.plugins.plugin_utils.results import rollouts
+
+from . import scenario_sections
+from .entries import Entry, count_at, fact, percentiles, value_at
+from .model import Fact, Note, Section, Table
+from .wording import audit_text, rate_text, seconds_text, touching
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator
+
+STEP_FIGURES = ("created", "running", "deleted", "duration")  # of a phase; the user's tasks show all of theirs
+
+
+def sections(document: dict[str, t.Any]) -> tuple[Section, ...]:
+    """The sections that the run has figures for."""
+    sources = {
+        "configuration": _configuration,
+        "results": _results,
+        "steps": _steps,
+        "rates": _rates,
+        "scheduler": scenario_sections.scheduler_entries,
+        "throughput": scenario_sections.throughput_entries,
+        "rollouts": scenario_sections.rollouts_entries,
+        "hold": scenario_sections.hold_entries,
+        "leaks": scenario_sections.leaks_entries,
+        "faults": scenario_sections.faults_entries,
+        "memory": _memory,
+        "profiles": _profiles,
+    }
+    return tuple(
+        Section(
+            name,
+            str(entries[0]),
+            tuple(one for one in entries if isinstance(one, Fact)),
+            tuple(one for one in entries if isinstance(one, Table)),
+            tuple(one for one in entries if isinstance(one, Note)),
+        )
+        for name, source in sources.items()
+        if (entries := list(source(document)))
+    )
+
+
+def _configuration(document: dict[str, t.Any]) -> Iterator[Entry]:
+    run, measured = document["run"], document["measurements"]
+    created = count_at(measured, "create.created", "create.found")
+    yield "Test Configuration"
+    if run.get("scenario") not in (None, "load"):
+        yield fact("Scenario", run["scenario"])
+    yield fact("Scale", run.get("scale", "custom"))
+    yield fact("Services Created", created if created is not None else "none")
+    yield fact("Replicas per Service", run.get("replicas", "?"))
+    yield fact("Total Tasks", run.get("containers", "?"))
+    yield fact("Profiling", "true" if run.get("profiling") else "false")
+
+
+def _results(document: dict[str, t.Any]) -> Iterator[Entry]:
+    run, measured = document["run"], document["measurements"]
+    yield "Results"
+    duration = run.get("duration")
+    yield fact("Total Duration", f"{duration:.0f}s" if duration is not None else "unknown")
+    rate = value_at(measured, "create.rate")
+    told = f"{number(rate)} services/s" if rate is not None else "not measured"
+    if lookup(measured, "create.rate.capped"):
+        told += ", as capped"
+    yield fact("Service Creation Rate", told)
+    failed = count_at(measured, "create.failed")
+    yield fact("Failed Creations", failed if failed is not None else "not measured")
+    kind = "response_time" if value_at(measured, "create.rate_planned") else "service_time"
+    yield from percentiles("Create Latency", lookup(measured, f"create.{kind}"), "p50 p95 p99 max")
+    expected, running = count_at(measured, "await.expected"), count_at(measured, "await.running")
+    if expected is not None and running is not None:
+        first, last = value_at(measured, "create.first_sent"), value_at(measured, "await.last_running")
+        if running < expected:  # what came last says nothing about the others
+            waited = value_at(measured, "await.duration")
+            text = f" in the end, after {number(waited)}s of waiting" if waited else ""
+        else:
+            text = f" after {number(last - first)}s" if first and last else ""
+        yield fact("Containers Running", f"{running} of {expected}{text}")
+    yield from percentiles("Scheduling Latency", lookup(measured, "await.scheduling_latency"))
+    within = value_at(measured, "await.create_to_running_resolution")
+    title = "Create to Running" + (f", to within {number(within)}s" if within is not None else "")
+    worst = value_at(measured, "await.create_to_running_resolution_max")
+    if within and worst and worst > 1.5 * within:
+        title += f" (some {number(worst)}s)"
+    yield from percentiles(title, lookup(measured, "await.create_to_running"))
+    yield from _time_goes(document)
+    looks, share = count_at(measured, "await.polls"), value_at(measured, "await.poll_share")
+    if looks is not None and share is not None:
+        text = f"{looks} polls" if looks != 1 else "1 poll"
+        text += f", {number(share)}% of the time" if looks > 1 else ""
+        cost = value_at(measured, "await.poll_cpu_estimate") if "simulator" not in (run.get("marks") or []) else None
+        if cost is not None:  # a constant for each record: one digit is all that it is worth
+            text += f", about {float(format(1e3 * cost, '.1g')):g}ms CPU of the managers"
+        if early := count_at(measured, "create.polls"):
+            text += f"; {early} more while services were created"
+        yield fact("Polling", text)
+    yield from _latency(measured)
+    calls = count_at(measured, "latency.calls")
+    if calls is not None:
+        planned, at_a_time = value_at(measured, "latency.rate_planned"), count_at(measured, "latency.concurrency")
+        when = rate_text(lookup(measured, "latency.arrivals"), planned) if planned else ""
+        text = f"{calls} {when}" if planned else f"{calls}, {at_a_time} at a time"
+        text += f", {count_at(measured, 'latency.error_count') or 0} errors"
+        if unsent := count_at(measured, "latency.unsent"):
+            text += f", {unsent} unsent"
+        lag = value_at(measured, "latency.send_lag.p99")
+        yield fact("Measured Calls", text + (f", send lag p99 {number(lag)}ms" if lag is not None else ""))
+    if warmed := count_at(measured, "latency.warm_up.calls"):
+        seconds = value_at(measured, "latency.warm_up.seconds") or 0.0
+        yield fact("Warm-Up", f"{warmed} calls in {number(seconds)}s, not counted")
+    yield fact("Generator", audit_text(document))
+    purged = count_at(measured, "cleanup.containers_purged")
+    if purged is not None:
+        left = (count_at(measured, "cleanup.containers_left") or 0) + (count_at(measured, "cleanup.services_left") or 0)
+        spent = value_at(measured, "cleanup.duration")
+        own = count_at(measured, "cleanup.containers_removed_by_warren")
+        text = f"{purged} records purged, " + (f"{own} removed by Warren, " if own else "") + f"{left} left"
+        yield fact("Cleanup", text + (f", {number(spent)}s" if spent else ""))
+
+
+def _time_goes(document: dict[str, t.Any]) -> Iterator[Entry]:
+    """What a container waits for until it runs, on average and in one line; report.md has all steps."""
+    steps = {row["step"]: row for row in document.get("anatomy") or []}
+    if not steps or steps["assignment"]["high"] is None:
+        return
+    measured = document["measurements"]
+    scheduling = value_at(measured, "await.scheduling_latency.mean") or 0.0
+    parts = [f"create {seconds_text(steps['commit']['low'], steps['commit']['high'])}"]
+    parts.append(f"scheduler {seconds_text(scheduling, scheduling)}")
+    total = value_at(measured, "await.create_to_running.mean")
+    if steps["heartbeat"]["high"] is not None and total is not None:
+        worker = max(0.0, total - scheduling)
+        parts.append(f"worker {seconds_text(max(0.0, worker - (steps['look']['timer'] or 0.0)), worker)}")
+    yield fact("Where the Time Goes", ", ".join(parts))
+
+
+def _latency(measured: dict[str, t.Any]) -> Iterator[Entry]:
+    """Response times (of a closed loop service times) over all calls, and by method where there are several."""
+    methods = lookup(measured, "latency.methods") or []
+    names = [lookup(measured, "latency.method"), *(f"  {one['method']}" for one in methods)]
+    closed = value_at(measured, "latency.rate_planned") is None
+    title = f"API Latency ({'all calls' if len(methods) > 1 else names[0]}{', closed loop' if closed else ''})"
+    for name, one in zip([title, *names[1:]], [lookup(measured, "latency"), *methods], strict=True):
+        times = lookup(one, "service_time" if closed else "response_time")
+        yield from percentiles(name, times, "p50 p95 p99 max")
+        if len(methods) < 2:
+            break
+
+
+def _rates(document: dict[str, t.Any]) -> Iterator[Entry]:
+    """What each rate took, where the calls became more."""
+    rows = lookup(document["measurements"], "latency.rates")
+    if not rows:
+        return
+    yield "API Latency by Rate"
+    cells: list[tuple[str, ...]] = []
+    apart = len({row["method"] for row in rows}) > 1
+    told_of = ""
+    for row in rows:
+        if apart and row["method"] != told_of:
+            told_of = row["method"]
+            cells.append((told_of,))
+        rate = number(row["high"]) if row["low"] == row["high"] else f"{number(row['low'])} to {number(row['high'])}"
+        times = [row["response_time"][name] for name in ("p50", "p99")]
+        told = [
+            f"{'≥ ' if one.get('at_least') else ''}{number(one['value'])}ms" if one["value"] is not None else "–"
+            for one in times
+        ]
+        cells.append((rate, str(row["calls"]), str(row["error_count"]), *told))
+    yield Table(("Calls/s", "Calls", "Errors", "p50", "p99"), tuple(cells), (13, 7, 7, 9, 9))
+
+
+def _steps(document: dict[str, t.Any]) -> Iterator[Entry]:
+    """The main figures of each step that has its own. Above, creates are added up and latency is the last step's."""
+    shown_apart = rollouts.rollouts(document["measurements"])
+    steps = {key: one for key, one in (document["measurements"].get("steps") or {}).items() if key not in shown_apart}
+    if steps:
+        yield "Steps"
+    for key, found in steps.items():
+        calls = found.get("planned") or found
+        if "response_time" in calls and "method" in calls:
+            yield from percentiles(key, calls["response_time"], "p50 p95 p99 max")
+            continue
+        figures = (
+            STEP_FIGURES if any(isinstance(one, list) or name == "causes" for name, one in found.items()) else found
+        )
+        values = ((name, value_of(found.get(name)), lookup(found, f"{name}.unit")) for name in figures)
+        texts = (
+            f"{name} {quantity(value, 's' if name == 'duration' else unit or '1')}"
+            for name, value, unit in values
+            if value is not None
+        )
+        yield fact(key, ", ".join(texts))
+
+
+def _memory(document: dict[str, t.Any]) -> Iterator[Entry]:
+    yield "Memory Usage"
+    resources = document["measurements"].get("resources") or {}
+    marks = document["run"].get("marks") or []
+    kinds = (("Manager", "manager_rss_max", "simulator"), ("Worker", "worker_rss_max", "hollow"))
+    any_shown = False
+    for kind, path, mark in kinds:
+        value = value_at(resources, path)
+        if value is not None:
+            any_shown = True
+            rows = resources.get(f"{kind.lower()}s") or []
+            several = f"{kind} (largest of {len(rows)})" if len(rows) > 1 else kind
+            told = f"{value:.0f}MB" + (f" ({mark})" if mark in marks else "")
+            yield fact(several, told + _used(max(rows, key=lambda row: value_at(row, "rss_peak") or 0.0, default={})))
+    taken = value_at(resources, "container_memory")
+    if taken is not None:
+        count = resources["container_memory"]["n"]
+        yield fact("Containers", f"{taken:.0f}MB for {count} with their shims, apart from Warren's own")
+    if not any_shown:
+        yield fact("Manager", "not measured")
+    for entry in document["judgement"]["objectives"]:
+        if entry["id"] in ("manager-memory", "worker-memory") and entry["level"]:
+            good = entry["level"] == "target"
+            text = f"{entry['label']} " + ("within target" if good else f"over target: {entry['level']}")
+            sign = "✓" if good else "✗" if entry["verdict"] == "fail" else "!"
+            touched = f" ({'+'.join(touching(entry))})" if touching(entry) else ""
+            yield Note(f"{sign} {text}{touched}", entry["level"])
+
+
+def _profiles(document: dict[str, t.Any]) -> Iterator[Entry]:
+    """What each process used during the load, and what profiles there are."""
+    profiles = document["measurements"].get("profiles") or {}
+    if not profiles.get("captures"):
+        return
+    yield "Profiles"
+    for process, text in summary(profiles):
+        yield fact(process, text)
+    yield fact("Taken", cost(profiles))
+    if pages := profiles["pages"]:
+        yield fact("Flame Graphs", pages_text(pages, "profiles/"))
+
+
+def _used(row: dict[str, t.Any]) -> str:
+    """What else a process used: ``; 58MB at the end, CPU 4.4%, peak 21% of a core``."""
+    end, mean, peak = (value_at(row, path) for path in ("rss", "cpu_share", "cpu_share_peak"))
+    parts = [f"{end:.0f}MB at the end"] if end is not None else []
+    if mean is not None:
+        parts.append(f"CPU {number(mean)}%" + (f", peak {number(peak)}%" if peak is not None else "") + " of a core")
+        parts[-1] += _peak_place(row, "cpu_share")
+    if place := _peak_place(row, "goroutines"):
+        parts.append(f"peak of {row['goroutines_peak']} goroutines{place}")
+    return f"; {', '.join(parts)}" if parts else ""
+
+
+def _peak_place(row: dict[str, t.Any], name: str) -> str:
+    """When a peak came: `` (12s into latency)``; nothing where that was before the load."""
+    place = lookup(row, f"peaks.{name}")
+    return f" ({place['after']:.0f}s into {place['phase']})" if place else ""
