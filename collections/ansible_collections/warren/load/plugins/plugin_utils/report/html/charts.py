@@ -6,31 +6,49 @@
 
 from __future__ import annotations
 
-import dataclasses
+import contextlib
+import json
 import typing as t
+from pathlib import Path
+
+from . import charts_calls, charts_cluster, charts_processes, flame
+from .charts_base import Chart, Table
+from .series import MALFORMED, Run
 
 if t.TYPE_CHECKING:
     import os
 
+__all__ = ["Chart", "Table", "charts"]
 
-class Table(t.NamedTuple):
-    """The text alternative of a chart. Cells are plain text."""
-
-    header: list[str]
-    rows: list[list[str]]
-
-
-@dataclasses.dataclass(frozen=True)
-class Chart:
-    """One chart. ``title`` and ``summary`` are plain text; ``figure`` is Plotly JSON, with its height in the layout."""
-
-    id: str
-    title: str
-    summary: str
-    figure: dict[str, t.Any]
-    table: Table
+# In page order. Those on the time axis come first, so that they line up.
+BUILDERS = (
+    charts_cluster.timeline,
+    charts_cluster.containers,
+    charts_cluster.workers,
+    charts_calls.percentiles,
+    charts_calls.heat_map,
+    charts_calls.throughput,
+    charts_processes.cpu,
+    charts_processes.host_cpu,
+    charts_processes.raft,
+    charts_processes.memory,
+    charts_processes.goroutines,
+    charts_processes.soak,
+    charts_processes.leaks,
+    charts_calls.distribution,
+    charts_cluster.start_time,
+    charts_cluster.placement,
+    flame.flame_graphs,
+)
 
 
 def charts(document: dict[str, t.Any], folder: str | os.PathLike[str]) -> list[Chart]:
-    """The charts for which the run in ``folder`` has data, in page order."""
-    return []
+    """The charts for which the run in ``folder`` has data. Malformed data costs only the charts that need it."""
+    run = Run(document, Path(folder))
+    found = []
+    for build in BUILDERS:
+        with contextlib.suppress(*MALFORMED, OSError):
+            for chart in build(run):
+                json.dumps(chart.figure, allow_nan=False)  # a NaN would keep the browser from parsing any figure
+                found.append(chart)
+    return found

@@ -1,0 +1,133 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What all charts share: the Chart type, colors, escaping and the time axis. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import html
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.units import number
+from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clean, clip
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+
+    from .series import Row, Run
+
+# Each has a contrast of about 3:1 or more on both a light and a dark page. Red is kept for faults and errors.
+BLUE, ORANGE, GREEN, PURPLE, TEAL, PINK, BROWN = PALETTE = (
+    *("#3b82f6", "#d97706", "#16a34a", "#a855f7", "#0d9bb0", "#db5fa6", "#a1824a"),
+)
+RED, GRAY = "#e5383b", "#858e9b"
+TABLE_ROWS = 12
+
+
+class Table(t.NamedTuple):
+    """The text alternative of a chart. Cells are plain text."""
+
+    header: list[str]
+    rows: list[list[str]]
+
+
+@dataclasses.dataclass(frozen=True)
+class Chart:
+    """One chart. ``title`` and ``summary`` are plain text; ``figure`` is Plotly JSON, with its height in the layout."""
+
+    id: str
+    title: str
+    summary: str
+    figure: dict[str, t.Any]
+    table: Table
+
+
+def label(text: object, most: int = 60) -> str:
+    """Text that Plotly shows as it is: it would interpret tags, entities and %{...}."""
+    return html.escape(clip(clean(text), most), quote=False).replace("%{", "&#37;{")
+
+
+def table(header: Sequence[str], rows: Iterable[Sequence[object]]) -> Table:
+    """A table of the first TABLE_ROWS rows, with formatted numbers."""
+    cells = [[_cell(cell) for cell in row] for row in rows]
+    if len(cells) > TABLE_ROWS:
+        cells[TABLE_ROWS:] = [[f"and {len(cells) - TABLE_ROWS} more", *[""] * (len(header) - 1)]]
+    return Table(list(header), cells)
+
+
+def _cell(cell: object) -> str:
+    return "–" if cell is None else number(cell) if isinstance(cell, float) else clip(clean(cell), 200)
+
+
+def marked(run: Run, title: str, *marks: str) -> str:
+    """The title, with those of the marks "simulator" and "hollow" that the run has."""
+    words = {"simulator": "simulated", "hollow": "hollow workers"}
+    own = [words[mark] for mark in marks if mark in (run.get("run.marks") or [])]
+    return f"{title} ({', '.join(own)})" if own else title
+
+
+def line(name: str, x: Sequence[float], y: Sequence[float | None], color: str, **style: t.Any) -> Row:
+    """A line with gaps at None. ``style`` goes into Plotly's ``line``."""
+    shown = [None if value is None else round(value, 3) for value in y]
+    trace = {"type": "scatter", "mode": "lines", "name": label(name), "x": list(x), "y": shown}
+    trace["line"] = {"color": color, "width": 1.8, **style}
+    padded = [None, *shown, None]
+    alone = [padded[at] is None and padded[at + 2] is None and value is not None for at, value in enumerate(shown)]
+    if any(alone):  # a line does not show a point without neighbors
+        trace |= {"mode": "lines+markers", "marker": {"size": [5 * one for one in alone], "opacity": 1}}
+    return trace
+
+
+def limit(name: str, value: float, color: str = RED) -> Row:
+    """A labeled horizontal line, as a shape."""
+    return {
+        "type": "line",
+        "xref": "paper",
+        "x0": 0,
+        "x1": 1,
+        "y0": value,
+        "y1": value,
+        "line": {"color": color, "width": 1, "dash": "dash"},
+        "label": {"text": label(name), "textposition": "start", "yanchor": "top", "font": {"size": 11}},
+    }
+
+
+def axis(title: str, **more: t.Any) -> Row:
+    """An axis with a title."""
+    return {"title": {"text": title}, **more}
+
+
+def over_time(run: Run, data: list[Row], yaxis: Row, height: int = 270, **layout: t.Any) -> Row:
+    """A figure on the shared time axis, with steps, faults and write outages shaded.
+
+    charts.js links the zoom of all figures with ``meta.time``, and names as many of ``meta.spans`` as fit.
+    """
+    shapes, names = [], []
+    steps = [span for span in run.spans if span.kind == "step"]
+    incidents = [span for span in run.spans if span.kind == "fault" or span.name == "no writes"]
+    for index, span in enumerate([*incidents[:50], *steps[:150]]):
+        area = {"type": "rect", "yref": "paper", "y0": 0, "y1": 1, "layer": "below", "line": {"width": 0}}
+        area |= {"x0": round(span.start, 3), "x1": round(run.end if span.end is None else span.end, 3)}
+        if span.kind == "step":
+            shapes.append(area | {"fillcolor": f"rgba(133,142,155,{0.16 if index % 2 else 0.09})"})
+        elif span.end is not None or span.kind != "fault":
+            shapes.append(area | {"fillcolor": "rgba(229,56,59,0.16)"})
+        if span.kind == "fault":
+            shapes.append(area | {"type": "line", "x1": area["x0"], "line": {"color": RED, "width": 1.5}})
+        if span.kind != "outage":
+            names.append({"name": label(span.name, 30), "x0": area["x0"], "x1": area["x1"], "kind": span.kind})
+    return {
+        "data": data,
+        "layout": {
+            "height": height,
+            "hovermode": "x unified",
+            "showlegend": True,
+            "xaxis": {"range": [0, run.end], "ticksuffix": " s", "hoverformat": ",.1f", "showgrid": False},
+            "yaxis": {"fixedrange": True, "rangemode": "tozero", **yaxis},
+            "meta": {"time": True, "spans": names},
+            **layout,
+            "shapes": shapes + layout.get("shapes", []),
+        },
+    }

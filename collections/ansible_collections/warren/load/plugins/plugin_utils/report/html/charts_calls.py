@@ -1,0 +1,248 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Charts of the timed calls: latency over time, errors, and the distribution. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import bisect
+import math
+import re
+import typing as t
+from collections import defaultdict
+
+from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import quantile
+from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+
+from . import charts_base as base
+from .charts_base import Chart
+from .series import without_round
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from .series import Calls, Points, Row, Run
+
+COLORS = {"reads": base.BLUE, "probes": base.TEAL, "creates": base.GREEN, "deletes": base.PURPLE}
+FASTEST = 0.01  # ms: a logarithmic axis has no zero
+HEAT_ROWS = 32
+# Lighter cells hold fewer calls. The stops are close at the low end, so that a few slow calls still show.
+HEAT = [[0, "rgba(59,130,246,0.4)"], [0.15, "rgba(59,130,246,0.9)"], [0.5, "#a855f7"], [1, "#f59e0b"]]
+
+
+def _answered(run: Run, *kinds: str) -> Points:
+    return [call for calls in run.calls if calls.kind in kinds for call in calls.answered if 0 <= call[0] < run.end]
+
+
+def _failed(run: Run) -> list[tuple[float, float, str]]:
+    return [call for calls in run.calls for call in calls.failed if 0 <= call[0] < run.end]
+
+
+def _log_axis(low: float, high: float) -> Row:
+    """A logarithmic axis of response times, from ``low`` to ``high`` ms."""
+    first, last = math.log10(max(low, FASTEST)) - 0.1, math.log10(max(high, FASTEST)) + 0.15
+    steps = (1, 2, 5) if last - first < 2.5 else (1,)
+    ticks = [step * 10.0**power for power in range(math.floor(first), math.ceil(last) + 1) for step in steps]
+    texts = [f"{tick:g} ms" if tick < 1000 else f"{tick / 1000:g} s" for tick in ticks]
+    return {"type": "log", "range": [first, last], "tickvals": ticks, "ticktext": texts, "hoverformat": ",.2f"}
+
+
+def _markers(run: Run, name: str, points: Points, color: str, symbol: str) -> list[Row]:
+    """The slowest call of each bin."""
+    slowest = [(x, max(own)) for x, own in zip(run.centers, run.binned(points), strict=True) if own]
+    trace = {"type": "scatter", "mode": "markers", "name": name, "marker": {"color": color, "symbol": symbol}}
+    trace |= {"x": [x for x, _y in slowest], "y": [round(max(y, FASTEST), 3) for _x, y in slowest]}
+    return [trace | {"hovertemplate": "%{y:,.2f} ms"}] if slowest else []
+
+
+def _failures(run: Run) -> list[Row]:
+    return _markers(run, "failed", [(at, took) for at, took, _error in _failed(run)], base.RED, "x")
+
+
+def _limits(run: Run) -> list[tuple[str, float]]:
+    """The limits on the API latency that the run was judged by: statistic and ms."""
+    return [
+        (one["statistic"], float(one["limit"]))
+        for one in run.get("judgement.objectives") or []
+        if one["id"] in ("api-latency-p50", "api-latency-p99") and one.get("limit") and one.get("unit") == "ms"
+    ]
+
+
+def percentiles(run: Run) -> Iterator[Chart]:
+    """The median and the tail of the reads in each bin, beside the slowest write."""
+    reads = _answered(run, "reads", "probes")
+    bins = [sorted(own) for own in run.binned(reads)]
+    data = []
+    if reads:
+        for name, share, color in (("p50", 0.5, base.BLUE), ("p95", 0.95, base.TEAL), ("p99", 0.99, base.ORANGE)):
+            values = [max(quantile(own, share), FASTEST) if own else None for own in bins]
+            data.append(base.line(name, run.centers, values, color) | {"hovertemplate": "%{y:,.2f} ms"})
+    data += _markers(run, "slowest create", _answered(run, "creates"), base.GREEN, "diamond")
+    data += _markers(run, "slowest delete", _answered(run, "deletes"), base.PURPLE, "square")
+    data += _failures(run)
+    if not data:
+        return
+    plotted = [value for trace in data for value in trace["y"] if value is not None]
+    limits = [(name, value) for name, value in _limits(run) if name == "p99" and value < 3 * max(plotted)]
+    yaxis = _log_axis(min(plotted), max(plotted + [value for _name, value in limits]))
+    shapes = [base.limit(f"{name} limit", value) for name, value in limits]
+    worst = sorted((at for at, own in enumerate(bins) if own), key=lambda at: -quantile(bins[at], 0.99))[:5]
+    rows = [(at * run.width, len(bins[at]), quantile(bins[at], 0.5), quantile(bins[at], 0.99)) for at in worst]
+    summary = f"Response time of reads and probes per {run.width} s, counted from when each was due"
+    if rows:
+        summary += f"; p99 was highest at {rows[0][0]} s, with {quantity(rows[0][3], 'ms')}"
+    yield Chart(
+        "latency",
+        base.marked(run, "Latency percentiles", "simulator"),
+        f"{summary}.",
+        base.over_time(run, data, yaxis, 310, shapes=shapes),
+        base.table(["Slowest intervals, from (s)", "Calls", "p50 (ms)", "p99 (ms)"], rows),
+    )
+
+
+def heat_map(run: Run) -> Iterator[Chart]:
+    """How many calls of each bin took how long."""
+    calls = _answered(run, *COLORS)
+    if not calls:
+        return
+    times = [took for _at, took in calls]
+    low = max(min(times), FASTEST)
+    high = max(4 * low, *times)
+    edges = [round(low * (high / low) ** (row / HEAT_ROWS), 4) for row in range(HEAT_ROWS + 1)]
+    cells = [[0] * len(run.centers) for _row in range(HEAT_ROWS)]
+    for column, own in enumerate(run.binned(calls)):
+        for took in own:
+            cells[bisect.bisect_right(edges, took, 1, HEAT_ROWS) - 1][column] += 1
+    heat = {
+        "type": "heatmap",
+        "x0": run.width / 2,
+        "dx": run.width,
+        "y": edges,
+        "zmin": 1,
+        "hoverongaps": False,
+        "z": [[count or None for count in row] for row in cells],
+        "zmax": max(2, *map(max, cells)),
+        "colorscale": HEAT,
+        "colorbar": {
+            "orientation": "h",
+            "thickness": 8,
+            "lenmode": "pixels",
+            "len": 190,
+            "outlinewidth": 0,
+            "nticks": 4,
+            "x": 1,
+            "xanchor": "right",
+            "y": 0,
+            "yref": "container",
+            "yanchor": "bottom",
+            "ypad": 2,
+        },
+        "hovertemplate": "%{z} calls of about %{y:,.2f} ms at %{x}<extra></extra>",
+    }
+    failures = _failures(run)
+    failed = [took for trace in failures for took in trace["y"]]
+    bands = [sum(map(sum, cells[row : row + 4])) for row in range(0, HEAT_ROWS, 4)]
+    yield Chart(
+        "latency-heat",
+        base.marked(run, "Latency heat map", "simulator"),
+        f"All {many(len(calls), 'answered call')} by time and response time; the color is the number of calls.",
+        base.over_time(
+            run, [heat, *failures], _log_axis(min([low, *failed]), max([high, *failed])), 310, hovermode="closest"
+        ),
+        base.table(
+            ["Response time (ms)", "Calls"],
+            [(f"{number(edges[4 * at])} to {number(edges[4 * at + 4])}", count) for at, count in enumerate(bands)],
+        ),
+    )
+
+
+def throughput(run: Run) -> Iterator[Chart]:
+    """Calls per second by kind, and the failed ones with their most frequent error."""
+    failed = _failed(run)
+    kinds = {kind: _answered(run, kind) for kind in COLORS} | {"failed": [call[:2] for call in failed]}
+    data: list[Row] = [
+        {
+            "type": "bar",
+            "name": kind,
+            "x": run.centers,
+            "width": run.width,
+            "y": [round(len(own) / run.width, 3) or None for own in run.binned(calls)],
+            "marker": {"color": COLORS.get(kind, base.RED), "line": {"width": 0}},
+        }
+        for kind, calls in kinds.items()
+        if calls
+    ]
+    if not data:
+        return
+    errors = defaultdict(list)
+    for at, _took, error in failed:
+        errors[error].append(at)
+    rows = [(kind, [at for at, _took in calls]) for kind, calls in kinds.items() if calls and kind != "failed"]
+    rows += [(f"failed: {error}", own) for error, own in sorted(errors.items(), key=lambda one: -len(one[1]))]
+    outcome = "none failed"
+    if failed:
+        codes = [match[1] for error in errors if (match := re.search(r"\(([A-Z_]+)\)$", error))]
+        outcome = f"{len(failed)} failed between {number(min(failed)[0])} and {number(max(failed)[0])} s"
+        outcome += f" ({', '.join(dict.fromkeys(codes))})" if codes else ""
+    yield Chart(
+        "calls",
+        "Calls and errors",
+        f"Timed calls per second, by when they were due; {outcome}.",
+        base.over_time(run, data, base.axis("calls/s"), 230, barmode="stack"),
+        base.table(["Calls", "Count", "First (s)", "Last (s)"], [(a, len(b), min(b), max(b)) for a, b in rows]),
+    )
+
+
+def _name(calls: Calls) -> str:
+    step = without_round(calls.step)
+    return f"reads during {step}" if calls.kind == "reads" else calls.kind
+
+
+def distribution(run: Run) -> Iterator[Chart]:
+    """Response time by percentile, with the tail stretched as in HdrHistogram's plots."""
+    groups: dict[str, list[float]] = defaultdict(list)
+    for calls in run.calls:
+        groups[_name(calls)] += [took for _at, took in calls.answered]
+    ordered = {name: sorted(own) for name, own in sorted(groups.items(), key=lambda one: -len(one[1])) if own}
+    if not ordered:
+        return
+    data = []
+    for (name, own), color in zip(ordered.items(), base.PALETTE, strict=False):
+        # x is 1 / (1 - q), up to the slowest call.
+        x = sorted({2, len(own), *(round(10 ** (step / 20), 2) for step in range(140))})
+        x = [one for one in x if one <= len(own)]
+        y = [max(quantile(own, 1 - 1 / one), FASTEST) for one in x]
+        trace = base.line(name, [*x, len(own)], [*y, max(own[-1], FASTEST)], color)
+        trace["customdata"] = [*(f"p{100 - 100 / one:.5g}" for one in x), "max"]
+        data.append(trace | {"hovertemplate": "%{customdata}: %{y:,.2f} ms"})
+    limits = _limits(run)
+    if limits:
+        data.append(
+            {
+                "type": "scatter",
+                "mode": "markers+text",
+                "name": "limits on reads",
+                "hoverinfo": "skip",
+                "x": [{"p50": 2, "p99": 100}[name] for name, _value in limits],
+                "y": [value for _name, value in limits],
+                "text": [f"{name} limit {quantity(value, 'ms')}" for name, value in limits],
+                "textposition": ["top right" if name == "p50" else "top left" for name, _value in limits],
+                "marker": {"color": base.RED, "symbol": "triangle-down", "size": 11},
+            }
+        )
+    plotted = [value for trace in data for value in trace["y"]]
+    ticks = {1: "min", 2: "p50", 10: "p90", 100: "p99", 1000: "p99.9", 10_000: "p99.99", 100_000: "p99.999"}
+    xaxis = {"type": "log", "tickvals": list(ticks), "ticktext": list(ticks.values()), "fixedrange": True}
+    yaxis = _log_axis(min(plotted), 2 * max(plotted)) | {"fixedrange": True}
+    yield Chart(
+        "distribution",
+        base.marked(run, "Latency distribution", "simulator"),
+        "Response time of the answered calls by percentile"
+        + ("; reads are within a limit if their curve passes below its marker." if limits else "."),
+        {"data": data, "layout": {"height": 340, "showlegend": True, "xaxis": xaxis, "yaxis": yaxis}},
+        base.table(
+            ["Calls", "Count", "p50 (ms)", "p95 (ms)", "p99 (ms)", "Max (ms)"],
+            [(name, len(own), *(quantile(own, q) for q in (0.5, 0.95, 0.99, 1))) for name, own in ordered.items()],
+        ),
+    )

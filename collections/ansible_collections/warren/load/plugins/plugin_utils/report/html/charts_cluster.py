@@ -1,0 +1,312 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Charts of the cluster: the timeline, containers, workers, start time and placement. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import bisect
+import contextlib
+import itertools
+import math
+import typing as t
+from collections import Counter, defaultdict
+
+from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import MEANING
+
+from . import charts_base as base
+from .charts_base import Chart
+from .series import MALFORMED, NODES, finite, rows, without_round
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from .series import Points, Row, Run, Span
+
+POINTS = 1500  # of a curve, at most
+TIMELINE_ROWS = 24
+SPAN_COLORS = {"step": base.BLUE, "beside": base.GRAY, "leader": base.GREEN, "fault": base.RED}
+
+
+def timeline(run: Run) -> Iterator[Chart]:
+    """One row for each step, fault and outage."""
+    failed = {one["name"] for one in run.get("run.phases") or [] if one["status"] not in ("ok", "skipped")}
+    lanes: dict[str, list[Span]] = defaultdict(list)
+    for span in run.spans:
+        lanes[without_round(span.name) if span.kind == "step" else span.name].append(span)
+    if not lanes:
+        return
+    data, names, listed = [], [], []
+    for row, (name, spans) in enumerate(itertools.islice(lanes.items(), TIMELINE_ROWS)):
+        broken = [span.kind == "step" and (span.name in failed or span.end is None) for span in spans]
+        ends = [run.end if span.end is None else span.end for span in spans]
+        colors = [SPAN_COLORS.get("fault" if bad else spans[0].kind, base.ORANGE) for bad in broken]
+        title = f"{name} (did not complete)" if any(broken) else name
+        data.append(
+            {
+                "type": "bar",
+                "orientation": "h",
+                "name": base.label(title),
+                "y": [row] * len(spans),
+                "width": 0.3,
+                "base": [round(span.start, 3) for span in spans],
+                "x": [round(end - span.start, 3) for span, end in zip(spans, ends, strict=True)],
+                "marker": {"color": colors, "line": {"color": colors, "width": 1}},  # the outline shows short ones
+                "hovertemplate": "%{base:,.1f} s to %{x}",
+            }
+        )
+        late = spans[0].start > 0.6 * run.end
+        names.append(
+            {
+                "text": base.label(title),
+                "showarrow": False,
+                "y": row,
+                "yshift": 12,
+                "borderpad": 0,
+                "x": max(ends) if late else max(spans[0].start, 0),
+                "xanchor": "right" if late else "left",
+            }
+        )
+        listed.append((title, spans[0].start, None if spans[-1].end is None else max(ends)))
+    yaxis = {"visible": False, "range": [len(data) - 0.5, -0.8]}
+    figure = base.over_time(run, data, yaxis, 60 + 28 * len(data), annotations=names, barmode="overlay")
+    figure["layout"] |= {"showlegend": False, "hovermode": "closest", "meta": {"time": True, "spans": []}}
+    yield Chart(
+        "timeline",
+        "Timeline",
+        "What ran when, in seconds since the run began; drag across a time chart to zoom them all, and double-click "
+        "to reset.",
+        figure,
+        base.table(["What", "From (s)", "To (s)"], listed),
+    )
+
+
+class _Service:
+    """What the journal and the samples say about one service, in seconds since the run began."""
+
+    def __init__(self, sent: float, replicas: int) -> None:
+        self.sent = sent
+        self.deleted = math.inf
+        self.replicas: Points = [(sent, replicas)]
+        self.running: Points = []
+        self.placed: dict[str, float] = {}
+
+
+def _services(run: Run) -> tuple[list[_Service], dict[str, float]]:
+    """The services that were created, without probe services, and when each container ended."""
+    named: dict[str, _Service] = {}
+    by_id: dict[str, _Service] = {}
+    ended: dict[str, float] = {}
+    for event in run.journal:
+        kind, now = event["event"], event["t"]
+        with contextlib.suppress(*MALFORMED):
+            if kind == "create":
+                named.setdefault(event["service"], _Service(now, int(event["replicas"])))
+            elif event.get("id") and event.get("service") in named:
+                by_id[event["id"]] = named[event["service"]]
+            elif kind == "delete":
+                for key in by_id.keys() & event["ids"]:
+                    by_id[key].deleted = min(by_id[key].deleted, now)
+            elif kind == "rollout":
+                for key in by_id.keys() & event["replicas"]:
+                    by_id[key].replicas.append((now, int(event["replicas"][key])))
+            elif kind == "containers":
+                for key in by_id.keys() & event["of"]:
+                    by_id[key].placed = dict.fromkeys(event["of"][key], event["at"] - run.zero) | by_id[key].placed
+            elif kind == "records":
+                for key in by_id.keys() & event["of"]:
+                    by_id[key].running.append((event["at"] - run.zero, int(event["of"][key])))
+                for container in event["ended"]:
+                    ended.setdefault(container, event["at"] - run.zero)
+    _refine(run, named)
+    return list(dict.fromkeys(by_id.values())), ended
+
+
+def _refine(run: Run, named: dict[str, _Service]) -> None:
+    """Add what the samples know better than the journal's polls. Their durations need no clock offset."""
+    seen: dict[str, dict[str, float]] = defaultdict(dict)
+    for _name, path in run.files("*-samples"):
+        columns = ("container", "service", "scheduling_latency_s", "create_to_running_s")
+        for container, name, scheduling, starting in rows(path, *columns):
+            if not container:
+                break  # samples of another kind
+            if name in named:
+                with contextlib.suppress(ValueError):
+                    named[name].placed[container] = named[name].sent + max(0.0, finite(scheduling))
+                with contextlib.suppress(ValueError):
+                    seen[name].setdefault(container, named[name].sent + finite(starting))
+    for name, times in seen.items():
+        service = named[name]
+        first = min(service.running, default=(math.inf, 0))[0]
+        service.running += [(at, count) for count, at in enumerate(sorted(times.values()), 1) if at < first]
+
+
+def _total(run: Run, changes: Points) -> Points:
+    """The running sum of changes, over the whole time axis."""
+    tick = max(0.01, run.end / POINTS)
+    last: dict[int, tuple[float, float]] = {}
+    total = 0.0
+    for at, change in sorted(one for one in changes if one[0] <= run.end):
+        total += change
+        last[int(max(at, 0) / tick)] = (round(max(at, 0), 3), total)
+    return [(0, 0), *last.values(), (run.end, total)]
+
+
+def _changes(levels: Points, until: float) -> Points:
+    kept = [(0.0, 0.0), *sorted(level for level in levels if level[0] < until), (until, 0.0)]
+    return [(at, level - before) for (_at, before), (at, level) in itertools.pairwise(kept)]
+
+
+def _steps(name: str, points: Points, color: str, **style: t.Any) -> Row:
+    return base.line(name, [round(at, 3) for at, _y in points], [y for _at, y in points], color, shape="hv", **style)
+
+
+def containers(run: Run) -> Iterator[Chart]:
+    """The containers that were asked for, that have a node, and that run."""
+    services, ended = _services(run)
+    if not services:
+        return
+    changes: dict[str, Points] = {"created": [], "scheduled": [], "running": []}
+    for service in services:
+        changes["created"] += _changes(service.replicas, service.deleted)
+        changes["running"] += _changes(service.running, service.deleted)
+        for container, placed in service.placed.items():
+            changes["scheduled"] += _changes([(placed, 1)], min(service.deleted, ended.get(container, math.inf)))
+    curves = {name: _total(run, own) for name, own in changes.items()}
+    peaks = {name: max(curve, key=lambda point: point[1]) for name, curve in curves.items()}
+    data = [
+        _steps("created", curves["created"], base.GRAY, dash="dot"),
+        _steps("scheduled", curves["scheduled"], base.BLUE),
+        _steps("running", curves["running"], base.GREEN) | {"fill": "tozeroy", "fillcolor": "rgba(22,163,74,0.14)"},
+    ]
+    # Unified hover shows only traces that have a point nearby, so all curves get the same times.
+    times = sorted({at for trace in data for at in trace["x"]})
+    for trace in data:
+        trace["x"], trace["y"] = times, [trace["y"][bisect.bisect_right(trace["x"], at) - 1] for at in times]
+    at, most = peaks["running"]
+    outcome = (
+        f"at most {most:.0f} of {peaks['created'][1]:.0f} ran, at {number(at)} s" if most else "none was seen running"
+    )
+    yield Chart(
+        "containers",
+        base.marked(run, "Containers", "simulator", "hollow"),
+        f"Containers of the run's services until these were deleted, as last polled; {outcome}.",
+        base.over_time(run, data, base.axis("containers"), 290),
+        base.table(["Containers", "Peak", "Reached at (s)"], [(k, int(y), float(x)) for k, (x, y) in peaks.items()]),
+    )
+
+
+def workers(run: Run) -> Iterator[Chart]:
+    """Ready and down workers, if any was ever missing."""
+    curves: dict[str, Points] = {}
+    first = run.get("environment.workers_ready")
+    polled = [(event["t"], finite(event["ready"])) for event in run.journal if event["event"] == "workers"]
+    down: set[str] = set()
+    for change in run.get("measurements.recovery.changes") or []:
+        down = down | {change["node"]} if change["status"] == "down" else down - {change["node"]}
+        polled.append((change["time"] - run.zero, run.get("measurements.recovery.ready_most") - len(down)))
+    for event in run.journal:
+        ready = ((event.get("result") or {}).get("measurements") or {}).get("nodes_ready")
+        if event["event"] == "phase-ended" and ready is not None:
+            polled.append((event["t"], finite(ready)))
+    if polled:
+        curves["ready"] = ([(0.0, finite(first))] if first else []) + sorted(polled, key=lambda point: point[0])
+    # Only this gauge is of use: Warren never resets the one of a status that no node has any more.
+    for process, metrics in run.metrics.items():
+        if points := [one for one in metrics.get(NODES + 'role="worker",status="down"}', []) if one[1] > 0]:
+            curves[f"down, per {process.name}'s metrics"] = points
+    most = max((count for _at, count in curves.get("ready", [])), default=0)
+    losses = [at for name, own in curves.items() for at, count in own if name != "ready" or count < most]
+    if not losses:
+        return
+    summary = f"Workers were first seen missing at {number(min(losses))} s"
+    if "ready" in curves:
+        at, fewest = min(curves["ready"], key=lambda point: point[1])
+        summary += f"; at {number(at)} s, {fewest:.0f} of {most:.0f} were ready"
+    if missed := run.get("measurements.hollow.missed_deadlines"):
+        summary += f"; they missed {many(missed, 'heartbeat deadline')} in all"
+    data = [
+        _steps(name, own, base.GREEN if name == "ready" else base.RED)
+        | {"mode": "lines+markers", "marker": {"size": 5}}
+        for name, own in curves.items()
+    ]
+    changed = [
+        (name, *next(same)) for name, own in curves.items() for _y, same in itertools.groupby(own, lambda one: one[1])
+    ]
+    yield Chart(
+        "workers",
+        base.marked(run, "Workers", "simulator", "hollow"),
+        f"{summary}.",
+        base.over_time(run, data, base.axis("workers"), 230),
+        base.table(["Workers", "At (s)", "Count"], [(name, at, int(count)) for name, at, count in changed]),
+    )
+
+
+def start_time(run: Run) -> Iterator[Chart]:
+    """The mean time of each stage between a create and its containers running."""
+    stages = [one for one in run.get("anatomy") or [] if one["low"] is not None and one["high"] is not None]
+    if not stages:
+        return
+    names = [base.label(one["step"]) for one in stages]
+    spans = [quantity(one["high"], "s") if number(one["low"]) == number(one["high"]) else None for one in stages]
+    texts = [
+        text or f"{number(one['low'])} to {quantity(one['high'], 's')}" for text, one in zip(spans, stages, strict=True)
+    ]
+    bar = {"type": "bar", "orientation": "h", "y": names, "hoverinfo": "skip"}
+    data = [
+        bar | {"name": "at least", "x": [one["low"] for one in stages], "marker": {"color": base.BLUE}},
+        bar
+        | {"name": "at most", "x": [round(one["high"] - one["low"], 6) for one in stages], "text": texts}
+        | {"marker": {"color": "rgba(59,130,246,0.3)"}, "textposition": "outside", "cliponaxis": False},
+    ]
+    longest = max(stages, key=lambda one: one["low"])
+    layout = {
+        "height": 110 + 30 * len(stages),
+        "barmode": "stack",
+        "showlegend": True,
+        "margin": {"r": 90},
+        "xaxis": {"ticksuffix": " s", "fixedrange": True},
+        "yaxis": {"type": "category", "autorange": "reversed", "automargin": True, "fixedrange": True},
+    }
+    yield Chart(
+        "start-time",
+        base.marked(run, "Where a container's start time goes", "simulator", "hollow"),
+        f"Mean time of each stage from create to running, with bounds where it was not seen directly; "
+        f"“{longest['step']}” took at least {quantity(longest['low'], 's')}.",
+        {"data": data, "layout": layout},
+        base.table(
+            ["Stage", "What happens", "Mean", "Timer (s)"],
+            [
+                (one["step"], MEANING.get(one["step"]), text, one.get("timer"))
+                for one, text in zip(stages, texts, strict=True)
+            ],
+        ),
+    )
+
+
+def placement(run: Run) -> Iterator[Chart]:
+    """Containers by node, the fullest first."""
+    counts = Counter({str(node): int(n) for node, n in (run.get("measurements.await.placement") or {}).items()})
+    if not counts.total():
+        return
+    nodes = counts.most_common()
+    known = max(len(nodes), run.get("environment.workers_ready") or 0)
+    even = counts.total() / known
+    names = [base.label(node, 24) for node, _count in nodes] + ["(unused)"] * (known - len(nodes))
+    values = [count for _node, count in nodes] + [0] * (known - len(nodes))
+    bars = {"type": "bar", "y": values, "customdata": names, "marker": {"color": base.BLUE}}
+    bars["hovertemplate"] = "%{customdata}: %{y}<extra></extra>"
+    every = math.ceil(known / 10)
+    xaxis = {"tickvals": list(range(0, known, every)), "ticktext": names[::every], "automargin": True}
+    share = base.limit(f"even share: {number(even)}", even, base.GRAY)
+    share["label"] |= {"textposition": "end", "yanchor": "bottom"}
+    layout = {"height": 260, "xaxis": xaxis | {"fixedrange": True, "showgrid": False}, "shapes": [share]}
+    yield Chart(
+        "placement",
+        base.marked(run, "Placement by node", "simulator", "hollow"),
+        f"{len(nodes)} of {many(known, 'worker')} got containers; the fullest has {nodes[0][1]} of {counts.total()}.",
+        {"data": [bars], "layout": layout | {"yaxis": base.axis("containers", fixedrange=True)}},
+        base.table(["Node", "Containers"], nodes),
+    )

@@ -1,0 +1,265 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Charts of what processes and hosts used, and of what grew in a soak. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import itertools
+import math
+import statistics
+import typing as t
+from collections import Counter, defaultdict
+
+from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
+
+from . import charts_base as base
+from .charts_base import Chart
+from .series import RAFT, Process, host_label
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from .series import Points, Row, Run
+
+    Curve = list[float | None]
+
+MEGABYTE = 1 << 20
+LINES = 6  # more workers or hosts than this become a band
+OUTLIERS = 3
+LEAKS = {
+    "heap": "Heap",
+    "goroutines": "Goroutines",
+    "open_files": "Open files",
+    "database": "Database size",
+    "containers": "Containers",
+}
+
+
+def _described(run: Run) -> dict[Process, Row]:
+    """The rows that the results have on each process. Those of a killed run may have none."""
+    return {
+        Process(host_label(str(row.get("host"))), row["name"]): row
+        for kind in ("managers", "workers", "others")
+        for row in run.get(f"measurements.resources.{kind}") or []
+    }
+
+
+def _kinds(run: Run, processes: t.Iterable[Process]) -> dict[Process, str]:
+    known = {process.name: row.get("kind") for process, row in _described(run).items()}
+    guessed = {one["name"]: "manager" for one in run.get("environment.managers") or []}
+    guessed |= {"-": "host", "engine": "other", "hollow-workers": "other"}
+    return {one: known.get(one.name) or guessed.get(one.name, "worker") for one in processes}
+
+
+def _peaks(run: Run, points: Points, scale: float = 1.0) -> Curve:
+    return [max(own) * scale if own else None for own in run.binned(points)]
+
+
+def _rates(points: Points) -> Points:
+    """The growth per second of a counter, in the middle of each interval. A restart resets the counter."""
+    pairs = itertools.pairwise(points)
+    return [((t0 + t1) / 2, (v1 - v0) / (t1 - t0)) for (t0, v0), (t1, v1) in pairs if t1 > t0 and v1 >= v0]
+
+
+def _held(run: Run, process: Process, points: Points) -> Points:
+    """A gauge that is stored only when it changes, with a point in each bin while the process lived."""
+    alive = run.usage.get(process, {}).get("rss_bytes")
+    last = alive[-1][0] if alive else max(own[-1][0] for own in run.metrics[process].values())
+    filled = []
+    for (at, value), (until, _next) in itertools.pairwise([*points, (last, math.nan)]):
+        if not math.isnan(value):
+            starts = range(max(0, math.ceil(at / run.width)), math.ceil(min(until, run.end) / run.width))
+            filled += [(at, value), *((float(index * run.width), value) for index in starts)]
+    return filled
+
+
+def _filled(curve: Curve, run: Run) -> Curve:
+    """Without the single empty bins that a sampler's jitter leaves when a bin is as short as its interval."""
+    if run.width > 1:
+        return curve
+    triples = zip([None, *curve], curve, [*curve[1:], None], strict=False)
+    return [before if value is None and after is not None else value for before, value, after in triples]
+
+
+def _peak(curve: Curve) -> float:
+    return max(value for value in curve if value is not None)
+
+
+def _band(run: Run, what: str, curves: list[Curve]) -> list[Row]:
+    columns = [[value for value in column if value is not None] for column in zip(*curves, strict=True)]
+
+    def across(name: str, pick: Callable[[list[float]], float], width: float) -> Row:
+        values = [pick(column) if column else None for column in columns]
+        return base.line(name, run.centers, values, base.GRAY, width=width) | {"legendgroup": what, "mode": "lines"}
+
+    return [
+        across(f"{what}: lowest", min, 0) | {"showlegend": False, "connectgaps": True},
+        across(f"{len(curves)} {what}: range", max, 0)
+        | {"fill": "tonexty", "fillcolor": "rgba(133,142,155,0.35)", "connectgaps": True},
+        across(f"{what}: median", statistics.median, 1.8),
+    ]
+
+
+def _by_node(run: Run, key: str, title: str, what: str, unit: str, curves: dict[Process, Curve]) -> Iterator[Chart]:
+    """A line for each process. Many workers or hosts become a band, with lines for those with the highest peaks."""
+    curves = {one: curve for one, curve in curves.items() if any(value is not None for value in curve)}
+    if not curves:
+        return
+    kinds, repeated = _kinds(run, curves), Counter(one.name for one in curves)
+    names = {
+        one: one.host if one.name == "-" else f"{one.name} on {one.host}" if repeated[one.name] > 1 else one.name
+        for one in curves
+    }
+    peaks = {one: _peak(curve) for one, curve in curves.items()}
+    ranked = sorted(curves, key=lambda one: -peaks[one])
+    bands, lines = [], []
+    colors = itertools.cycle(base.PALETTE)
+    for kind, plural in (("manager", "managers"), ("worker", "workers"), ("host", "hosts"), ("other", "helpers")):
+        own = [one for one in ranked if kinds[one] == kind]
+        if len(own) > (len(base.PALETTE) if kind == "manager" else LINES):
+            bands += _band(run, plural, [curves[one] for one in own])
+            own = own[:OUTLIERS]
+        style = {"dash": "dot", "width": 1.3} if kind == "other" else {}
+        lines += [
+            base.line(names[one], run.centers, _filled(curves[one], run), next(colors), **style) for one in sorted(own)
+        ]
+    rows = [(names[one], peaks[one], curves[one].index(peaks[one]) * run.width) for one in ranked]
+    top = next((row for one, row in zip(ranked, rows, strict=True) if kinds[one] != "other"), rows[0])
+    summary = f"{what}; {top[0]} peaked at {quantity(top[1], unit)} after {top[2]} s"
+    yield Chart(
+        key,
+        title if key == "host-cpu" else base.marked(run, title, "simulator"),
+        summary + (f"; beside a band, the {OUTLIERS} highest are named." if bands else "."),
+        base.over_time(run, bands + lines, base.axis(unit or title.lower(), hoverformat=",.1~f")),
+        base.table(["Name", f"Peak ({unit})" if unit else "Peak", "At (s)"], rows),
+    )
+
+
+def cpu(run: Run) -> Iterator[Chart]:
+    """The CPU of each process; from its metrics if the sampler could not see it."""
+    counters = {one: own.get("process_cpu_seconds_total", []) for one, own in run.metrics.items()}
+    counters |= {one: own["cpu_s"] for one, own in run.usage.items() if own["cpu_s"]}
+    curves = {one: _peaks(run, _rates(points), 100) for one, points in counters.items()}
+    yield from _by_node(run, "cpu", "CPU by process", "CPU use, where 100 % is one core", "%", curves)
+
+
+def host_cpu(run: Run) -> Iterator[Chart]:
+    """How busy each host was."""
+    cores = {host_label(one["name"]): one.get("cores") for one in run.get("environment.hosts") or []}
+    curves = {
+        one: _peaks(run, _rates(own["cpu_busy_s"]), 100 / cores[one.host])
+        for one, own in run.metrics.items()
+        if "cpu_busy_s" in own and cores.get(one.host)
+    }
+    what = "CPU use of all programs on a host, where 100 % is all its cores"
+    for chart in _by_node(run, "host-cpu", "CPU by host", what, "%", curves):
+        chart.figure["layout"]["height"] = 230
+        chart.figure["layout"]["yaxis"]["range"] = [0, 105]
+        yield chart
+
+
+def memory(run: Run) -> Iterator[Chart]:
+    """The resident memory of each process."""
+    gauge = "process_resident_memory_bytes"
+    sizes = {one: _held(run, one, own[gauge]) for one, own in run.metrics.items() if gauge in own}
+    sizes |= {one: own["rss_bytes"] for one, own in run.usage.items() if own["rss_bytes"]}
+    curves = {one: _peaks(run, points, 1 / MEGABYTE) for one, points in sizes.items()}
+    for chart in _by_node(run, "memory", "Memory", "Resident memory", "MB", curves):
+        for one in run.get("judgement.objectives") or []:
+            # A limit far above the curves would flatten them.
+            if (
+                one["id"] in ("manager-memory", "worker-memory")
+                and (one["value"] or 0) > (one["limit"] or math.inf) / 2
+            ):
+                chart.figure["layout"]["shapes"].append(base.limit(f"{one['label']} limit", one["limit"]))
+        yield chart
+
+
+def goroutines(run: Run) -> Iterator[Chart]:
+    """The goroutines of each process that exports them."""
+    curves = {
+        one: _peaks(run, _held(run, one, own["go_goroutines"]))
+        for one, own in run.metrics.items()
+        if "go_goroutines" in own
+    }
+    yield from _by_node(run, "goroutines", "Goroutines", "Goroutines of each process that exports them", "", curves)
+
+
+def raft(run: Run) -> Iterator[Chart]:
+    """The mean time of a Raft commit between two scrapes."""
+    curves = {}
+    for process, own in run.metrics.items():
+        sums = dict(own.get(f"{RAFT}_sum", []))
+        scrapes = [(at, count, sums[at]) for at, count in own.get(f"{RAFT}_count", []) if at in sums]
+        means = [(at, (s1 - s0) / (n1 - n0)) for (_at, n0, s0), (at, n1, s1) in itertools.pairwise(scrapes) if n1 > n0]
+        curves[process] = [max(one) * 1e3 if one else None for one in run.binned(p for p in means if p[1] >= 0)]
+    what = "Mean time of a Raft commit since the previous scrape"
+    for chart in _by_node(run, "raft", "Raft commit time", what, "ms", curves):
+        chart.figure["layout"]["height"] = 230
+        for trace in chart.figure["data"]:
+            trace["connectgaps"] = True
+        yield chart
+
+
+def soak(run: Run) -> Iterator[Chart]:
+    """What grew while the load was held, with the growth rates that the run measured."""
+    described = {one.name: row for one, row in _described(run).items()}
+    start = run.get("measurements.hold.started")
+    if start is None:
+        return
+    start -= run.zero
+    end = max(
+        (span.end or run.end for span in run.spans if span.start <= start + 1 and span.kind == "step"), default=run.end
+    )
+    for column, key, title, unit, scale in (
+        ("private_bytes", "memory", "private memory", "MB", 1 / MEGABYTE),
+        ("open_files", "open_files", "open files", "", 1),
+    ):
+        curves = {}
+        for one, own in run.usage.items():
+            held = [point for point in own[column] if start <= point[0] <= end]
+            if held and described.get(one.name, {}).get("kind") != "other":
+                curves[one] = _peaks(run, [(at, value - held[0][1]) for at, value in held], scale)
+        what = f"Change in {title} since the hold began"
+        rate = run.get(f"measurements.resources.{key}_growth")
+        if rate:
+            what += f"; the fastest sustained growth is {_interval(rate)} {unit or 'files'} per minute"
+        for chart in _by_node(run, f"soak-{key.replace('_', '-')}", f"Soak trend: {title}", what, unit, curves):
+            chart.figure["layout"]["yaxis"]["title"]["text"] = f"change ({unit or 'files'})"
+            yield chart
+
+
+def _interval(figure: Row) -> str:
+    bounds = figure["low"] is not None and figure["high"] is not None and figure["low"] != figure["high"]
+    return number(figure["value"]) + (f" ({number(figure['low'])} to {number(figure['high'])})" if bounds else "")
+
+
+def leaks(run: Run) -> Iterator[Chart]:
+    """What each process held after each round of creating and deleting services."""
+    things = defaultdict(list)
+    for row in run.get("measurements.leaks.held") or []:
+        things[row["what"]].append(row)
+    for thing, title in LEAKS.items():
+        rows = sorted(things[thing], key=lambda row: (not row["grew"], -row["per_service"]["value"]))
+        if not rows:
+            continue
+        data = [
+            base.line(row["process"], [x for x, _y in row["points"]], [y for _x, y in row["points"]], color)
+            | {"mode": "lines+markers"}
+            for row, color in zip(rows, base.PALETTE, strict=False)
+        ]
+        unit, growing = rows[0]["unit"], sum(row["grew"] for row in rows)
+        layout = {"height": 270, "showlegend": True, "yaxis": base.axis(base.label(unit), fixedrange=True)}
+        yield Chart(
+            f"leak-{thing.replace('_', '-')}",
+            base.marked(run, f"Leak trend: {title.lower()}", "simulator"),
+            f"{title} after each round, by the services deleted so far; it keeps growing in {growing} of {len(rows)} "
+            "processes.",
+            {"data": data, "layout": layout | {"xaxis": base.axis("services deleted", fixedrange=True)}},
+            base.table(
+                ["Process", f"Before ({unit})", f"After ({unit})", "Per service"],
+                [(row["process"], row["before"], row["after"], _interval(row["per_service"])) for row in rows],
+            ),
+        )

@@ -1,0 +1,110 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Flame graphs of the profiles taken under load, as Plotly icicle charts. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import heapq
+import itertools
+import typing as t
+from collections import Counter
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.pprof import reading
+from ansible_collections.warren.load.plugins.module_utils.pprof.flame import Node
+from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError
+from ansible_collections.warren.load.plugins.module_utils.pprof.views import origin, shortened
+from ansible_collections.warren.load.plugins.plugin_utils.profiles.summary import MODULE
+from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clean
+
+from . import charts_base as base
+from .charts_base import Chart
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from ansible_collections.warren.load.plugins.module_utils.pprof.profile import Profile
+
+    from .series import Row, Run
+
+FRAMES = 400  # the widest; Plotly draws each as SVG
+LEVELS = 24  # shown at once; a click shows deeper ones
+COLORS = {"warren": "#ee8a5f", "own": "#f6c68a", "library": "#f3dc8c", "runtime": "#d5dbe3"}
+
+
+def flame_graphs(run: Run) -> Iterator[Chart]:
+    """CPU and heap of the busiest manager and the busiest worker. profiles/ has the pages of all processes."""
+    captures = run.get("measurements.profiles.captures") or []
+    for kind, profile in itertools.product(("manager", "worker"), ("cpu", "heap")):
+        own = [row for row in captures if row["kind"] == kind and row["moment"] in ("load", "during", "now")]
+        busiest = max(own, key=lambda row: (row["profile"] == "cpu", row.get("cpu") or 0), default=None)
+        own = [row for row in own if row["profile"] == profile and busiest and row["process"] == busiest["process"]]
+        for row in sorted(own, key=lambda row: -(row.get("cpu" if profile == "cpu" else "rss_before") or 0)):
+            try:
+                read = reading.read(run.folder / "profiles" / Path(row["file"]).name)
+            except ProfileError:
+                continue
+            if any(sample.values[read.column()] > 0 for sample in read.samples):
+                yield _chart(run, row, read)
+                break
+
+
+def _widest(root: Node) -> list[tuple[Node, int, int]]:
+    """The widest frames with the index of their caller and their depth, callers first."""
+    frames: list[tuple[Node, int, int]] = []
+    order = itertools.count()
+    waiting = [(-root.width, next(order), root, -1, 1)]
+    while waiting and len(frames) < FRAMES:
+        _width, _order, node, caller, depth = heapq.heappop(waiting)
+        for called in node.called.values():
+            heapq.heappush(waiting, (-called.width, next(order), called, len(frames), depth + 1))
+        frames.append((node, caller, depth))
+    return frames
+
+
+def _chart(run: Run, row: Row, profile: Profile) -> Chart:
+    column = profile.column()
+    text = profile.types[column].text
+    root, flat = Node("all"), Counter[str]()
+    for sample in profile.samples:
+        if (value := sample.values[column]) > 0:
+            root.add(sample, value, value, 0, 0.0)
+            flat[next((frame.function for place in sample.stack for frame in place.frames), "all")] += value
+    frames = _widest(root)
+    nodes = [node for node, _caller, _depth in frames]
+    icicle = {
+        "type": "icicle",
+        "branchvalues": "total",
+        "maxdepth": LEVELS,
+        "tiling": {"orientation": "v", "pad": 0},
+        "ids": [f"f{index}" for index in range(len(frames))],
+        "parents": [f"f{caller}" if caller >= 0 else "" for _node, caller, _depth in frames],
+        "labels": [base.label(shortened(node.name), 80) for node in nodes],
+        "values": [node.width for node in nodes],
+        "customdata": [text(node.width) for node in nodes],
+        "hovertemplate": "%{label}<br>%{customdata}, %{percentRoot:.1%}<extra></extra>",
+        "marker": {
+            "colors": [COLORS["warren" if node.name.startswith(MODULE) else origin(node.name)] for node in nodes],
+            "line": {"width": 0.5, "color": "#ffffff"},
+        },
+        "textfont": {"color": "#111111", "size": 11},
+        "textposition": "middle left",
+        "leaf": {"opacity": 1},
+        "root": {"color": COLORS["runtime"]},
+    }
+    levels = min(LEVELS, max(depth for _node, _caller, depth in frames))
+    layout = {"height": 40 + 22 * levels, "margin": {"l": 0, "r": 0, "t": 28, "b": 0}}
+    what = "CPU time" if row["profile"] == "cpu" else "heap in use"
+    return Chart(
+        f"flame-{row['kind']}-{row['profile']}",
+        base.marked(run, f"Flame graph: {what} of {clean(row['process'])}", "simulator"),
+        f"{text(root.width)} of {what} under load, callers above callees and Warren's own code in dark orange; "
+        "click a frame to zoom.",
+        {"data": [icicle], "layout": layout | {"uniformtext": {"minsize": 9, "mode": "hide"}}},
+        base.table(
+            ["Function", "Self", "Share (%)"],
+            [(shortened(name), text(value), 100 * value / root.width) for name, value in flat.most_common(10)],
+        ),
+    )

@@ -1,0 +1,300 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Reads the samples and the journal of a run onto one clock, in seconds since it began. PRIVATE to the collection.
+
+Files may be missing, cut off or damaged: what can be read is used, and the rest is skipped.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import csv
+import datetime
+import functools
+import gzip
+import json
+import math
+import re
+import typing as t
+import zlib
+from collections import defaultdict
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup
+from ansible_collections.warren.load.plugins.plugin_utils.results.timeline import offsets
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+
+Row = dict[str, t.Any]
+Points = list[tuple[float, float]]
+
+MALFORMED = (ArithmeticError, AttributeError, LookupError, TypeError, ValueError)  # raised by data of another shape
+BINS = 300  # on the time axis, at most
+LONGEST_RUN = 90 * 86400.0  # seconds; a later time is a damaged one
+GAUGES = ("go_goroutines", "cpu_busy_s", "process_resident_memory_bytes", "process_cpu_seconds_total")
+RAFT = "warren_raft_commit_duration_seconds"
+NODES = "warren_nodes_total{"
+
+
+class Calls(t.NamedTuple):
+    """The calls of one file, as (when it was due, response time in ms). The time is NaN if the file does not tell."""
+
+    step: str
+    kind: str  # "reads", "creates", "deletes" or "probes"
+    answered: Points
+    failed: list[tuple[float, float, str]]  # with the error
+
+
+class Process(t.NamedTuple):
+    """A sampled process. The name "-" stands for the host itself."""
+
+    host: str
+    name: str
+
+
+class Span(t.NamedTuple):
+    """A step, fault or outage. ``end`` is None if it never ended."""
+
+    kind: str
+    name: str
+    start: float
+    end: float | None
+
+
+def finite(text: t.Any) -> float:
+    """``float(text)``, with a ValueError for NaN and infinity too."""
+    value = float(text)
+    if not math.isfinite(value):
+        raise ValueError(text)
+    return value
+
+
+def without_round(step: str) -> str:
+    """The name that all rounds of a step share."""
+    return re.sub(r"-\d+$", "", step)
+
+
+def _lines(path: Path) -> Iterator[str]:
+    """The complete lines of a file, up to where it is damaged."""
+    opener = gzip.open if path.suffix == ".gz" else open
+    with (
+        contextlib.suppress(OSError, EOFError, zlib.error),
+        opener(path, "rt", encoding="utf-8", errors="replace") as file,
+    ):
+        yield from (line for line in file if line.endswith("\n"))
+
+
+def rows(path: Path, *columns: str) -> Iterator[list[str]]:
+    """These cells of each complete row of a CSV file; empty for a column that it lacks."""
+    with contextlib.suppress(csv.Error):
+        reader = csv.reader(_lines(path))
+        header = next(reader, [])
+        places = [header.index(name) if name in header else -1 for name in columns]
+        for row in reader:
+            if len(row) == len(header):
+                row.append("")
+                yield [row[place] for place in places]
+
+
+class Run:
+    """A stored run. Each file is read once, on first use."""
+
+    def __init__(self, document: Row, folder: Path) -> None:
+        self.document = document
+        self.folder = folder
+
+    def get(self, path: str) -> t.Any:
+        """The value at a dotted path of the results document, or None."""
+        return lookup(self.document, path)
+
+    def files(self, pattern: str) -> list[tuple[str, Path]]:
+        """The sample files that match, by name without the extension. A killed step leaves a plain .csv."""
+        found = {
+            path.name.removesuffix(suffix): path
+            for suffix in (".csv.gz", ".csv")
+            for path in (self.folder / "samples").glob(pattern + suffix)
+        }
+        return sorted(found.items())
+
+    @functools.cached_property
+    def zero(self) -> float:
+        """When the run began, in Unix seconds."""
+        with contextlib.suppress(*MALFORMED):
+            return finite(self.get("timeline.zero"))
+        with contextlib.suppress(*MALFORMED):
+            return datetime.datetime.fromisoformat(self.get("run.started")).timestamp()
+        return float(self._events[0]["t"]) if self._events else 0.0
+
+    @functools.cached_property
+    def _events(self) -> list[Row]:
+        events = []
+        for line in _lines(self.folder / "samples" / "journal.jsonl"):
+            with contextlib.suppress(*MALFORMED, RecursionError):
+                event = json.loads(line)
+                events.append({**event, "t": finite(event["t"]), "event": str(event["event"])})
+        return events
+
+    @functools.cached_property
+    def journal(self) -> list[Row]:
+        """The journal's events, with ``t`` in seconds since the run began."""
+        return [{**one, "t": one["t"] - self.zero} for one in self._events if abs(one["t"] - self.zero) < LONGEST_RUN]
+
+    @functools.cached_property
+    def calls(self) -> list[Calls]:
+        """All timed calls."""
+        found = (self._calls(name.removesuffix("-samples"), path) for name, path in self.files("*-samples"))
+        return [one for one in found if one.answered or one.failed]
+
+    def _calls(self, name: str, path: Path) -> Calls:
+        header = next(_lines(path), "").rstrip().split(",")
+        kinds = {"manager": "probes", "attempts": "creates", "service_id": "deletes"}
+        kind = next((kind for column, kind in kinds.items() if column in header), "reads")
+        calls = Calls(re.sub(r"-(reads|deletes)$", "", name), kind, [], [])
+        if "done_s" not in header:
+            return calls
+        # The first release did not store the origin.
+        fallback, zero = self.get(f"measurements.{name}.first_sent") or "nan", self.zero
+        columns = ("origin_unix_s", "intended_s", "sent_s", "done_s", "error", "status")
+        for origin, intended, sent, done, error, status in rows(path, *columns):
+            try:
+                due = float(intended or sent)
+                at, took = float(origin or fallback) - zero + due, (float(done) - due) * 1e3
+            except (TypeError, ValueError):
+                continue
+            if not 0 <= took < LONGEST_RUN * 1e3 or abs(at) > LONGEST_RUN:
+                continue
+            if not error or status in ("created", "found"):
+                calls.answered.append((at, took))
+            elif kind != "probes" or "not the leader" not in error:  # the probe writes to followers on purpose
+                calls.failed.append((at, took, error))
+        return calls
+
+    def _of_hosts(self, stem: str) -> Iterator[tuple[str, float, Path]]:
+        """For each sampler's file: the host, and what its clock showed when the run began."""
+        ahead: dict[str, tuple[float, float]] = {}
+        with contextlib.suppress(*MALFORMED):
+            ahead = offsets(self.get("environment.hosts") or [], self.get("environment.generator") or "")
+        shifts = {host_label(host): shift for host, (shift, _within) in ahead.items()}
+        for name, path in self.files(f"{stem}-*"):
+            host = name.removeprefix(f"{stem}-")
+            yield host, self.zero + shifts.get(host, 0.0), path
+
+    @functools.cached_property
+    def usage(self) -> dict[Process, dict[str, Points]]:
+        """The columns ``rss_bytes``, ``private_bytes``, ``cpu_s`` and ``open_files`` of each process."""
+        found: dict[Process, dict[str, Points]] = {}
+        columns = ("rss_bytes", "private_bytes", "cpu_s", "open_files")
+        for host, zero, path in self._of_hosts("resources"):
+            by_name = defaultdict(list)
+            for row in rows(path, "name", "time", *columns):
+                by_name[row[0]].append(row)
+            by_name.pop("-", None)  # the sampler itself
+            for name, own in by_name.items():
+                _names, times, *values = zip(*own, strict=True)
+                found[Process(host, name)] = {
+                    column: _points(zip(times, cells, strict=True), zero)
+                    for column, cells in zip(columns, values, strict=True)
+                }
+        return found
+
+    @functools.cached_property
+    def metrics(self) -> dict[Process, dict[str, Points]]:
+        """The charted metrics of each process. A value is stored only when it changes; NaN ends a series."""
+        found: dict[Process, dict[str, Points]] = defaultdict(lambda: defaultdict(list))
+        wanted = (*GAUGES, f"{RAFT}_sum", f"{RAFT}_count", NODES)
+        for host, zero, path in self._of_hosts("metrics"):
+            for time, name, metric, value in rows(path, "time", "name", "metric", "value"):
+                if metric.startswith(wanted):
+                    try:
+                        point = (float(time) - zero, finite(value) if value else math.nan)
+                    except ValueError:
+                        continue
+                    if abs(point[0]) < LONGEST_RUN:
+                        found[Process(host, name)][metric].append(point)
+        return dict(found)
+
+    @functools.cached_property
+    def end(self) -> float:
+        """The end of the time axis: the last sample or event."""
+        times = [event["t"] for event in self.journal]
+        times += [own["rss_bytes"][-1][0] for own in self.usage.values() if own["rss_bytes"]]
+        for calls in self.calls:
+            times += [call[0] for call in (*calls.answered, *calls.failed) if call[0] >= 0]
+        duration = self.get("run.duration")
+        # A damaged time must not squeeze the run into a corner.
+        latest = 2 * duration + 600 if isinstance(duration, (int, float)) and duration > 0 else LONGEST_RUN
+        return float(math.floor(max([0.0, *(time for time in times if time < latest)])) + 1)
+
+    @functools.cached_property
+    def width(self) -> int:
+        """The seconds in one bin of the time axis."""
+        least = self.end / BINS
+        return next((size for size in (1, 2, 5, 10, 15, 30) if size >= least), 60 * math.ceil(least / 60))
+
+    @functools.cached_property
+    def centers(self) -> list[float]:
+        """The middle of each bin."""
+        return [(index + 0.5) * self.width for index in range(math.ceil(self.end / self.width))]
+
+    def binned(self, points: Iterable[tuple[float, float]]) -> list[list[float]]:
+        """The values in each bin. Points outside the time axis are dropped."""
+        bins: list[list[float]] = [[] for _center in self.centers]
+        end, width = self.end, self.width
+        for at, value in points:
+            if 0 <= at < end:
+                bins[int(at // width)].append(value)
+        return bins
+
+    @functools.cached_property
+    def spans(self) -> list[Span]:
+        """Steps, faults and outages, in order. A step that runs beside the others has the kind "beside"."""
+        spans: list[Span] = []
+        running: dict[str, int] = {}
+        marked = {str(event.get("phase")) for event in self.journal if event["event"] == "phase-begins"}
+        for event in self.journal:
+            phase, begins = str(event.get("phase")), event["event"] == "phase-begins"
+            name = str(event.get("step") or phase)
+            if phase == "faults":
+                continue
+            # The first release did not journal steps: they last from their first event to their last.
+            if begins or (phase not in marked and name not in running):
+                running[name] = len(spans)
+                spans.append(Span("beside" if phase in ("probe", "recovery") else "step", name, event["t"], None))
+            if name in running and (event["event"] == "phase-ended" or phase not in marked):
+                spans[running[name]] = spans[running[name]]._replace(end=event["t"])
+        with contextlib.suppress(*MALFORMED):
+            spans += self._incidents()
+        return sorted(spans, key=lambda span: span.start)
+
+    def _incidents(self) -> Iterator[Span]:
+        for one in self.get("timeline.intervals") or []:
+            kind, what, target = one["kind"], one["what"], one["target"]
+            name = {
+                "fault": f"{what} {target}",
+                "outage": f"{target} does not answer" if target else "no writes",
+                "leader": f"{target} leads",
+                "node": "workers down",
+                "replicas": "replicas missing",
+            }.get(kind)
+            if name:
+                yield Span(kind, name, finite(one["start"]), None if one["end"] is None else finite(one["end"]))
+
+
+def host_label(host: str) -> str:
+    """A host's name as the sampler's files spell it."""
+    return re.sub(r"[^A-Za-z0-9._-]+", "_", host)
+
+
+def _points(cells: Iterable[tuple[str, str]], zero: float) -> Points:
+    points = []
+    for time, cell in cells:
+        try:
+            at, value = float(time) - zero, float(cell)
+        except ValueError:
+            continue
+        if abs(at) < LONGEST_RUN and 0 <= value < 1e18:
+            points.append((at, value))
+    return points
