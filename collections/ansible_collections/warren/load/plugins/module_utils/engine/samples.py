@@ -6,16 +6,15 @@
 
 from __future__ import annotations
 
-import csv
 import functools
 import gzip
-import io
 import os
 import shutil
 import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.files import replacing
+from ansible_collections.warren.load.plugins.module_utils.node.csv_cells import cell
 
 from .calls import BATCH
 
@@ -55,6 +54,20 @@ class Table:
         except OSError as error:
             self._failed(error)
 
+    def tell(self) -> int:
+        """The end of the rows so far, for truncate()."""
+        return 0 if self._file is None else os.lseek(self._file, 0, os.SEEK_CUR)
+
+    def truncate(self, position: int) -> None:
+        """Drop the rows after ``position``, to append corrected ones."""
+        if self._file is None:
+            return
+        try:
+            os.ftruncate(self._file, position)
+            os.lseek(self._file, position, os.SEEK_SET)
+        except OSError as error:
+            self._failed(error)
+
     def close(self) -> None:
         """Compress what is there, if it is all there."""
         if self._file is None:
@@ -87,18 +100,17 @@ def write(path: str | os.PathLike[str], columns: Sequence[str], rows: Iterable[S
 
 
 def lines(rows: Iterable[Sequence[t.Any]]) -> str:
-    """Rows as CSV. Floats are written with µs and nothing below, as seconds."""
-    text = io.StringIO(newline="")
-    table = csv.writer(text, lineterminator="\n")
-    for row in rows:
-        table.writerow([f"{cell:.6f}" if isinstance(cell, float) else cell for cell in row])
-    return text.getvalue()
+    """Rows as CSV. Floats are written with µs and nothing below, as seconds. No text becomes a formula."""
+    return "".join(",".join(map(_value, row)) + "\n" for row in rows)
 
 
-@functools.lru_cache(maxsize=1000)
-def _cell(text: str) -> str:
-    """A text as a cell of CSV."""
-    return lines([["", text]])[1:-1]
+def _value(value: t.Any) -> str:
+    if isinstance(value, float):
+        return f"{value:.6f}"
+    return "" if value is None else _cell(str(value))
+
+
+_cell = functools.lru_cache(maxsize=1000)(cell)
 
 
 def calls_into(table: Table, what: Callable[[int], str], before: str = "") -> Callable[[Recording], None]:

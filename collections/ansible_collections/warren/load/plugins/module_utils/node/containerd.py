@@ -24,7 +24,7 @@ from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from ansible_collections.warren.load.plugins.module_utils.node import containers
+from ansible_collections.warren.load.plugins.module_utils.node import containers, csv_cells
 
 SOCKETS = ("/run/warren-containerd/containerd.sock", "/run/containerd/containerd.sock")  # Warren's own, the host's
 NAMESPACE = "warren"
@@ -364,7 +364,8 @@ class Watch(threading.Thread):
     def _line(self, when: float, what: str, container: str, value: Any) -> None:
         if what and self._lines < MOST:
             self._lines += 1
-            self._write(f"{when:.3f},{what},{container},{str(value).replace(chr(10), ' ')}\n")
+            cells = map(csv_cells.cell, (what, container, str(value).replace("\n", " ")))
+            self._write(f"{when:.3f},{','.join(cells)}\n")
             if self._lines >= MOST:
                 self._write(f"{when:.3f},full,,\n")
 
@@ -394,7 +395,7 @@ def lives(lines: Iterable[str], unreadable: Callable[[str, str], None] | None = 
             report(WATCH_FILE, line)
             continue
         when = float(written[1])
-        what, container, value = written[2].split(",", 2)
+        what, container, value = map(csv_cells.parsed, written[2].split(",", 2))
         since = when if since is None else since
         if what == UNREADABLE:
             report(container, value)

@@ -21,6 +21,7 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, ENDED, FAULT_OVER, read
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
+from ansible_collections.warren.load.plugins.module_utils.node.csv_cells import unguarded
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import summary
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import playbook_pid
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps
@@ -183,7 +184,7 @@ def _called(folder: Path, phase: str, key: str, began: Document) -> Document:
         return {}
     text = untrusted.read_file(path, SAMPLES).decode("ascii", "replace")
     rows = [
-        row
+        row | {"error": unguarded(row.get("error") or "")}
         for row in csv.DictReader(io.StringIO(text[: text.rfind("\n") + 1], newline=""))  # the last one may be cut off
         if row.get("part", "planned") == "planned" and row.get("method")
     ]

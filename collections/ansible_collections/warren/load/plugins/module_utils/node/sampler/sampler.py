@@ -32,6 +32,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
     state_folder,
     supervision,
 )
+from ansible_collections.warren.load.plugins.module_utils.node.csv_cells import parsed, unguarded
 from ansible_collections.warren.load.plugins.module_utils.stats import trends
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
@@ -228,7 +229,7 @@ def _reported(path: str) -> Tally:
     damaged = tally.of(sampling.UNREADABLE_FILE)
     for line in _lines(path, damaged):
         try:
-            source, name, count, example = next(csv.reader([line]), [])
+            source, name, count, example = map(unguarded, next(csv.reader([line]), []))
             tally.add(source, example, name, int(count))
         except (ValueError, csv.Error):
             damaged(line)
@@ -245,7 +246,7 @@ def read_series(path: str, unreadable: Callable[[str], None] = _ignore) -> dict[
             unreadable(line)
             continue
         # The name alone may hold commas: it comes from an inventory.
-        name = ",".join(words[1:-7])
+        name = parsed(",".join(words[1:-7]))
         pid, start_time, rss, private, cpu, files, threads = words[-7:]
         series = found.setdefault(name, Series())
         try:
@@ -298,7 +299,7 @@ def _metric_lines(
             continue
         try:
             # Line by line: a quote that was left open would swallow the lines after it.
-            when, name, metric, value = next(csv.reader([line]), [])
+            when, name, metric, value = map(unguarded, next(csv.reader([line]), []))
             yield _finite(when), name, metric, None if (metric, value) == (sampling.GOROUTINES, "") else _finite(value)
         except (ValueError, csv.Error):
             unreadable(line)

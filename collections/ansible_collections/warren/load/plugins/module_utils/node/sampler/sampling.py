@@ -29,6 +29,7 @@ from urllib.parse import urlsplit
 from ansible_collections.warren.load.plugins.module_utils.node import (
     containerd,
     containers,
+    csv_cells,
     identity,
     process_table,
     state_folder,
@@ -220,7 +221,7 @@ class Sampler:
         if records:
             example = " ".join(records[0].split())[:1000]
             words = (source, watch.target.name, str(len(records)), example)
-            self._write(self._unreadable, ",".join(map(_quoted, words)) + "\n")
+            self._write(self._unreadable, ",".join(map(csv_cells.cell, words)) + "\n")
 
     def _row(self, watch: Watch, now: float, clock: float) -> str:
         """The target's line; empty if there is nothing new to say. ValueError if its figures cannot be parsed."""
@@ -237,7 +238,7 @@ class Sampler:
             if watch.absent:
                 return ""
             watch.absent = True
-            return f"{now:.2f},{watch.target.name},,,,,,,\n"
+            return f"{now:.2f},{csv_cells.cell(watch.target.name)},,,,,,,\n"
         watch.absent, watch.seen = False, True
         return self._line(now, watch.target.name, usage)
 
@@ -267,7 +268,8 @@ class Sampler:
         changed = [(name, value) for name, value in found.items() if watch.told.get(name) != value]
         gone = "" if GOROUTINES in found else self._silent(watch, now)
         watch.told = found
-        return gone + "".join(f"{now:.2f},{target.name},{_quoted(name)},{value:.15g}\n" for name, value in changed)
+        front = f"{now:.2f},{csv_cells.cell(target.name)}"
+        return gone + "".join(f"{front},{csv_cells.cell(name)},{value:.15g}\n" for name, value in changed)
 
     def _parse(self, watch: Watch, text: str) -> dict[str, float]:
         """The values of a target's page. Raises ValueError if it is not that kind of page."""
@@ -289,7 +291,7 @@ class Sampler:
     def _silent(watch: Watch, now: float) -> str:
         """Once, that what the page told last is not true for ever; whatever it tells next is written."""
         told, watch.told = watch.told, {}
-        return f"{now:.2f},{watch.target.name},{GOROUTINES},\n" if GOROUTINES in told else ""
+        return f"{now:.2f},{csv_cells.cell(watch.target.name)},{GOROUTINES},\n" if GOROUTINES in told else ""
 
     @staticmethod
     def _contained(watch: Watch, now: float, seen: containers.Containers | None) -> str:
@@ -298,7 +300,7 @@ class Sampler:
             return ""
         watch.contained = True
         values = zip(CONTAINERS, (seen.count, seen.memory, seen.shims))
-        return "".join(f"{now:.2f},{watch.target.name},{name},{value}\n" for name, value in values)
+        return "".join(f"{now:.2f},{csv_cells.cell(watch.target.name)},{name},{value}\n" for name, value in values)
 
     def _contention(self, now: float) -> str:
         """The counters of CPU contention. They are read with every sample, to be matched with single slow calls."""
@@ -313,7 +315,7 @@ class Sampler:
     def _waited(watch: Watch, now: float) -> str:
         """What a manager has waited for a CPU."""
         waited = None if watch.pid is None else process_table.waited(watch.pid)
-        return "" if waited is None else f"{now:.2f},{watch.target.name},{WAITED},{waited:.3f}\n"
+        return "" if waited is None else f"{now:.2f},{csv_cells.cell(watch.target.name)},{WAITED},{waited:.3f}\n"
 
     def _owns(self, watch: Watch) -> bool:
         """Whether the page is the target's own; where it was never found, whether it is nobody else's that we know."""
@@ -332,6 +334,7 @@ class Sampler:
         threads = "" if usage.threads is None else usage.threads
         cpu = "" if usage.cpu is None else f"{usage.cpu:.2f}"
         private = "" if usage.private is None else usage.private
+        name = csv_cells.cell(name)
         return f"{now:.2f},{name},{usage.pid},{usage.start},{usage.rss},{private},{cpu},{files},{threads}\n"
 
     @staticmethod
@@ -342,11 +345,6 @@ class Sampler:
             stream.flush()
         except OSError:
             pass
-
-
-def _quoted(name: str) -> str:
-    """Text as a field of CSV."""
-    return '"' + name.replace('"', '""') + '"' if "," in name or '"' in name else name
 
 
 def load(path: str) -> tuple[list[Target], dict[str, Any]]:
