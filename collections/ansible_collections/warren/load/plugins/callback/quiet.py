@@ -14,6 +14,8 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Keeps the screen free for the plan, progress lines and summary of a load test, which action plugins print.
+  - On a terminal, each running step has one line that updates in place. With E(NO_COLOR), E(CI), C(TERM=dumb), under
+    ansible-runner or in a pipe, steps print a plain line every 15 s instead.
   - Needs no other setting. It hides skipped tasks and the warning about a discovered Python interpreter.
   - With C(-v), or with E(ANSIBLE_STDOUT_CALLBACK=default), everything is shown as Ansible usually does.
 extends_documentation_fragment:
@@ -56,6 +58,7 @@ requirements:
 """
 
 import atexit
+import contextlib
 import io
 import logging
 import os
@@ -74,15 +77,15 @@ from ansible.plugins.callback.default import CallbackModule as Default
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils.actions.ansible_compat import task_id
 from ansible_collections.warren.load.plugins.plugin_utils.actions.delegation import host_of
+from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import Board
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Gathered, masked_verdict
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASE_OF_MODULE
 
 SAYING = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
+# These end with a progress line, which says more than "changed".
+STEPS = tuple(f"warren.load.{name}" for name in (*PHASE_OF_MODULE, "_phase", "cleanup"))
 # These have progress lines of their own, or run beside others that have.
-TALKING = tuple(
-    f"warren.load.{name}"
-    for name in (*PHASE_OF_MODULE, "_phase", "_step", "cleanup", "lima_vms", "fault", "fault_target")
-)
+TALKING = (*STEPS, *(f"warren.load.{name}" for name in ("_step", "lima_vms", "fault", "fault_target")))
 COLOURS = re.compile(r"\x1b\[[\d;]*m")
 # Without `interpreter_python = auto_silent`, Ansible prints this once for every host.
 DISCOVERED = re.compile(r"\[WARNING\]: Host \S+ is using the discovered Python interpreter")
@@ -101,13 +104,20 @@ def next_sign(age: float) -> float:
 
 
 class FilteredStream:
-    """A text stream that passes each write through ``edit``."""
+    """A text stream that passes each write through ``edit``, and keeps it clear of the progress lines."""
 
     def __init__(self, stream: Any, edit: Callable[[str], str]) -> None:
         self._stream, self._edit = stream, edit
 
     def write(self, text: str) -> int:
-        self._stream.write(self._edit(text))
+        board = Board.active
+        if board is None:
+            self._stream.write(self._edit(text))
+        elif not board.receive(text, self._edit):
+            edited = self._edit(text)
+            with board.above(COLOURS.sub("", edited)):
+                self._stream.write(edited)
+                self._stream.flush()
         return len(text)
 
     def __getattr__(self, name: str) -> Any:
@@ -125,6 +135,7 @@ class CallbackModule(Default):
         if isinstance(sys.stdout, io.TextIOWrapper):
             sys.stdout.reconfigure(line_buffering=True)
         self._secrets = Gathered()
+        Board.open(sys.stdout)
         # Warnings, errors and the lines of action plugins bypass callbacks, so the streams and the log are filtered.
         sys.stdout, sys.stderr = FilteredStream(sys.stdout, self._filter), FilteredStream(sys.stderr, self._filter)
         logging.getLogger("ansible").addFilter(self._filter_log)
@@ -168,7 +179,8 @@ class CallbackModule(Default):
                 hosts = f"{len(entries)} hosts"
             line = self._text(f"{now - began:.0f} s", hosts, entries[0][2])
             # Not by way of the screen's own buffer: the alarm may have come in the middle of a write to it.
-            os.write(sys.stdout.fileno(), f"{line}\n".encode())
+            with Board.active.above("\n") if Board.active else contextlib.nullcontext():
+                os.write(sys.stdout.fileno(), f"{line}\n".encode())
         self._looked = now
         ages = [now - began for began, _task in self._under_way.values()]
         if ages:
@@ -262,7 +274,7 @@ class CallbackModule(Default):
             self._display.display(
                 untrusted.lines(said) if isinstance(said, str) else self._dump_results(result.result).strip()
             )
-        elif result.result.get("changed"):
+        elif result.result.get("changed") and (result.task.check_mode or result.task.action not in STEPS):
             self._line(
                 "would" if result.task.check_mode else "changed", self.host_label(result), result.task, C.COLOR_CHANGED
             )

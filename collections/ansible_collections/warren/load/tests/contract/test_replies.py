@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+import csv
+import gzip
 import json
 from pathlib import Path
 
@@ -36,6 +38,11 @@ def test_no_manager_gives_a_wrong_reply(world: World, tmp_path: Path) -> None:
         run_phase(world, cleanup, cleanup.Options(None, runs=[run_id]), tmp_path)
 
 
+def wrong_samples(path: Path) -> list[bool]:
+    with gzip.open(path, "rt") as file:
+        return [row["error"].startswith("wrong reply: ") for row in csv.DictReader(file)]
+
+
 def defective(defect: str) -> World:
     return World(simulator(Dialect.TASKS, 10.0, "--defect", defect), managers=1)
 
@@ -56,6 +63,8 @@ def test_wrong_lists_are_failed_calls(defect: str, example: str, tmp_path: Path)
     assert (measured["replies"]["wrong"], measured["ok"], measured["error_count"]) == (20, 80, 20)
     assert example in measured["replies"]["examples"][0]
     assert measured["response_time"]["p95"]["at_least"]
+    wrong = wrong_samples(tmp_path / "latency-samples.csv.gz")
+    assert (sum(wrong), len(wrong)) == (20, 100)
 
 
 @pytest.mark.long
@@ -67,7 +76,9 @@ def test_wrong_lists_are_no_throughput(tmp_path: Path) -> None:
         measured = run_phase(world, throughput, options, tmp_path).measurements
     for part in (measured["ab"], measured["parallel"]):
         assert part["ok"] == 50
-        assert part["rate"]["value"] == pytest.approx(50 / part["duration"])
+        assert part["rate"]["value"] == pytest.approx(50 / part["duration"], abs=0.001)  # its rounding
+    wrong = wrong_samples(tmp_path / "throughput-samples.csv.gz")
+    assert (sum(wrong), len(wrong)) == (measured["replies"]["wrong"], measured["replies"]["answered"])
 
 
 @pytest.mark.parametrize(

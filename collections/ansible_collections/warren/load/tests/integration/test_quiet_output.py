@@ -11,6 +11,9 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pexpect
+import pytest
+
 ROOT = Path(__file__).resolve().parents[6]
 
 PLAYBOOK = """
@@ -65,6 +68,20 @@ DELEGATED = """
 """
 
 
+# A step whose engine is the test.
+STEP = """
+import json, pathlib
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ProgressAction
+
+class ActionModule(ProgressAction):
+    phase = "latency"
+
+    def _execute_module(self, _module, arguments, **_more):
+        folder = pathlib.Path(arguments["work_dir"])
+        (folder / "status.json").write_text(json.dumps({"done": 1, "total": 2, "text": "1 of 2 calls"}))
+        return {"results_file": str(folder / "result")}
+"""
+
 ENDED = """
 import atexit, signal, sys
 sys.path[:0] = ["collections"]
@@ -104,6 +121,34 @@ def test_a_delegated_task_says_where_it_ran(tmp_path: Path) -> None:
     ]
     assert "localhost -> node-2" in lines[4]
     assert "node-1" not in lines[4]
+
+
+@pytest.mark.parametrize("ending", ["result", pytest.param("ctrl-c", marks=pytest.mark.long)])
+def test_a_step_has_one_line_on_a_terminal(tmp_path: Path, ending: str) -> None:
+    (tmp_path / "action_plugins").mkdir()
+    (tmp_path / "action_plugins/step.py").write_text(STEP, encoding="utf-8")
+    play, log = tmp_path / "play.yml", tmp_path / "log"
+    play.write_text(f"- {{hosts: localhost, gather_facts: false, tasks: [step: {{work_dir: {tmp_path}}}]}}")
+    environment = {name: value for name, value in os.environ.items() if not re.match("ANSIBLE_|CI$|NO_COLOR", name)}
+    environment |= {"TERM": "xterm", "LC_ALL": "C.UTF-8", "ANSIBLE_LOG_PATH": str(log)}
+    with pexpect.spawn(
+        "ansible-playbook", [str(play)], cwd=ROOT, env=environment, encoding="utf-8", timeout=120
+    ) as run:
+        run.expect(r"latency +█+░+ \d:\d\d so far  1 of 2 calls\x1b\[J")
+        if ending == "ctrl-c":
+            run.sendintr()
+        else:
+            (tmp_path / "result").write_text('{"changed": false}', encoding="utf-8")
+        rest = run.read()
+    last_row, erased, after = rest.rpartition("\r\x1b[J")
+    assert erased
+    assert "█" not in after
+    logged = log.read_text(encoding="utf-8")
+    assert not re.search("[\0\x1b█]", logged)
+    if ending == "result":
+        assert "\n" not in last_row
+        assert after.startswith("latency    1 of 2 calls\r\n")
+        assert "latency    1 of 2 calls" in logged
 
 
 def test_quiet_output(tmp_path: Path) -> None:

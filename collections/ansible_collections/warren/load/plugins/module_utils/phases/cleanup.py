@@ -249,8 +249,12 @@ class Cleanup:
         services = len(self.services) - len(self.services_left)
         text = f"{services} of {len(self.services)} services deleted, {gone} of {len(self.containers)} records gone"
         if self.left and self._steps_taken:  # on a slow manager, minutes pass before the first record is gone
-            text += f", step {self._steps_taken} of {GONE * (len(self.services) + len(self.containers))}"
-        self._reporter.progress(gone, len(self.containers), "records", text, now=now)
+            steps = GONE * (len(self.services) + len(self.containers))
+            self._reporter.progress(
+                self._steps_taken, steps, "steps", f"{text}, step {self._steps_taken} of {steps}", now=now
+            )
+        else:
+            self._reporter.progress(gone, len(self.containers), "records", text, now=now)
 
     async def write(self, method: str, requests: Iterable[t.Any]) -> None:
         """Send requests, several at a time. All may be sent twice without harm: a failure is left to the next look."""

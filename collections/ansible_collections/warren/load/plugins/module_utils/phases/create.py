@@ -22,6 +22,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.calls import (
     open_loop,
 )
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
+from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveFigures
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import lines
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, rate_number, summary
 
@@ -133,17 +134,28 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         rows.append(_Row(name, sent, done, created.status, created.attempts, service_id, error))
         table.append(lines([(start_wall, *rows[-1])]))
 
+    figures, counted = LiveFigures(), ""
+
     def progress(_done: int) -> None:
+        nonlocal counted
         elapsed = max(time.monotonic() - start, _planned_time(len(rows), options.rate), 1e-6)
         there = counts["created"] + counts["found"]
         bad = counts["failed"] + counts["ambiguous"]
-        text = f"{there} of {options.services} services created, {there / elapsed:.1f}/s, {bad} failed"
-        reporter.progress(len(rows), options.services, "services", text, now=len(rows) == options.services)
+        counted = f"{there} of {options.services} services created, {there / elapsed:.1f}/s, {bad} failed"
+        reporter.progress(
+            len(rows), options.services, "services", counted + figures.percentiles(), now=len(rows) == options.services
+        )
 
     async def create_all() -> Recording:
         if not options.rate:
             return await closed_loop(
-                create, options.services, options.concurrency, drain=DRAIN, ended=reporter.stopped, progress=progress
+                create,
+                options.services,
+                options.concurrency,
+                drain=DRAIN,
+                ended=reporter.stopped,
+                progress=progress,
+                keep=figures.watching(),
             )
         return await open_loop(
             create,
@@ -153,6 +165,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             drain=DRAIN,
             ended=reporter.stopped,
             progress=progress,
+            keep=figures.watching(),
         )
 
     reads, poller = TimedReads(cluster, reporter, adding=options.services), Poller(cluster, options.run_id, reporter)
@@ -164,6 +177,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         numbers = [options.first + index for index in acknowledged]
         replicas = {service_name(options.run_id, number): work.of(number).replicas for number in numbers}
         await poller.linger(replicas, options.linger)
+    reporter.progress(len(rows), options.services, "services", counted + figures.percentiles(fresh=True), now=True)
     if recording.unsent or len(rows) < options.services:
         reporter.end_early()
     unfollowed = recording.errors()

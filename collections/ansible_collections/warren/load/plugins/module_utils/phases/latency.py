@@ -13,6 +13,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import lasting, schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import closed_loop, open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
+from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveFigures, final_text
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import collected
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into
 
@@ -31,7 +32,7 @@ from .calling import (
     shortfall,
     totals,
 )
-from .methods import joined, parse_mix
+from .methods import parse_mix
 from .observing import check_positive
 from .probe_results import with_ticks
 from .probe_services import ProbeServices, check_probes
@@ -80,7 +81,6 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     rate = options.rate if planned else 0.0
     offsets = schedule(options.arrivals, rate, options.calls, options.drawn_from) if planned else []
     seconds = lasting(options.arrivals, rate, options.calls) if planned else None
-    what = f"{joined(mix)} answered by {manager}"
     probes = ProbeServices(cluster, options, reporter)
     with reporter.table(COLUMNS) as table:
         keep = calls_into(table, calls.plan.__getitem__)
@@ -93,12 +93,18 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             with collected(), Audit() as audit:
                 started = time.time()
                 async with probes.during(seconds, options.drawn_from):
-                    recording = await _send(call, what, offsets, options, reporter, keep)
+                    recording = await _send(call, offsets, options, reporter, keep)
             ended = time.time()
             warmed = await warm_up.recording()
     probed = await probes.finish(audit.stalls)  # first: decoding would delay a create that is under way
     checks = ReplyChecks(cluster, manager, reporter)
+    failed = recording.failed
     await checks.apply(recording)
+    if recording.failed > failed:  # the samples have the wrong replies as answered
+        with reporter.table(COLUMNS) as table:
+            calls_into(table, calls.plan.__getitem__)(recording)
+    text = f"{len(recording)} of {options.calls} calls{final_text(recording)}"
+    reporter.progress(len(recording), options.calls, "calls", text, now=True)
     short = shortfall(recording, offsets) if planned else ""
     if recording.gave_up:
         reporter.problems.append(f"{short}: {GAVE_UP}")
@@ -135,14 +141,16 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
 
 async def _send(
     call: Callable[[int], Awaitable[object]],
-    what: str,
     offsets: list[float],
     options: Options,
     reporter: Reporter,
     keep: Callable[[Recording], None],
 ) -> Recording:
+    figures = LiveFigures()
+    keep = figures.watching(keep)
+
     def progress(done: int) -> None:
-        text = f"{done} of {options.calls} calls of {what}"
+        text = f"{done} of {options.calls} calls{figures.text()}"
         reporter.progress(done, options.calls, "calls", text, now=done == options.calls)
 
     if options.concurrency:

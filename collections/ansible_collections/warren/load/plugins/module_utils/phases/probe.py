@@ -28,6 +28,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
 from ansible_collections.warren.load.plugins.module_utils.api.lean_client import LeanClient
 from ansible_collections.warren.load.plugins.module_utils.engine import calls as engine
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
+from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveFigures
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import collected
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into, lines
 from ansible_collections.warren.load.plugins.module_utils.stats.outages import blindness, outages, resolution, terms
@@ -194,8 +195,11 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             if method == VIEW:
                 views.see(clock() - start, line.name, reply)
 
+        figures = LiveFigures()
+
         def progress(done: int) -> None:
-            reporter.progress(done, rounds * width, "probes", f"{done} probes of {many(len(managers), 'manager')}")
+            # No total: the step that it runs beside ends it.
+            reporter.progress(done, 0, "probes", f"{done} probes of {many(len(managers), 'manager')}{figures.text()}")
 
         # Spread over the period: no two are sent at the same time.
         offsets = [index / (options.rate * width) for index in range(rounds * width)]
@@ -209,7 +213,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 drain=options.timeout,
                 ended=lambda: reporter.stopped() or (reporter.work_dir / END).exists(),
                 progress=progress,
-                keep=calls_into(table, lambda index: cells[index % width]),
+                keep=figures.watching(calls_into(table, lambda index: cells[index % width])),
                 describe=describe,
             )
     if reporter.stopped():

@@ -25,6 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import SCHE
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import lasting, mean_share, schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording, closed_loop, merged, open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit, Share
+from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveFigures, final_text
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import collected
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, rate_number
@@ -229,6 +230,8 @@ class _Test:
         self._mix = parse_mix(options.methods)
         self._done = self._told = 0  # calls made in the parts that are over, and in all
         self._total = options.calls + options.clients * options.calls_each
+        self._figures = LiveFigures()  # of the current part
+        self._checked = table.tell()  # the end of the samples whose replies are checked
         self.left_out = 0
         self.warmed: dict[str, t.Any] | None = None
 
@@ -237,18 +240,22 @@ class _Test:
         options, whole = self._options, math.isinf(seconds)
         count = options.calls
         calls = self._calls(count)
+
+        def method(index: int) -> str:
+            return calls.plan[index % count]
+
         async with calls.through(self._client, options.timeout, self._retries) as call:
             if name == "ab":
                 warm_up = WarmUp(call, count, options, self._reporter)
                 await warm_up.closed(concurrency)
                 self.warmed = await warm_up.told()
             told = self._teller(f"{concurrency} at a time")
-            keep = calls_into(self._table, lambda index: calls.plan[index % count], name)
+            keep = self._keeper(method, name)
             with Share() as share:
                 recording = await self._closed(
                     lambda index: call(index % count), count if whole else MOST_CALLS, concurrency, told, keep, seconds
                 )
-        await self._checks.apply(recording)
+        await self._check(recording, method, name)
         self._add(recording, whole=whole)
         return _Loop(name, concurrency, calls, recording, share)
 
@@ -264,7 +271,7 @@ class _Test:
                 ways.append(await stack.enter_async_context(through))
 
             def closed(way: Way, first: int) -> Awaitable[Recording]:
-                keep = calls_into(self._table, lambda index: calls.plan[first + index], "parallel")
+                keep = self._keeper(lambda index: calls.plan[first + index], "parallel")
                 return self._closed(lambda index: way(first + index), each, 1, told, keep)
 
             told = self._teller(f"{options.clients} clients")
@@ -272,7 +279,7 @@ class _Test:
             loops = [closed(way, each * client) for client, way in enumerate(ways)]
             with Share() as share:
                 recording = merged(await asyncio.gather(*loops), each, time.monotonic() - started)
-        await self._checks.apply(recording)
+        await self._check(recording, calls.plan.__getitem__, "parallel")
         self._add(recording)
         return _Loop("parallel", options.clients, calls, recording, share)
 
@@ -316,13 +323,15 @@ class _Test:
                         ended=reporter.stopped,
                         hopeless=hopeless(len(offsets)) if options.give_up else None,
                         progress=self._teller(f"planned at {rate:.0f}/s"),
-                        keep=calls_into(self._table, calls.plan.__getitem__, "planned"),
+                        keep=self._keeper(calls.plan.__getitem__, "planned"),
                         describe=describe,
                     )
             warmed = await warm_up.recording()
         probed = await probes.finish(audit.stalls)  # first: decoding would delay a create that is under way
-        await self._checks.apply(recording)
+        await self._check(recording, calls.plan.__getitem__, "planned")
         self._add(recording, whole=not recording.gave_up)
+        text = f"{len(recording)} of {len(offsets)} calls planned at {rate:.0f}/s{final_text(recording)}"
+        reporter.progress(self._done, max(self._done, self._total), "calls", text, now=True)
         less = shortfall(recording, offsets)
         if recording.gave_up:
             reporter.problems.append(f"{less}: {GAVE_UP}")
@@ -344,6 +353,18 @@ class _Test:
             "slowest": calls.slowest(recording),
             "probes": probed,
         }
+
+    def _keeper(self, method: Callable[[int], str], part: str) -> Callable[[Recording], None]:
+        return self._figures.watching(calls_into(self._table, method, part))
+
+    async def _check(self, recording: Recording, method: Callable[[int], str], part: str) -> None:
+        """Check the replies of the part that has just ended, and correct its samples if any was wrong."""
+        failed = recording.failed
+        await self._checks.apply(recording)
+        if recording.failed > failed:
+            self._table.truncate(self._checked)
+            calls_into(self._table, method, part)(recording)
+        self._checked = self._table.tell()
 
     def _calls(self, count: int) -> Calls:
         return Calls(self._mix, count, self._options.drawn_from, self._encoded)
@@ -379,11 +400,12 @@ class _Test:
 
     def _teller(self, what: str) -> Callable[[int], None]:
         """Progress of the part that begins: what callers at the same time have done is told as the most of them."""
+        self._figures = LiveFigures()
 
         def tell(done: int) -> None:
             self._told = max(self._told, self._done + done)
             total = max(self._told, self._total)
-            text = f"{self._told} of {total} calls answered by {self._manager}, {what}"
+            text = f"{self._told} of {total} calls, {what}{self._figures.text()}"
             self._reporter.progress(self._told, total, "calls", text, now=self._told == total)
 
         return tell

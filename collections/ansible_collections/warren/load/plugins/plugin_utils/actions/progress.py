@@ -19,6 +19,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import json
+import math
 import multiprocessing
 import os
 import re
@@ -34,6 +35,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.engine.status import lease_text
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import NAME, Board, Row
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -44,9 +46,9 @@ FIRST_POLL = (
 POLL = 1.0  # seconds between polls
 POLL_HERE = 0.25  # the same at first on this very machine, where a poll costs 4 to 10 ms of CPU instead of a trip
 POLL_SHARE = 1 / 20  # of a phase's age: no poll need come sooner than that, so that watching a long phase is cheap
-LINE = 3.0  # seconds at least between two progress lines
-SHARE = 1 / 15  # of a phase's age, which is waited at least too, so that long phases do not fill the screen
-STILL = 30.0  # seconds without change after which a line says so
+FIRST_LINE = 1.0  # seconds until the first progress line, so that a quick step prints only its last
+LINE = 15.0  # seconds between two progress lines in a log
+SHARE, STILL = 1 / 15, 30.0  # deprecated and ignored
 LONELY = 60.0  # seconds without an answer of the host after which it is given up; its engine stops itself after 30
 GONE = 5.0  # seconds for the result of a process that is gone to appear
 START = 60.0  # seconds that a job may take until it says anything at all
@@ -108,25 +110,82 @@ class Lines:
         self._clock = clock
         self._text = ""
         self._shown = ""
-        self._begun = self._changed_at = clock()
-        self._shown_at = self._begun - LINE
+        self._changed_at = clock()
+        self._shown_at = self._changed_at + FIRST_LINE - LINE
 
-    def update(self, text: str, *, last: bool = False) -> None:
-        """Show ``text`` if it is new and the last line is old enough, and at the end in any case."""
+    def update(self, text: str, *, last: bool = False, left: str = "") -> None:
+        """Show ``text`` and the time ``left`` if the last line is old enough, and at the end in any case."""
         now = self._clock()
         if text != self._text:
             self._text, self._changed_at = text, now
         if not text:
             return
-        if text != self._shown:
-            if last or now - self._shown_at >= max(LINE, (now - self._begun) * SHARE):
-                self._put(text)
-        elif not last and now - self._shown_at >= STILL:
-            self._put(f"{text} (unchanged for {now - self._changed_at:.0f} s)", text)
+        if last:
+            line = text
+        elif now - self._shown_at < LINE:
+            return
+        elif now - self._changed_at >= LINE:
+            line = f"{text} (unchanged for {now - self._changed_at:.0f} s)"
+        else:
+            line = f"{text}, {left}" if left else text
+        if not (last and line == self._shown):
+            self._shown, self._shown_at = line, now
+            self._show(f"{self._phase:<{NAME}} {line}")
 
-    def _put(self, line: str, text: str | None = None) -> None:
-        self._shown, self._shown_at = text or line, self._clock()
-        self._show(f"{self._phase:<11}{line}")
+
+class _Progress:
+    """Shows the progress of one step: as a row of the terminal's Board if there is one, else as plain lines."""
+
+    def __init__(self, step: str) -> None:
+        self._step = step
+        self._display = Display()
+        self._live = Board.active is not None
+        self._lines = Lines(step, self._print, time.monotonic)
+        self._begun = time.monotonic()
+        self._counting: tuple[object, int] | None = None
+        self._start = (self._begun, 0)  # when the count began to rise, and from where
+
+    def update(self, text: str, status: dict[str, t.Any]) -> None:
+        done, total = (value if isinstance(value := status.get(key), int) else 0 for key in ("done", "total"))
+        seconds = self._seconds_left(done, total, status.get("unit"))
+        left = "" if seconds is None else f"{_clock_text(seconds)} left"
+        self._lines.update(text, left=left)
+        if self._live:
+            percent = max(0, 100 * done // total) if total > 0 else None
+            elapsed = f"{_clock_text(time.monotonic() - self._begun)} so far"
+            self._display.display(
+                Row(self._step, text or "starting", percent, left or elapsed).encode(), screen_only=True
+            )
+
+    def close(self, text: str = "") -> None:
+        """Remove the row, and print ``text`` as the step's last line."""
+        if self._live:
+            self._live = False
+            self._display.display(Row(self._step).encode(), screen_only=True)
+            self._lines = Lines(self._step, self._print, time.monotonic)  # the screen has seen none of its lines
+        self._lines.update(text, last=True)
+
+    def _print(self, line: str) -> None:
+        if self._live:
+            self._display.display(line, log_only=True)
+        else:
+            self._display.display(line)
+
+    def _seconds_left(self, done: int, total: int, unit: object) -> float | None:
+        now = time.monotonic()
+        if (unit, total) != self._counting or not done or done < self._start[1]:
+            self._counting, self._start = (unit, total), (now, done)
+        since, first = self._start
+        if done >= total:
+            return None
+        if unit == "s":
+            return total - done
+        return (total - done) * (now - since) / (done - first) if done > first else None
+
+
+def _clock_text(seconds: float) -> str:
+    minutes, rest = divmod(math.ceil(seconds), 60)
+    return f"{minutes // 60}:{minutes % 60:02}:{rest:02}" if minutes >= 60 else f"{minutes}:{rest:02}"
 
 
 class Ended(BaseException):
@@ -269,7 +328,8 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
 
     def _end(self, work_dir: str, results_file: str, limit: float, playbook: int) -> dict[str, t.Any]:
         """Wait for a module that runs; its result, or ``job`` where it goes on without this action."""
-        result = self._wait(work_dir, results_file, limit, playbook)
+        with contextlib.closing(_Progress(self.phase)) as progress:
+            result = self._wait(work_dir, results_file, limit, playbook, progress)
         if "job" in result:
             return result
         self._discard(results_file)
@@ -277,11 +337,11 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             result.pop(internal, None)
         return result
 
-    def _wait(self, work_dir: str, results_file: str, limit: float, playbook: int) -> dict[str, t.Any]:
+    def _wait(
+        self, work_dir: str, results_file: str, limit: float, playbook: int, progress: _Progress
+    ) -> dict[str, t.Any]:
         """Poll until there is a result, or reason to give up."""
         shell = self._connection._shell
-        display = Display()
-        lines = Lines(self.phase, display.display)
         begun = moved = answered = time.monotonic()
         gone_since: float | None = None
         pid: int | None = None
@@ -308,9 +368,9 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             if isinstance(poll.status.get("pid"), int):
                 pid = poll.status["pid"]
             if poll.result is not None:
-                lines.update(text, last=True)
+                progress.close(text)
                 return self._result(poll)
-            lines.update(text)
+            progress.update(text, poll.status)
             ask_after = self._arguments.get("ask_after")
             if ask_after and poll.status.get("done") == 0 and now - begun >= float(ask_after):
                 return {"changed": False, "job": results_file}

@@ -4,9 +4,9 @@
 
 from __future__ import annotations
 
-import itertools
 import json
 import os
+import re
 import shlex
 import signal
 import subprocess
@@ -34,31 +34,25 @@ class Clock:
         return self.now
 
 
-def test_lines_are_calm_and_aligned():
+def test_a_log_gets_a_line_every_15_s_and_one_at_the_end():
     shown: list[str] = []
     clock = Clock()
     lines = Lines("create", shown.append, clock)
-    for second in range(10):
+    for second in range(50):
         clock.now = float(second)
         lines.update(f"{second} of 50 services created")
     lines.update("50 of 50 services created", last=True)
     lines.update("50 of 50 services created", last=True)
-    assert shown == [f"create     {count} of 50 services created" for count in (0, 3, 6, 9, 50)]
+    assert shown == [f"create     {count} of 50 services created" for count in (1, 16, 31, 46, 50)]
 
 
-def test_the_lines_of_a_long_phase_grow_further_apart():
-    shown: list[float] = []
-    clock = Clock()
-    lines = Lines("await", lambda _line: shown.append(clock.now), clock)
-    for second in range(1200):
-        clock.now = float(second)
-        lines.update(f"{second} of 3000 containers running")
-    assert shown[:4] == [0, 3, 6, 9]
-    assert len(shown) < 70
-    assert max(later - earlier for earlier, later in itertools.pairwise(shown)) <= 1200 / 15
+def test_a_long_name_is_followed_by_a_space():
+    shown: list[str] = []
+    Lines("audit_writes", shown.append).update("10 creates looked for", last=True)
+    assert shown == ["audit_writes 10 creates looked for"]
 
 
-def test_nothing_new_is_said_seldom_but_said():
+def test_a_standstill_is_reported():
     shown: list[str] = []
     clock = Clock()
     lines = Lines("await", shown.append, clock)
@@ -66,12 +60,8 @@ def test_nothing_new_is_said_seldom_but_said():
     for second in range(100):
         clock.now = float(second)
         lines.update("120 of 150 containers run")
-    assert shown == [
-        "await      120 of 150 containers run",
-        "await      120 of 150 containers run (unchanged for 30 s)",
-        "await      120 of 150 containers run (unchanged for 60 s)",
-        "await      120 of 150 containers run (unchanged for 90 s)",
-    ]
+    line = "await      120 of 150 containers run"
+    assert shown == [line, *(f"{line} (unchanged for {age} s)" for age in range(16, 100, 15))]
 
 
 def shell(command):
@@ -191,7 +181,7 @@ def test_the_result_is_the_module_s_and_nothing_is_left(screen):
         ]
     )
     assert action.run() == {"changed": True, "created": 2}
-    assert screen == ["create     1 of 2 services created", "create     2 of 2 services created"]
+    assert screen == ["create     2 of 2 services created"]
     assert "rm -f /w/status.json" in action.commands[0]
     assert action.commands[-1] == "rm -f /jobs/j1.2"
     assert action.limits == [70]
@@ -222,6 +212,15 @@ def test_what_goes_wrong_is_one_sentence(screen, last, reason):
     assert result["msg"].startswith(f"The phase create ended without a result: {reason}")
     assert "/w/journal.jsonl" in result["msg"]
     assert "\n" not in result["msg"]
+
+
+def test_the_time_left_does_not_count_the_warm_up(screen):
+    counts = [0] * 20 + list(range(1, 30))
+    polls = [seen(json.dumps({"text": f"{done} calls", "done": done, "total": 100}), STUB) for done in counts]
+    Action([*polls, seen("", '{"changed": true}')]).run()
+    done, minutes, seconds = map(int, re.findall(r"\d+", screen[2]))
+    assert screen[2].endswith(" left")
+    assert 60 * minutes + seconds == pytest.approx(100 - done, abs=1)  # one call a second
 
 
 def test_a_host_that_is_away_for_a_while_does_no_harm(screen):

@@ -1,0 +1,155 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Progress lines that update in place on a terminal. PRIVATE to the collection.
+
+Ansible's workers have no terminal: what they display is written by the main process. So a worker sends a Row through
+Display, and the quiet callback, which sees every write, hands it to the one Board. Under any other callback there is no
+Board, and steps print plain lines.
+"""
+
+from __future__ import annotations
+
+import atexit
+import contextlib
+import os
+import re
+import threading
+import typing as t
+
+from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clip, width
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Mapping
+
+MARK = "\0row\0"
+NAME = 10  # columns for the name of a step
+BAR = (8, 24)  # columns, least and most
+TEXT = 56  # columns kept for the text, so that the bar does not change its length with every figure
+ERASE = "\r\x1b[J"
+
+
+class Row(t.NamedTuple):
+    """The state of a step. ``percent`` is None where the total is unknown. An empty text removes the row."""
+
+    step: str
+    text: str = ""
+    percent: int | None = None
+    time: str = ""
+
+    def encode(self) -> str:
+        return MARK + "\0".join((self.step, self.text, "" if self.percent is None else str(self.percent), self.time))
+
+    def fit(self, columns: int, blocks: str = "█░") -> str:
+        """The row in at most ``columns``. The figures are the last to go."""
+        head = f"{self.step:<{NAME}} "
+        room = columns - width(head) - len(self.time) - 2
+        bar = ""
+        if self.percent is not None and room >= 6 * BAR[0]:
+            size = max(BAR[0], min(BAR[1], room - TEXT))
+            full = size * self.percent // 100
+            bar = f"{blocks[0] * full}{blocks[1] * (size - full)} "
+        text, room = self.text, room - len(bar)
+        if width(text) > room:
+            text = re.sub(r"(?<=\d) of (?=\d)", "/", text)
+        while width(text) > room and ", p50 " in text:
+            text = text.partition(", ")[2]
+        return clip(f"{head}{bar}{self.time}  {text}", columns)
+
+
+def redraws(stream: t.Any, environ: Mapping[str, str] = os.environ) -> bool:
+    """Whether a person watches ``stream``. ansible-runner and some CI systems give us a pty, but keep a log of it."""
+    logged = environ.get("AWX_ISOLATED_DATA_DIR") or environ.get("CI", "").lower() not in ("", "0", "false")
+    plain = environ.get("NO_COLOR") or environ.get("TERM", "") in ("", "dumb", "unknown")
+    return not (logged or plain) and bool(stream.isatty())
+
+
+class Board:
+    """The rows of the running steps, below all other output.
+
+    The cursor rests at the start of the first row, so erasing works however a resize has rewrapped the rows.
+    """
+
+    active: t.ClassVar[Board | None] = None
+    """The board of this ansible-playbook. Workers inherit it when they are forked."""
+
+    def __init__(self, descriptor: int, encoding: str) -> None:
+        self._descriptor, self._encoding = descriptor, encoding
+        self._unicode = encoding.lower().startswith("utf")
+        self._pid = os.getpid()
+        self._rows: dict[str, Row] = {}
+        self._lock = threading.RLock()  # reentrant, as a signal handler writes too
+        self._writers = 0
+        self._drawn = self._mid_line = False
+
+    @classmethod
+    def open(cls, stream: t.Any) -> Board | None:
+        """Make the active board, if ``stream`` is a terminal that can redraw."""
+        if cls.active is None and redraws(stream):
+            cls.active = cls(stream.fileno(), stream.encoding)
+            atexit.register(cls.active.clear)
+        return cls.active
+
+    def receive(self, message: str, clean: Callable[[str], str]) -> bool:
+        """Show the row in ``message``. False if it is not an encoded Row."""
+        fields = message.rstrip("\n").removeprefix(MARK).split("\0")
+        if not message.startswith(MARK) or len(fields) != len(Row._fields):
+            return False
+        step, text, percent, time = map(clean, fields)
+        with self._lock:
+            if text:
+                self._rows[step] = Row(step, text, min(100, int(percent)) if percent.isdecimal() else None, time)
+            else:
+                self._rows.pop(step, None)
+            self._draw()
+        return True
+
+    @contextlib.contextmanager
+    def above(self, text: str) -> Iterator[None]:
+        """Make room for ``text``, which the caller writes and flushes inside the block."""
+        if os.getpid() != self._pid:  # the lock may have been held at the fork
+            yield
+            return
+        with self._lock:
+            self._writers += 1
+            try:
+                self._erase()
+                yield
+            finally:
+                self._writers -= 1
+                self._mid_line = not text.endswith("\n") if text else self._mid_line
+                self._draw()
+
+    def clear(self) -> None:
+        """Remove all rows."""
+        if os.getpid() == self._pid:
+            with self._lock:
+                self._rows.clear()
+                self._erase()
+
+    def _erase(self) -> None:
+        if self._drawn:
+            self._write(ERASE)
+            self._drawn = False
+
+    def _draw(self) -> None:
+        if not self._rows:
+            self._erase()
+        if not self._rows or self._writers or self._mid_line:  # a prompt keeps its line
+            return
+        try:
+            columns, height = os.get_terminal_size(self._descriptor)
+        except OSError:
+            return
+        rows = list(self._rows.values())[: max(1, (height or 24) - 1)]
+        lines = [row.fit(max(2, (columns or 80) - 1), "█░" if self._unicode else "#-") for row in rows]
+        up = f"\x1b[{len(lines) - 1}A" if len(lines) > 1 else ""
+        self._drawn = True
+        # Autowrap is off meanwhile, in case the terminal has just become narrower.
+        self._write("\r\x1b[?7l" + "\x1b[K\r\n".join(lines) + f"\x1b[J\x1b[?7h{up}\r")
+
+    def _write(self, text: str) -> None:
+        data = text.encode(self._encoding, "replace")
+        with contextlib.suppress(OSError):  # the terminal was closed
+            while data:
+                data = data[os.write(self._descriptor, data) :]
