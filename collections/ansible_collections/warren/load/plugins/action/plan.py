@@ -10,6 +10,8 @@ import datetime as dt
 import time
 import typing as t
 
+from ansible.utils.display import Display
+
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import (
     ObjectiveError,
@@ -23,7 +25,13 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import unfinis
 from ansible_collections.warren.load.plugins.plugin_utils.results.document import plain, run_folder
 from ansible_collections.warren.load.plugins.plugin_utils.results.earlier_runs import with_containers
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import known_to
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.planning import make_plan, plan_facts, schedule_of
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.planning import (
+    make_plan,
+    plan_facts,
+    plan_warnings,
+    schedule_of,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.short_plan import overflow, short_plan
 
 _OF_THE_RUN = ("cluster", "scale", "replicas", "image", "dialect", "keep")
 _POSITIVE = (
@@ -70,8 +78,14 @@ class ActionModule(ControllerAction):
             plan["notes"].append(f"A run would be refused now: {too_long}")
         name = options["name"] or options["scenario"]
         title = f"Plan of run {options['run_id']}, scale {options['scale']}"
-        lines = plan_lines(plan_facts(options, plan), plan["notes"], options["marks"], title)
-        show(lines)
+        facts = plan_facts(options, plan)
+        plan["facts"] = [{"label": label, "text": text} for label, text in facts]
+        lines = plan_lines(facts, plan["notes"], options["marks"], title)
+        if self._task.check_mode or Display().verbosity:
+            show(lines)
+        else:
+            warnings = plan_warnings(options)
+            show(short_plan(facts, warnings, title) + overflow(warnings))
         if options["work_dir"] and not self._task.check_mode:
             run = {"id": options["run_id"], "started": time.time(), **{key: options[key] for key in _OF_THE_RUN}}
             run |= {"scenario": name, "services": plan["services"], "containers": plan["containers"]}

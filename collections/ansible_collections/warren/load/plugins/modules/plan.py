@@ -15,6 +15,8 @@ author: warren.load contributors (@warren-load)
 description:
   - Prints what will be created and where, the expected duration with v1.6.0's timers, and the number of samples for
     each percentile.
+  - Prints all of that in check mode and with C(-v). Otherwise it prints at most 10 lines, and then any warning that
+    did not fit.
   - Runs on the controller, touches no host and needs no running cluster.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -248,7 +250,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 lines:
-  description: What was printed.
+  description: The whole plan, as check mode prints it.
   returned: always
   type: list
   elements: str
@@ -264,6 +266,8 @@ plan:
     samples:
       - {id: latency-p99, statistic: p99, n: 1000, needed: 368, enough: true}
     notes: []
+    facts:
+      - {label: Image, text: "registry.k8s.io/pause:3.9"}
 results_path:
   description: The folder of this run's results. It need not exist yet.
   returned: always

@@ -28,6 +28,12 @@ MOST_KINDS = 5  # of services that a plan shows
 Lines = Iterator[tuple[str, str]]
 
 
+class Remark(str):
+    """A note that explains and asks for no action. The short plan leaves it out."""
+
+    __slots__ = ()
+
+
 def span_text(span: t.Sequence[float]) -> str:
     """Seconds as a person plans with them: ``5 s``, ``10 to 23 s``, ``2 to 5 min``."""
     per, unit = (60, "min") if span[1] >= 180 else (1, "s")
@@ -97,7 +103,7 @@ def hold(options: Options) -> Lines:
         text += f", replacing {many(share, 'service')} each {_time(options['churn_interval'])}, {total} in all"
     yield "Holds", text
     if options["hold"] < STEADY:
-        yield _no_trend("Hold it for longer (warren_load_hold).")
+        yield _no_trend("Hold it for longer (warren_load_hold).", expected=True)
     if options["churn"] and not options["churn_purge"]:
         yield (
             NOTE,
@@ -130,7 +136,7 @@ def faults(options: Options) -> Lines:
         f"{1000 / rate:.0f} ms); nodes and containers; afterwards every acknowledged create, from "
         f"{options['generator']}",
     )
-    yield from ((NOTE, sentence) for sentence in fault_plans.meaning(options["fault"]))
+    yield from ((NOTE, Remark(sentence)) for sentence in fault_plans.meaning(options["fault"]))
 
 
 def tasks(options: Options) -> Lines:
@@ -168,8 +174,9 @@ def _calls(options: Options, what: str, *, planned: bool) -> Lines:
         yield _no_trend("soak.yml holds a load for as long as you like.")
 
 
-def _no_trend(remedy: str) -> tuple[str, str]:
-    return NOTE, f"Memory growth is not judged: that takes {STEADY:.0f} s of steady load. {remedy}"
+def _no_trend(remedy: str, *, expected: bool = False) -> tuple[str, str]:
+    text = f"Memory growth is not judged: that takes {STEADY:.0f} s of steady load. {remedy}"
+    return NOTE, text if expected else Remark(text)
 
 
 def _methods(options: Options) -> str:

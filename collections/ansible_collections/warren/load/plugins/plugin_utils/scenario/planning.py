@@ -22,7 +22,7 @@ from . import estimates, plan_text
 from .estimates import Options, Span
 from .expansion import built_in_steps
 from .phases import phase_of
-from .plan_text import NOTE, span_text
+from .plan_text import NOTE, Remark, span_text
 from .schedule import Schedule
 
 HEAVY_NODE = 1000
@@ -143,14 +143,25 @@ def _described(schedule: Schedule) -> list[tuple[str, str]]:
 
 def notes(options: Options) -> list[str]:
     """What a person should know before it happens."""
+    return [str(note) for note in _notes(options)]
+
+
+def plan_warnings(options: Options) -> list[str]:
+    """The notes that may need action."""
+    return [note for note in _notes(options) if not isinstance(note, Remark)]
+
+
+def _notes(options: Options) -> list[str]:
     schedule = schedule_of(options)
     containers, found = schedule.container_records, list(options["notes"])
     if options["keep"]:
         found.append("The services stay (keep): run cleanup.yml when you no longer need them.")
     elif containers:
         found.append(
-            f"If Warren keeps the container records of deleted services, as v1.6.0 does, the run removes its own "
-            f"(about {containers}) and counts what is left."
+            Remark(
+                f"If Warren keeps the container records of deleted services, as v1.6.0 does, the run removes its own "
+                f"(about {containers}) and counts what is left."
+            )
         )
     if any(kind["own"] for kind in options["kinds"]):
         found.append(

@@ -1,0 +1,77 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The plan in ten lines. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+from ansible_collections.warren.load.plugins.plugin_utils.report.columns import (
+    WIDTH,
+    Line,
+    clip,
+    pad,
+    width,
+    wrap,
+    wrapped,
+)
+
+LINES = 10
+LEAST_FACTS = 5  # lines that warnings cannot take
+# The facts that may be shown, the most important first.
+RANKS = (
+    "Cluster",
+    "Duration",
+    "Steps",
+    "Fault",
+    "Creates",
+    "Holds",
+    "Repeats",
+    "Measures",
+    "Profiles",
+    "Runs",
+    "Needs",
+    "Image",
+)
+
+
+def short_plan(facts: list[tuple[str, str]], warnings: list[str], title: str) -> list[Line]:
+    """At most LINES lines. Warnings are never cut: those that do not fit are left to overflow()."""
+    below = [line for warning in warnings[: _fitting(warnings)] for line in _warning(warning)]
+    room = LINES - 1 - len(below)
+    kinds = [label.partition(" (")[0] for label, _text in facts]
+    # One fact of each kind comes before the second of any.
+    ranked = sorted((kinds[:at].count(kind), RANKS.index(kind), at) for at, kind in enumerate(kinds) if kind in RANKS)
+    chosen = [at for _nth, _rank, at in ranked[:room]]
+    indent = min(WIDTH // 3, max((width(facts[at][0]) for at in chosen), default=0) + 2)
+    spare = room - len(chosen)
+    rows: dict[int, list[str]] = {}
+    for at in chosen:
+        label, text = facts[at]
+        lead = f"  {pad(label + ':', indent - 1)} "
+        if kinds[at] == "Duration":
+            text = text.partition(":")[0]
+        rows[at] = wrap(text, WIDTH, lead)
+        if len(rows[at]) - 1 <= spare:
+            spare -= len(rows[at]) - 1
+        else:
+            rows[at] = [clip(f"{rows[at][0]} {rows[at][1].lstrip()}", WIDTH)]
+    heading: Line = [(clip(f"{title} (--check shows all of it)", WIDTH), "title")]
+    return [heading, *([(row, "")] for at in sorted(rows) for row in rows[at]), *below]
+
+
+def overflow(warnings: list[str]) -> list[Line]:
+    """The warnings that short_plan() has no room for."""
+    return [line for warning in warnings[_fitting(warnings) :] for line in wrapped(warning, "Warning: ", "  ")]
+
+
+def _warning(text: str) -> list[Line]:
+    return wrapped(text, "  ! ")
+
+
+def _fitting(warnings: list[str]) -> int:
+    room = LINES - 1 - LEAST_FACTS
+    for count, warning in enumerate(warnings):
+        room -= len(_warning(warning))
+        if room < 0:
+            return count
+    return len(warnings)
