@@ -35,13 +35,11 @@ class ActionModule(ReportAction):
         path = find_run(home, options["run"])
         document = load(path)
         with whole(path):
-            lines = reports.screen_lines(document, path.parent)
             # That of the run itself knows more: which tasks failed, and which hosts were away.
             made = reports.files(document, path.parent, junit=not (path.parent / "junit.xml").exists())
-        for name, content in made.items():
-            if not self._task.check_mode:
-                write(path.parent / name, content)
-        show(lines)
+        files = [] if self._task.check_mode else list(reports.write_all(path.parent, made, write))
+        with whole(path):
+            show(reports.printed_lines(document, path.parent, files))
         judgement = document["judgement"]
         return {
             "changed": not self._task.check_mode,
@@ -49,7 +47,7 @@ class ActionModule(ReportAction):
             "verdict": judgement["verdict"],
             "green": judgement["green"],
             "summary": judgement["summary"],
-            "files": [] if self._task.check_mode else list(made),
+            "files": files,
             "warnings": [MISSING] if MISSING else [],
         }
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Write the results of a run and print its banner. Documented in plugins/modules/report.py."""
+"""Write the results of a run and print its summary. Documented in plugins/modules/report.py."""
 
 from __future__ import annotations
 
@@ -12,17 +12,21 @@ import typing as t
 import zlib
 from pathlib import Path
 
+from ansible import context
 from ansible.errors import AnsibleError
 from ansible.release import __version__ as ansible_version
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
+from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.fetching import fetch
 from ansible_collections.warren.load.plugins.plugin_utils.report import pending_junit, reports
+from ansible_collections.warren.load.plugins.plugin_utils.report.command import settings
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import MISSING, callback_writes
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
+from ansible_collections.warren.load.plugins.plugin_utils.report.wording import shown
 from ansible_collections.warren.load.plugins.plugin_utils.results import unfinished
 from ansible_collections.warren.load.plugins.plugin_utils.results.document import (
     SAMPLES,
@@ -55,6 +59,8 @@ class ActionModule(ControllerAction):
         environment = {"program": None, "hosts": [], **options["environment"]}
         options["environment"] = {**environment, "controller": _controller()}
         secrets = known_to(task_vars, self._templar.template)
+        if not self.of_killed and (command := self._command()):
+            options["run"] = {"command": command, **options["run"]}
         problem = ""
         folder = run_folder(options["results_dir"], run_id(options["run"]))
         if not self._task.check_mode:
@@ -83,7 +89,7 @@ class ActionModule(ControllerAction):
             if "junit.xml" in files and not self.of_killed and (newest := pending_junit.path_of(task_vars)):
                 write(newest, (folder / "junit.xml").read_bytes())
             with whole(folder / "results.json"):
-                show(reports.screen_lines(document, folder))
+                show(reports.printed_lines(document, folder, files))
         except ResultsError as error:
             problem = problem or str(error)
         judgement = document["judgement"]
@@ -101,6 +107,17 @@ class ActionModule(ControllerAction):
         if MISSING:
             result["warnings"] = [MISSING]
         return {**result, "failed": True, "msg": problem} if problem else result
+
+    def _command(self) -> dict[str, t.Any]:
+        """What ansible-playbook was called with; empty under another program."""
+        playbooks = context.CLIARGS.get("args")
+        if not isinstance(playbooks, (list, tuple)) or not playbooks:
+            return {}
+        return {
+            "playbooks": [shown(Path(playbook)) for playbook in playbooks],
+            "inventory": [shown(Path(source)) for source in context.CLIARGS.get("inventory") or ()],
+            "settings": settings(ansible_compat.load_extra_vars(self._loader)),
+        }
 
     def _fetch(self, work_dir: str | None, folder: Path, wanted: tuple[str, ...] = WANTED) -> list[str]:
         """Copy samples and journal from the generator. Returns a sentence about each thing that did not come."""
@@ -138,9 +155,7 @@ def _written(document: dict[str, t.Any], folder: Path, *, junit: bool) -> tuple[
         point_latest(folder)
         with whole(folder / "results.json"):
             made = reports.files(document, folder, junit=junit)
-        for name, content in made.items():
-            write(folder / name, content)
-            files.append(name)
+        files.extend(reports.write_all(folder, made, write))
     except ResultsError as error:
         return files, str(error)
     return [*files, *document["files"]], ""

@@ -13,13 +13,13 @@ short_description: Regenerate the reports of a finished or killed run
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Reads C(results.json) of a run, writes C(report.txt) and C(report.md) beside it, and prints the banner.
+  - Reads C(results.json) of a run, writes C(report.html), C(report.txt) and C(report.md) beside it, and prints a
+    summary, or with C(-v) all of C(report.txt).
   - The verdict comes from the stored results. Nothing is measured or judged again.
   - For a run that was killed before it had results, they are built from its journal and samples, which are fetched from
     the task's host. They are marked as incomplete, with the verdict V(error).
   - Writes C(junit.xml) only if there is none, because the run's own has more information, such as unreachable hosts.
-  - Runs on the controller, needs only Python's standard library, and needs no cluster. If the run may have been killed,
-    delegate the task to the generator.
+  - Runs on the controller and needs no cluster. If the run may have been killed, delegate the task to the generator.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller
@@ -76,5 +76,5 @@ files:
   returned: always
   type: list
   elements: str
-  sample: [report.txt, report.md, junit.xml]
+  sample: [report.txt, report.md, junit.xml, report.html]
 """

@@ -13,14 +13,14 @@ short_description: Write the results of a load test and print a summary
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Writes C(results.json) (schema in C(docs/results.schema.json)), C(report.txt) and C(report.md) (for a pull request
-    comment) to the run's results folder. It fetches the samples and the journal from the generator, points the link
-    C(latest) at the folder, and prints a summary. It also writes C(junit.xml), unless the callback
-    P(warren.load.junit#callback) is enabled.
+  - Writes C(results.json) (schema in C(docs/results.schema.json)), C(report.html), C(report.txt) and C(report.md) (for
+    a pull request comment) to the run's results folder. It fetches the samples and the journal from the generator,
+    points the link C(latest) at the folder, and prints a summary, or with C(-v) all of C(report.txt). It also writes
+    C(junit.xml), unless the callback P(warren.load.junit#callback) is enabled.
   - Secrets are masked in all files. That covers variables with secret-like names, such as C(ansible_password), and
     anything that looks like a join token, a private key or a password.
   - Results larger than 1 MB are truncated. C(results.json) and a finding say what was cut.
-  - Runs on the controller and needs only Python's standard library. It uses the generator only to copy files.
+  - Runs on the controller. It uses the generator only to copy files.
   - A failed objective does not fail the task; check RV(green).
 extends_documentation_fragment:
   - warren.load.attributes
@@ -153,5 +153,5 @@ files:
   returned: always
   type: list
   elements: str
-  sample: [results.json, report.txt, report.md, junit.xml, samples/latency-samples.csv.gz]
+  sample: [results.json, report.txt, report.md, junit.xml, report.html, samples/latency-samples.csv.gz]
 """

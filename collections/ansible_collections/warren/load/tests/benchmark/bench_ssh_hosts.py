@@ -108,8 +108,9 @@ def hundred(folder: Path) -> list[bool]:
         if "\nVerdict: " not in said:
             sys.exit(f"load-massive gave no verdict:\n{said[-4000:]}")
         print(f"  load-massive: {time.monotonic() - began:.0f} s", flush=True)
+        report = (folder / "results/latest/report.txt").read_text(encoding="utf-8")
         for line in re.findall(
-            r"^ *((?:Total Duration:|Containers Running:|Cleanup:|✗|Verdict:) .*)", said, re.MULTILINE
+            r"^ *((?:Total Duration:|Containers Running:|Cleanup:|✗|Verdict:) .*)", report, re.MULTILINE
         ):
             print(f"    {line}", flush=True)
         for name in ("cleanup", "cluster-down"):

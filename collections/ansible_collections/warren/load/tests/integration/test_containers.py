@@ -62,8 +62,8 @@ def test_what_runs_on_the_hosts_decides(plays: Plays, hosts: Hosts) -> None:
     plays.until_latency(play)
     ours = f"{CTR} tasks list --quiet | grep -v nobodys"
     assert hosts.run("worker-1", f"for one in $({ours} | head -3); do {CTR} tasks kill --signal KILL $one; done") == ""
-    said = plays.end(play, code=2)
-    assert "3 containers on worker-1 ended with exit code 137" in said
+    assert "3 containers on worker-1 ended with exit code 137" in plays.end(play, code=2)
+    said = plays.report()
     assert "Warren replaced 3 of them" in said
     assert "Warren left 3 containers of the run on the hosts: 0 ran, 3 had ended; 3 were removed." in said
     results = json.loads((plays.folder / "results/latest/results.json").read_text())
@@ -115,7 +115,8 @@ def test_what_runs_on_without_its_worker_or_its_containerd(hosts: Hosts, tmp_pat
     plays.settings["workers"] = 2
     with plays.up():
         # Warren replaces the containers of a lost worker, and forgets those that run there.
-        said = plays.run("worker-loss", services=12, replicas=1, warren_load_create_rate=1, warren_load_fault_after=9)
+        plays.run("worker-loss", services=12, replicas=1, warren_load_create_rate=1, warren_load_fault_after=9)
+        said = plays.report()
         assert re.search(
             r"Warren left (\d+) containers of the run on the hosts: \1 ran, 0 had ended; \1 were removed", said
         )
@@ -128,8 +129,8 @@ def test_what_runs_on_without_its_worker_or_its_containerd(hosts: Hosts, tmp_pat
         plays.until_latency(play)
         (busy,) = [host for host, tasks in here.items() if hosts.run(host, tasks)]
         assert hosts.run(busy, "pkill -KILL -x containerd") == ""
-        said = plays.end(play, code=2)
-        assert f"containerd on {busy} did not answer to the end" in said
+        plays.end(play, code=2)
+        assert f"containerd on {busy} did not answer to the end" in plays.report()
         told = json.loads((plays.folder / "results/latest/results.json").read_text())["measurements"]["containers"]
         assert (told["silent_hosts"], told["left"], told["left_running"]) == (1, 4, 4)
         assert f"containerd on {busy} does not answer" in plays.run("diagnose", code=2)
@@ -159,16 +160,17 @@ def test_images_that_do_not_run_beside_the_containers_of_others(plays: Plays, ho
 
     # Warren cannot pull the image: the run says why, and the line in the log is no trouble afterwards.
     said = plays.run("load-small", code=2, warren_load_image="127.0.0.1:1/none:latest")
-    assert "containers ended or never began, 3 for each that was asked for" in said
+    assert "containers ended or never began, 3 for each that was asked for" in f"{said} {plays.report()}"
     assert verdicts(plays, "containers-running") == ["fail"]
-    assert re.search(r"worker-1 logged first: Task \S+ failed to pull image", said)
+    assert re.search(r"worker-1 logged first: Task \S+ failed to pull image", plays.report())
     assert "✓ Containers are placed and run" in plays.run("diagnose", code=2)  # this worker serves no profiles
 
     # The process of the image ends at once.
     assert hosts.run("worker-1", f"{RUN} nobodys") == ""
     broken = container_worlds.write_image(plays.folder / "broken.tar", "exit 1")
     broken.replace(plays.settings["warren_load_image_archive"])
-    assert "on worker-1 ended with exit code 1" in plays.run("load-small", code=2, warren_load_await_deadline=30)
+    plays.run("load-small", code=2, warren_load_await_deadline=30)
+    assert "on worker-1 ended with exit code 1" in plays.report()
     assert verdicts(plays, "containers-running", "containers-died", "left-on-hosts") == ["fail", "fail", "pass"]
 
     # Containers of the crash loop that came and went between two phases are listed, too.

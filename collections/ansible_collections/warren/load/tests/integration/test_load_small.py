@@ -24,7 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.ownership import lock
 from .conftest import Sandbox, new_sandbox
 
 COUNTS = Path(__file__).with_name("counts.yml")
-REPORTS = ("report.txt", "report.md", "junit.xml")
+REPORTS = ("report.txt", "report.md", "report.html", "junit.xml")
 FEW: dict[str, Any] = {
     "services": 10,
     "replicas": 2,
@@ -111,8 +111,12 @@ def test_a_run_that_fails_leaves_the_cluster_that_was_there(up: Sandbox) -> None
     assert sorted(results["files"]) == sorted(f"samples/{path.name}" for path in (latest / "samples").iterdir())
     assert (up.results / "junit.xml").read_bytes() == (latest / "junit.xml").read_bytes()
     (shown,) = [line for line in run.progress if "Warren Load Test Results" in line]
-    report = (latest / "report.txt").read_text(encoding="utf-8")
-    assert report.strip() == re.sub(r"\x1b\[[0-9;]*m", "", shown).replace("\r\n", "\n").strip()
+    lines = re.sub(r"\x1b\[[0-9;]*m", "", shown).strip().splitlines()
+    assert lines[1].startswith("✗ Impossible: 10")
+    assert lines[-1] == f"Report: {latest}/report.html"
+    assert "drawing it failed" not in (latest / "report.html").read_text(encoding="utf-8")
+    assert results["run"]["command"]["playbooks"] == ["playbooks/load-small.yml"]
+    assert results["run"]["command"]["settings"]["profile"] is True
     program = results["environment"]["program"]
     assert program["simulator"]
     assert len(program["sha256"]) == 64

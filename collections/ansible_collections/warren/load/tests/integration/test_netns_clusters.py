@@ -106,7 +106,8 @@ def test_a_cluster_from_nothing_to_nothing(there: Hosts, tmp_path: Path, binary:
     assert "UNREACHABLE" not in said
     if binary == "simulator":
         assert f"{GONE} Run cleanup.yml later" in said
-        assert "1 of the 2 requested workers are ready (worker-2 is missing)" in " ".join(said.split())
+        report = (tmp_path / "results/latest/report.txt").read_text(encoding="utf-8")
+        assert "1 of the 2 requested workers are ready (worker-2 is missing)" in " ".join(report.split())
     results = json.loads((tmp_path / "results/latest/results.json").read_text())
     assert results["measurements"]["cleanup"]["containers_left"] == 0
     assert not [

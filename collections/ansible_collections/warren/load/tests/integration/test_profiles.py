@@ -87,6 +87,7 @@ def test_profiles_around_a_load_and_at_any_time(sandbox: Sandbox, listed: tuple[
     assert "profile?seconds=2" in " ".join(listener.asked)
     shown = " ".join(" ".join(run.progress).split())
     assert "Flame Graphs: profiles/manager-1-load-cpu.html and 1 more" in shown
+    shown = " ".join((folder / "report.txt").read_text(encoding="utf-8").split())
     assert "% of the CPU of manager-1 (" in shown
     assert "heap and goroutines of 1 manager before, every 1 s and after; 2 s of the managers' CPU" in shown
 

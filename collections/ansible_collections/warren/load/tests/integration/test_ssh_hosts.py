@@ -113,7 +113,8 @@ def test_real_containers_are_watched_and_removed_as_root(ssh_hosts: SshHosts) ->
         "replicas": 2,
     }
     ssh_hosts.play("cluster-up", **settings)
-    said = " ".join(ssh_hosts.play("load-small", 2, **settings, warren_load_left_containers="keep").split())
+    ssh_hosts.play("load-small", 2, **settings, warren_load_left_containers="keep")
+    said = " ".join((ssh_hosts.folder / "results/latest/report.txt").read_text(encoding="utf-8").split())
     assert "containers on worker-1 ended with exit code 3" in said
     results = json.loads((ssh_hosts.folder / "results/latest/results.json").read_text())
     told = results["measurements"]["containers"]

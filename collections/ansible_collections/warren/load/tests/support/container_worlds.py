@@ -135,6 +135,10 @@ class Plays:
         """A playbook to its end; its output in one line."""
         return self.end(self.start(name, **settings), code)
 
+    def report(self) -> str:
+        """The latest run's report.txt, in one line."""
+        return " ".join((self.folder / "results/latest/report.txt").read_text(encoding="utf-8").split())
+
     def end(self, play: subprocess.Popen[bytes], code: int) -> str:
         ended = play.wait(600)
         print(self.output)

@@ -14,7 +14,7 @@ from pathlib import Path
 import jsonschema
 
 SCHEMA = Path(__file__).parents[2] / "docs/results.schema.json"
-FILES = ("results.json", "report.txt", "report.md", "junit.xml")
+FILES = ("results.json", "report.txt", "report.md", "report.html", "junit.xml")
 
 # What Jenkins' xunit plugin accepts (its junit-10.xsd), written down as far as our reports go: the attributes of each
 # element (required ones with a *) and the elements that it may hold.

@@ -31,7 +31,7 @@ _NEED_THE_API = ("calls", "reads", "creates", "containers", "cleanup")
 
 def family(entry: Judgement) -> str:
     """The family of an objective; one that the user added is a family of its own."""
-    name = str(entry["id"])
+    name = str(entry.get("id"))
     return next((found for found, prefixes in FAMILIES.items() if name.startswith(prefixes)), name)
 
 

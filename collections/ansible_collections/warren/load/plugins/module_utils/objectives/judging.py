@@ -62,7 +62,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import (
     some,
 )
 
-from . import per_step
+from . import causes, per_step
 from .rows import Row, search
 
 LEVELS = ("target", "acceptable", "missed", "critical")
@@ -651,6 +651,7 @@ def _summary(verdict: str, judgements: t.Sequence[Judgement], counts: dict[str, 
         return f"pass: {counts['pass']} of {total} objectives passed{rest}"
     if verdict == "not judged":
         return f"not judged: none of {total} objectives could be judged, so the run proves nothing"
+    worst.sort(key=lambda entry: not causes.is_root(entry))
     shown = some([_failure(entry) for entry in worst], 3, "; ")
     if verdict == "invalid":
         return f"invalid: something other than Warren may have made the difference: {shown}"

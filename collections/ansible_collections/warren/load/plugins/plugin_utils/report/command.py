@@ -12,9 +12,8 @@ import shlex
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, is_secret
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SHORT_NAMES
 
-_PREFIX = "warren_load_"
-_SHORT_NAMES = ("scale", "services", "replicas", "scenario", "profile")
 _BARE = re.compile(r"[\w./:@+,-]+")
 _SCALES = ("small", "medium", "large", "massive")
 _SCENARIOS = ("api-throughput", "leader-loss", "leak-detection", "rolling-update", "scheduler-burst", "worker-loss")
@@ -24,7 +23,7 @@ def settings(extra_vars: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """The extra variables that configure a run, without secrets and vaulted values."""
     found = {}
     for name, value in extra_vars.items():
-        if (name.startswith(_PREFIX) or name in _SHORT_NAMES) and not is_secret(name):
+        if (name.startswith(PREFIX) or name in SHORT_NAMES) and not is_secret(name):
             try:
                 found[str(name)] = json.loads(json.dumps(value))
             except (TypeError, ValueError):
@@ -41,7 +40,7 @@ def command(run: t.Mapping[str, t.Any]) -> str:
     words += recorded["playbooks"]
     given = {name: value for name, value in recorded["settings"].items() if REMOVED not in str(value)}
     if run.get("seed") not in (None, ""):
-        given[f"{_PREFIX}seed"] = run["seed"]
+        given[f"{PREFIX}seed"] = run["seed"]
     for name, value in given.items():
         bare = isinstance(value, (str, int, float)) and _BARE.fullmatch(str(value))
         words += ["-e", f"{name}={value}" if bare else json.dumps({name: value}, ensure_ascii=False)]
@@ -55,10 +54,10 @@ def _derived(run: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
         playbook = f"load_{scale if scale in _SCALES else 'custom'}"
     else:
         playbook = scenario.replace("-", "_") if scenario in (*_SCENARIOS, "soak", "scale") else "scenario"
-        given |= {f"{_PREFIX}scale": scale} if scale in _SCALES else {}
-        given |= {f"{_PREFIX}scenario": "FILE"} if playbook == "scenario" else {}
+        given |= {f"{PREFIX}scale": scale} if scale in _SCALES else {}
+        given |= {f"{PREFIX}scenario": "FILE"} if playbook == "scenario" else {}
     if run.get("fail_at") not in (None, "missed"):
-        given[f"{_PREFIX}fail_at"] = run["fail_at"]
+        given[f"{PREFIX}fail_at"] = run["fail_at"]
     if run.get("profiling"):
-        given[f"{_PREFIX}profile"] = "true"
+        given[f"{PREFIX}profile"] = "true"
     return {"playbooks": [f"warren.load.{playbook}"], "inventory": ["INVENTORY"], "settings": given}

@@ -80,8 +80,7 @@ def _finding(one: t.Mapping[str, t.Any]) -> Finding:
 
 def _objective(entry: t.Mapping[str, t.Any]) -> Objective:
     verdict, advisory = entry["verdict"], entry.get("advisory") or "not judged"
-    ends = [entry.get("low"), entry.get("high")]
-    exact = ends[0] == ends[1]
+    interval = " to ".join("–" if end is None else number(end) for end in (entry.get("low"), entry.get("high")))
     return Objective(
         id=entry["id"],
         label=entry["label"],
@@ -92,7 +91,8 @@ def _objective(entry: t.Mapping[str, t.Any]) -> Objective:
         sign=wording.SIGNS.get(verdict, "–"),
         level=entry["level"] or "",
         value=wording.value_text(entry),
-        interval="" if exact else " to ".join("–" if end is None else number(end) for end in ends),
+        # An exact value can have bounds too, but they do not decide and are not shown.
+        interval=interval if f"({interval}" in wording.worth_text(entry) else "",
         limit=deciding_limit(entry),
         target=wording.limit_text(entry, "target"),
         acceptable=wording.limit_text(entry, "acceptable"),

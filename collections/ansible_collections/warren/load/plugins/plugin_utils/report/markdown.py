@@ -6,75 +6,47 @@
 
 from __future__ import annotations
 
-import datetime
 import re
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import quantity
-from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import MEANING
-
-from .banner import figure_lines, render
+from .banner import render, section_lines
 from .columns import clean
-from .wording import (
-    MARK_SENTENCES,
-    SIGNS,
-    audit_text,
-    calibration_text,
-    decided_text,
-    environment_facts,
-    limit_text,
-    seconds_text,
-    touching,
-    value_text,
-    verdict_parts,
-    worth_text,
-)
+from .content import content
+
+if t.TYPE_CHECKING:
+    from .model import Finding, Objective, Problem, Report, Table
 
 LIMIT = 60_000  # characters; GitHub takes 65536 in a comment
 MOST_FINDINGS = 15
+MOST_PROBLEMS = 5
 _LONGEST = 600  # characters of one text
 _MOST_FIGURES = 10_000
-_SPECIAL = re.compile(r"([\\`*_\[\]|~])")
+_LONGEST_COMMAND = 4000
+_SPECIAL = re.compile(r"([\\`*_\[\]|~$])")
 # "@name" would tell a person, "#12" would point at an issue: a character that takes no room parts them.
 _MENTION = re.compile(r"([@#])(?=\w)")
+# GitHub makes links of bare addresses, and pictures of :names:.
+_AUTOLINK = re.compile(r"(:(?=//|[a-z+-][\w+-]*:)|\bwww(?=\.))", re.IGNORECASE)
 _SEVERITY_SIGNS = {"problem": "❌", "warning": "⚠️", "note": "ℹ️"}
 _VERDICT_SIGNS = {"pass": "✅", "fail": "❌", "inconclusive": "❔", "invalid": "⚠️", "not judged": "➖", "error": "❌"}
 
 
 def markdown(document: dict[str, t.Any]) -> str:
-    """The report: verdict, objectives, findings, and folded away the figures and the environment."""
-    run = document["run"]
-    incomplete = run.get("incomplete")
-    verdict, reason = verdict_parts(document)
-    sign = _VERDICT_SIGNS.get(document["judgement"]["verdict"], "➖")
-    what = f"scale {run.get('scale') or 'custom'}"
-    if run.get("scenario") not in (None, "load"):
-        what = f"{run['scenario']}, {what}"
-    size = f", {run['services']} services of {run['replicas']}" if run.get("services") and run.get("replicas") else ""
-    lines = [f"### {sign} Warren load test: {verdict.partition(' ')[2]}", "", f"**{escaped(reason)}**", ""]
-    if incomplete:
-        lines += [f"> **Incomplete**: {escaped(incomplete)}.", ""]
-    duration = run.get("duration")
-    took = f", {duration:.0f} s" if isinstance(duration, (int, float)) else ""
-    lines += [f"Run `{clean(run.get('id')).replace('`', '')}`: {escaped(what + size + took)}.", ""]
-    lines += [f"Generator: {escaped(audit_text(document))}.", ""]
-    if alone := calibration_text(document):
-        lines += [f"Calls to a dummy server on its own host took: {escaped(alone)}.", ""]
-    for mark in run.get("marks") or []:
-        lines += [f"> {escaped(MARK_SENTENCES.get(mark, mark))}"]
-    if run.get("marks"):
-        lines.append("")
-    lines += [*_table(document["judgement"]["objectives"]), *_findings(document["findings"])]
-    lines += _anatomy(document.get("anatomy") or [])
-    figures = render(figure_lines(document)).replace("```", "")[:_MOST_FIGURES]
-    lines += ["<details><summary>Figures</summary>", "", "```text", figures, "```", "", "</details>", ""]
-    lines += _slowest(document["measurements"].get("latency") or {})
-    lines += ["<details><summary>Environment</summary>", "", "| | |", "|---|---|"]
-    lines += [f"| {escaped(name)} | {escaped(text)} |" for name, text in environment_facts(document)]
-    if run.get("started"):
-        lines.append(f"| Started | {escaped(run['started'])} |")
-    lines += ["", "</details>", ""]
-    return "\n".join(lines)
+    """The report: verdict, problems, objectives, findings, and folded away the figures and the environment."""
+    report = content(document)
+    lines = [*_head(report), *_problems(report.problems), *_objectives(report.objectives), *_findings(report.findings)]
+    if report.anatomy:
+        lines += ["**Where the time goes** from a create until its containers are seen running, on average", ""]
+        lines += _table(report.anatomy, "|---|---|--:|--:|")
+    figures = [line for one in report.sections if one.id != "configuration" for line in section_lines(one)]
+    lines += _folded("Figures", _fenced(render(figures)[:_MOST_FIGURES], "text"))
+    if report.slowest:
+        lines += _folded("Slowest calls", _table(report.slowest, "|---|---|--:|---|"))
+    facts = [f"| {escaped(fact.name)} | {escaped(fact.text)} |" for fact in report.environment]
+    if report.started:
+        facts.append(f"| Started | {escaped(report.started)} |")
+    lines += _folded("Repeat the run", _fenced(clean(report.command)[:_LONGEST_COMMAND], "sh"))
+    return "\n".join([*lines, *_folded("Environment", ["| | |", "|---|---|", *facts, ""])])
 
 
 def escaped(text: t.Any, longest: int = _LONGEST) -> str:
@@ -83,64 +55,70 @@ def escaped(text: t.Any, longest: int = _LONGEST) -> str:
     if len(bare) > longest:
         bare = bare[: longest - 1] + "…"
     bare = _SPECIAL.sub(r"\\\1", bare.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;"))
-    return _MENTION.sub("\\1\u200b", bare)
+    return _AUTOLINK.sub("\\1\u200b", _MENTION.sub("\\1\u200b", bare))
 
 
-def _table(rows: t.Sequence[t.Mapping[str, t.Any]]) -> list[str]:
+def _head(report: Report) -> list[str]:
+    trust, sign = report.trust, _VERDICT_SIGNS.get(report.verdict, "➖")
+    lines = [f"### {sign} Warren load test: {escaped(report.headline.partition(' ')[2])}", ""]
+    lines += [f"**{escaped(report.sentence)}**", ""]
+    if trust.incomplete:
+        lines += [f"> **Incomplete**: {escaped(trust.incomplete)}.", ""]
+    lines += [f"Run `{clean(report.run_id).replace('`', '')}`: {escaped(report.subject)}.", ""]
+    lines += [f"Generator: {escaped(trust.audit)}.", ""]
+    if trust.calibration:
+        lines += [f"Calls to a dummy server on its own host took: {escaped(trust.calibration)}.", ""]
+    return [*lines, *(f"> {escaped(mark.text)}" for mark in trust.marks), ""] if trust.marks else lines
+
+
+def _folded(title: str, lines: list[str]) -> list[str]:
+    return [f"<details><summary>{title}</summary>", "", *lines, "</details>", ""]
+
+
+def _fenced(text: str, language: str) -> list[str]:
+    """A code block that its text cannot close."""
+    return [f"```{language}", re.sub(r"`{3,}", "", text), "```", ""]
+
+
+def _row(cells: t.Iterable[str]) -> str:
+    return f"| {' | '.join(escaped(cell, 200) for cell in cells)} |"
+
+
+def _table(table: Table, alignment: str) -> list[str]:
+    return [_row(table.columns).replace("|  |", "| |"), alignment, *map(_row, table.rows), ""]
+
+
+def _problems(problems: t.Sequence[Problem]) -> list[str]:
+    lines = []
+    for problem in problems[:MOST_PROBLEMS]:
+        lines.append(f"- {_VERDICT_SIGNS[problem.verdict]} **{escaped(problem.title)}**")
+        parts = {
+            "With it": "; ".join(problem.symptoms),
+            "Evidence": " ".join(problem.evidence),
+            "Try next": " ".join(problem.next_steps),
+        }
+        lines += [f"  - {name}: {escaped(text)}" for name, text in parts.items() if text]
+    return ["**What went wrong**", "", *lines, ""] if lines else []
+
+
+def _objectives(rows: t.Sequence[Objective]) -> list[str]:
     if not rows:
         return []
-    marked = any(touching(entry) for entry in rows)
+    marked = any(row.marks for row in rows)
     head = ["", "Objective", "Value", "Target", "Acceptable", "Level", "Verdict", *(["On"] if marked else [])]
-    lines = [f"| {' | '.join(head)} |", "|:-:|---|--:|---|---|---|---|" + ("---|" if marked else "")]
-    for entry in rows:
-        verdict = f"{entry['verdict']}: {entry['note']}" if entry["note"] else decided_text(entry)
-        cells = [
-            SIGNS.get(entry["verdict"], "–"),
-            entry["label"],
-            worth_text(entry) or value_text(entry),
-            limit_text(entry, "target"),
-            limit_text(entry, "acceptable"),
-            entry["level"] or "–",
-            verdict,
-            *(["+".join(touching(entry))] if marked else []),
-        ]
-        lines.append(f"| {' | '.join(escaped(cell, 200) for cell in cells)} |")
-    return [*lines, ""]
-
-
-def _anatomy(steps: t.Sequence[t.Mapping[str, t.Any]]) -> list[str]:
-    if not steps:
-        return []
-    lines = ["**Where the time goes** from a create until its containers are seen running, on average", ""]
-    lines += ["| Step | | Takes | Timer |", "|---|---|--:|--:|"]
-    for row in steps:
-        timer = "–" if row["timer"] is None else seconds_text(0.0, row["timer"])
-        lines.append(f"| {row['step']} | {MEANING[row['step']]} | {seconds_text(row['low'], row['high'])} | {timer} |")
-    return [*lines, ""]
-
-
-def _slowest(latency: t.Mapping[str, t.Any]) -> list[str]:
-    """When the slowest calls were due, to be looked up in logs."""
-    rows = latency.get("slowest") or []
-    if not rows:
-        return []
-    lines = ["<details><summary>Slowest calls</summary>", "", "| Due, by the generator's clock | Call | Took | Error |"]
-    lines.append("|---|---|--:|---|")
+    lines = [_row(head), "|:-:|---|--:|---|---|---|---|" + ("---|" if marked else "")]
     for row in rows:
-        due = datetime.datetime.fromtimestamp(row["due"], datetime.UTC).isoformat(timespec="milliseconds")
-        cells = (due, row["method"], quantity(row["waited"], "ms"), row["error"])
-        lines.append(f"| {' | '.join(escaped(cell, 200) for cell in cells)} |")
-    return [*lines, "", "</details>", ""]
+        verdict = f"{row.verdict}: {row.note}" if row.note else row.decided
+        cells = [row.sign, row.label, row.detail or row.value, row.target, row.acceptable, row.level or "–", verdict]
+        lines.append(_row([*cells, "+".join(row.marks)] if marked else cells))
+    return [*lines, ""]
 
 
-def _findings(findings: t.Sequence[t.Mapping[str, t.Any]]) -> list[str]:
+def _findings(findings: t.Sequence[Finding]) -> list[str]:
     if not findings:
         return []
     lines = ["**Findings**", ""]
-    lines += [
-        f"- {_SEVERITY_SIGNS.get(finding['severity'], '-')} {escaped(finding['sentence'])}"
-        for finding in findings[:MOST_FINDINGS]
-    ]
+    lines += [f"- {_SEVERITY_SIGNS.get(one.severity, '-')} {escaped(one.sentence)}" for one in findings[:MOST_FINDINGS]]
     if len(findings) > MOST_FINDINGS:
         lines.append(f"- and {len(findings) - MOST_FINDINGS} more in report.txt")
     return [*lines, ""]

@@ -9,20 +9,27 @@ from __future__ import annotations
 import typing as t
 from pathlib import Path
 
+from markupsafe import escape
+
+from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError
+
 from .banner import banner, render
+from .columns import clean
+from .content import content
+from .html import page
 from .junit import MISSING, build, document_cases, suite_name, suite_properties
 from .markdown import markdown
+from .screen import COLUMNS, verbose, warn
+from .summary import summary
+from .wording import shown
 
 if t.TYPE_CHECKING:
     from .columns import Line
 
+__all__ = ["files", "printed_lines", "screen_lines", "shown", "write_all"]
 
-def shown(folder: Path) -> str:
-    """A folder as it is best typed: relative to the current directory if it lies below."""
-    try:
-        return str(folder.relative_to(Path.cwd()))
-    except (ValueError, OSError):
-        return str(folder)
+PAGE = "report.html"
 
 
 def screen_lines(document: dict[str, t.Any], folder: Path) -> list[Line]:
@@ -30,18 +37,49 @@ def screen_lines(document: dict[str, t.Any], folder: Path) -> list[Line]:
     return banner(document, shown(folder))
 
 
+def printed_lines(document: dict[str, t.Any], folder: Path, written: t.Sequence[str]) -> list[Line]:
+    """What a run prints: its summary with the path of the best report that was ``written``, or with -v the banner."""
+    if verbose():
+        return screen_lines(document, folder)
+    path = next((shown(folder / name) for name in (PAGE, "report.txt") if name in written), "")
+    return summary(content(document), path, COLUMNS)
+
+
 def files(document: dict[str, t.Any], folder: Path, *, junit: bool = True) -> dict[str, bytes]:
     """Name -> content of every report; without ``junit``, or without junit-xml, of all but junit.xml."""
     texts = {"report.txt": render(screen_lines(document, folder)) + "\n", "report.md": markdown(document)}
     made = {name: text.encode("utf-8", "replace") for name, text in texts.items()}
-    if MISSING or not junit:
-        return made
-    return made | {
-        "junit.xml": build(
+    if junit and not MISSING:
+        made["junit.xml"] = build(
             document_cases(document, str(folder)),
             name=suite_name(document["run"]),
             timestamp=str(document["run"].get("started") or "")[:19],
             hostname=str((document["environment"].get("controller") or {}).get("host") or ""),
             properties=suite_properties(document, str(folder)),
         )
-    }
+    return made | {PAGE: _page(document, folder, texts["report.txt"])}
+
+
+def write_all(folder: Path, made: dict[str, bytes], write: t.Callable[[Path, bytes], None]) -> t.Iterator[str]:
+    """Write the reports and yield the name of each. Raises ResultsError, but only warns if the page does not fit."""
+    for name, data in made.items():
+        try:
+            write(folder / name, data)
+        except ResultsError as error:
+            if name != PAGE:
+                raise
+            warn(str(error))
+        else:
+            yield name
+
+
+def _page(document: dict[str, t.Any], folder: Path, text: str) -> bytes:
+    """report.html; if it cannot be drawn, a page with the reason and the text report."""
+    try:
+        return page.render(document, folder)
+    except Exception as error:  # whatever it is, it must not cost the other reports or change the verdict
+        reason = f"{PAGE} has only the text report, because drawing it failed ({type(error).__name__}: {error})."
+    reason = Secrets().out_of(clean(reason))
+    warn(reason)
+    head = '<!doctype html><html lang="en"><meta charset="utf-8"><title>Warren Load Test Results</title>'
+    return f"{head}<p>{escape(reason)}</p><pre>{escape(text)}</pre></html>\n".encode("utf-8", "replace")

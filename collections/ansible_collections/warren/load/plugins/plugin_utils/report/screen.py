@@ -6,15 +6,30 @@
 
 from __future__ import annotations
 
+import shutil
 import typing as t
 
 from ansible.utils.color import ANSIBLE_COLOR, stringc
 from ansible.utils.display import Display
 
 from .banner import STYLES, render
+from .columns import WIDTH
 
 if t.TYPE_CHECKING:
     from .columns import Line
+
+# Read on import, in Ansible's main process: a worker has no terminal.
+COLUMNS = max(40, min(WIDTH, shutil.get_terminal_size().columns - 1))
+
+
+def verbose() -> bool:
+    """Whether the user asked for detail with -v."""
+    return bool(Display().verbosity)
+
+
+def warn(text: str) -> None:
+    """Print a warning."""
+    Display().warning(text)
 
 
 def show(lines: list[Line]) -> None:

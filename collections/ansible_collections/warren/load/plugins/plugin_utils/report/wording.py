@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import typing as t
+from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import STEPS
 from ansible_collections.warren.load.plugins.module_utils.units import dimension, many, number, quantity, some
@@ -17,8 +18,17 @@ MARK_SENTENCES = {
     "shared-host": "The generator shares the CPU of its host with what it measures.",
 }
 SIGNS = {"pass": "✓", "fail": "✗", "inconclusive": "?", "invalid": "!", "not judged": "–", "error": "✗"}
+FINDING_SIGNS = {"problem": "✗", "warning": "!", "note": "-"}
 CLOSE = 0.02  # part of a value within which two are one
 _HASH_SHOWN = 12  # hexadecimal digits of a program's hash that a person compares
+
+
+def shown(folder: Path) -> str:
+    """A folder as it is best typed: relative to the current directory if it lies below."""
+    try:
+        return str(folder.relative_to(Path.cwd()))
+    except (ValueError, OSError):
+        return str(folder)
 
 
 def value_text(entry: t.Mapping[str, t.Any]) -> str:

@@ -36,7 +36,7 @@ class Host:
 def shown(monkeypatch):
     """Each text that was displayed, and how."""
     lines = []
-    display = Mock(display=lambda text, **how: lines.append((text, how)))
+    display = Mock(display=lambda text, **how: lines.append((text, how)), verbosity=0)
     monkeypatch.setattr(screen, "Display", lambda: display)
     monkeypatch.setattr(screen, "ANSIBLE_COLOR", False)
     return lines

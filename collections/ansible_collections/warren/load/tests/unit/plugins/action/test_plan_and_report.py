@@ -69,7 +69,8 @@ def test_plan_is_printed_and_returned(shown, check, tmp_path, monkeypatch):
     result = run(plan, PLAN, check=check)
     assert result["plan"]["containers"] == 150
     assert result["results_path"] == str(tmp_path / "results/20261123-120102-4f1a")
-    assert shown[0][0].splitlines() == result["lines"]
+    printed = shown[0][0].splitlines()
+    assert printed == result["lines"] if check else len(printed) <= 10 < len(result["lines"])
     assert os.listdir(tmp_path) == []
     json.dumps(result)
 
@@ -126,6 +127,7 @@ def test_report_writes_fetches_and_prints(shown, tmp_path):
         "report.txt",
         "report.md",
         "junit.xml",
+        "report.html",
         "samples/journal.jsonl",
         "samples/latency-samples.csv.gz",
         "samples/resources-gen.csv.gz",
@@ -133,9 +135,9 @@ def test_report_writes_fetches_and_prints(shown, tmp_path):
     assert all((folder / name).is_file() for name in result["files"])
     assert (tmp_path / "results/latest").resolve() == folder
     document = json.loads((folder / "results.json").read_text())
-    assert document["files"] == result["files"][4:]
+    assert document["files"] == result["files"][5:]
     assert document["environment"]["controller"]["cpus"]
-    assert shown[0][0] + "\n" == (folder / "report.txt").read_text()
+    assert shown[0][0].endswith(f"Report: {folder}/report.html")
     assert (result["verdict"], result["green"]) == ("not judged", False)
 
 
@@ -155,7 +157,7 @@ def test_samples_of_a_phase_that_was_done_again_replace_the_first_ones(shown, tm
 def test_junit_xml_has_one_writer(shown, tmp_path, monkeypatch):
     monkeypatch.setattr(report, "callback_writes", lambda: True)
     result = run(report, args(tmp_path))
-    assert result["files"] == ["results.json", "report.txt", "report.md"]
+    assert result["files"] == ["results.json", "report.txt", "report.md", "report.html"]
     assert not (Path(result["results_path"]) / "junit.xml").exists()
 
 
@@ -238,7 +240,7 @@ def test_no_file_of_the_results_holds_a_secret(shown, tmp_path):
     for name, text in texts.items():
         for secret in (token, password, "correct", "battery", "MIIabc", "sesame"):
             assert secret.encode() not in text, f"{secret} is in {name}"
-        assert b"/ca.crt is fine" in text or name.endswith((".gz", "report.md", "report.txt", "screen"))
+        assert b"/ca.crt is fine" in text or name.endswith((".gz", "report.html", "report.md", "report.txt", "screen"))
 
 
 def test_a_results_folder_that_cannot_be_made_is_one_sentence(shown, tmp_path):
@@ -288,6 +290,37 @@ def test_what_cannot_be_rendered_does_not_cost_the_results(shown, tmp_path, monk
     assert result["failed"]
     assert "is damaged (KeyError: 'missing')" in result["msg"]
     assert (Path(result["results_path"]) / "results.json").is_file()
+
+
+def test_verbose_prints_the_text_report(shown, tmp_path, monkeypatch):
+    monkeypatch.setattr(reports, "verbose", lambda: True)
+    folder = Path(run(report, args(tmp_path))["results_path"])
+    assert shown[0][0] + "\n" == (folder / "report.txt").read_text()
+
+
+def test_a_page_that_cannot_be_drawn_costs_nothing_else(shown, tmp_path, monkeypatch):
+    def broken(document, folder):
+        raise RuntimeError("<b>")
+
+    warnings = []
+    monkeypatch.setattr(reports, "warn", warnings.append)
+    monkeypatch.setattr(reports.page, "render", broken)
+    result = run(report, args(tmp_path, judgement={"judgements": [{**PASSED, "id": "a"}]}))
+    assert result["green"]
+    assert "drawing it failed (RuntimeError: <b>)" in warnings[0]
+    page = (Path(result["results_path"]) / "report.html").read_text()
+    assert "Verdict: ✓ PASS" in page
+    assert "<b>" not in page
+
+
+def test_a_page_that_cannot_be_written_costs_nothing_else(shown, tmp_path, monkeypatch):
+    (tmp_path / "results" / RUN["id"] / "report.html").mkdir(parents=True)
+    warnings = []
+    monkeypatch.setattr(reports, "warn", warnings.append)
+    result = run(report, args(tmp_path, judgement={"judgements": [{**PASSED, "id": "a"}]}))
+    assert result["green"]
+    assert "report.html cannot be written" in warnings[0]
+    assert shown[0][0].endswith("/report.txt")
 
 
 def test_colours_go_to_the_terminal_only(shown, tmp_path, monkeypatch):

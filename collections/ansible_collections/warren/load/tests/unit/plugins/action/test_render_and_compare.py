@@ -45,8 +45,8 @@ def test_reports_are_made_again(shown, home):
     result = run(render, home)
     folder = home / "20261124-120102-77c0"
     assert result["results_path"] == str(folder)
-    assert sorted(os.listdir(folder)) == ["junit.xml", "report.md", "report.txt", "results.json"]
-    assert shown[0][0] + "\n" == (folder / "report.txt").read_text()
+    assert sorted(os.listdir(folder)) == ["junit.xml", "report.html", "report.md", "report.txt", "results.json"]
+    assert shown[0][0].endswith(f"Report: {folder}/report.html")
     assert (result["verdict"], result["green"]) == ("not judged", False)
     before = {name: (folder / name).read_bytes() for name in result["files"]}
     run(render, home, run=str(folder / "results.json"))
@@ -58,7 +58,12 @@ def test_without_junit_xml_all_but_its_report_is_made(shown, home, monkeypatch):
     monkeypatch.setattr(render, "MISSING", "No junit.xml is written.")
     result = run(render, home)
     assert result["warnings"] == ["No junit.xml is written."]
-    assert sorted(os.listdir(home / "20261124-120102-77c0")) == ["report.md", "report.txt", "results.json"]
+    assert sorted(os.listdir(home / "20261124-120102-77c0")) == [
+        "report.html",
+        "report.md",
+        "report.txt",
+        "results.json",
+    ]
 
 
 def test_what_only_the_playbook_of_the_run_knew_is_kept(shown, home):
@@ -69,7 +74,7 @@ def test_what_only_the_playbook_of_the_run_knew_is_kept(shown, home):
         '<testcase classname="warren.load.objectives" name="old: gone" time="0"/></testsuite></testsuites>'
     )
     before = path.read_bytes()
-    assert run(render, home)["files"] == ["report.txt", "report.md"]
+    assert run(render, home)["files"] == ["report.txt", "report.md", "report.html"]
     assert path.read_bytes() == before
     path.unlink()
     assert "junit.xml" in run(render, home)["files"]

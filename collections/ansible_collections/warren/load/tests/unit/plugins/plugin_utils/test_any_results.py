@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.comparison impo
 from ansible_collections.warren.load.plugins.plugin_utils.report.comparison import markdown as comparison_markdown
 from ansible_collections.warren.load.plugins.plugin_utils.report.comparison import screen_lines as comparison_lines
 from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import LIMIT as COMMENT
-from ansible_collections.warren.load.plugins.plugin_utils.report.reports import files, screen_lines
+from ansible_collections.warren.load.plugins.plugin_utils.report.reports import files, printed_lines, screen_lines
 from ansible_collections.warren.load.plugins.plugin_utils.results.document import LIMIT, assemble, encode
 from ansible_collections.warren.load.tests.support.results_rules import SCHEMA, strict_problems
 
@@ -120,11 +120,12 @@ def test_every_document_keeps_to_the_schema_and_has_its_reports(tmp_path_factory
     folder = tmp_path_factory.getbasetemp()
     VALIDATOR.validate(json.loads(encode(document)))
     assert len(encode(document)) <= LIMIT
-    lines = render(screen_lines(document, folder)).splitlines()
+    lines = render([*screen_lines(document, folder), *printed_lines(document, folder, [])]).splitlines()
     assert [line for line in lines if width(line) > 80 and str(folder) not in line] == []
     assert not any("\x1b" in line for line in lines)
     made = files(document, folder)
     assert len(made["report.md"].decode()) < COMMENT
+    assert b"drawing it failed" not in made["report.html"]
     root = ET.fromstring(made["junit.xml"])
     assert strict_problems(root) == []
     red = root.findall(".//failure") + root.findall(".//error")

@@ -180,7 +180,8 @@ def test_every_report_says_what_a_number_is_worth(small, tmp_path):
     p99 = next(entry for entry in document["judgement"]["objectives"] if entry["id"] == "api-latency-p99")
     p99.update(shown="164 ms (96 to –, worth 102 calls)", value=164.0, low=96.0, high=None)
     made = files(document, tmp_path)
-    assert set(made) == {"report.txt", "report.md", "junit.xml"}
+    assert set(made) == {"report.txt", "report.md", "report.html", "junit.xml"}
+    assert "96 to –" in made.pop("report.html").decode()
     for content in made.values():
         assert "(96 to –, worth 102 calls)" in " ".join(content.decode().split())
 

@@ -1,0 +1,153 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Render a report as the summary that a run prints: one screen if it passed. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .columns import WIDTH, clean, pad, width, wrap
+from .wording import FINDING_SIGNS
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from .columns import Line
+    from .model import Finding, Objective, Problem, Report
+
+SCREEN = 40  # lines
+MOST_EVIDENCE = 4
+MOST_STEPS = 4
+LEAST_FINDINGS = 4  # that are shown even if the screen is full
+_TITLE = "Warren Load Test Results"
+# By section: the facts of the guide's sample output, and a scenario's main figures that are no objective.
+_FACTS = {
+    "configuration": ("",),
+    "results": ("Total Duration", "Service Creation Rate", "Failed Creations"),
+    "scheduler": ("Scheduled", "Scheduling Rate", "Placement"),
+    "throughput": ("Highest Rate",),
+    "faults": ("New Leader", "Workers", "Containers", "Creates"),
+    "memory": ("Manager", "Worker"),
+    "profiles": ("Flame Graphs",),
+}
+
+
+def summary(report: Report, path: str = "", columns: int = WIDTH) -> list[Line]:
+    """Problems, main figures, judged objectives, findings that need action, verdict, and the report's ``path``."""
+    title: list[Line] = [[(f"━━ {_TITLE} ".ljust(columns, "━"), "title")]]
+    problems = [list(_problem(problem, columns)) for problem in report.problems]
+    if report.trust.incomplete:
+        problems.insert(0, _text(f"INCOMPLETE: {report.trust.incomplete}.", "", columns, "error"))
+    before = [*problems, list(_trust(report, columns)), list(_facts(report, columns)), _objectives(report, columns)]
+    verdict = [[("Verdict: ", ""), (report.headline, report.verdict)], *_text(report.sentence, "  ", columns)]
+    if path:
+        verdict.append([("Report: ", ""), (clean(path), "")])  # never wrapped, so that it can be copied
+    room = SCREEN - sum(map(len, (title, *before, verdict))) if report.verdict == "pass" else SCREEN
+    blocks = [block for block in (*before, _findings(report, columns, room), verdict) if block]
+    gaps = len(blocks) if problems else SCREEN - len(title) - sum(map(len, blocks))
+    lines = title
+    for place, block in enumerate(blocks):
+        lines += [[], *block] if place and len(blocks) - place <= gaps else block
+    return lines
+
+
+def _text(text: str, lead: str, columns: int, style: str = "", below: str | None = None) -> list[Line]:
+    return [[(part, style)] for part in wrap(text, columns, lead, below)]
+
+
+def _problem(problem: Problem, columns: int) -> Iterator[Line]:
+    sign = {"fail": "✗ ", "error": "✗ "}.get(problem.verdict, f"? {problem.verdict.capitalize()}: ")
+    yield from _text(problem.title, sign, columns, problem.verdict, "  ")
+    for name, texts, most in (
+        ("With it:", problem.symptoms, len(problem.symptoms)),
+        ("Evidence:", problem.evidence, MOST_EVIDENCE),
+        ("Try next:", problem.next_steps, MOST_STEPS),
+    ):
+        more = [f"{len(texts) - most} more in the report"] if len(texts) > most else []
+        if texts:
+            yield [(f"  {name}", "dim")]
+        for text in (*texts[:most], *more):
+            yield from _text(text, "  - ", columns)
+
+
+def _trust(report: Report, columns: int) -> Iterator[Line]:
+    starred = {mark for row in report.objectives if row.kind == "judged" for mark in row.marks}
+    for mark in report.trust.marks:
+        yield from _text(mark.text, "* " if mark.name in starred else "  ", columns, "mark")
+    if report.trust.fit is False:
+        yield from _text(f"Generator: {report.trust.audit}", "! ", columns, "warning")
+
+
+def _facts(report: Report, columns: int) -> Iterator[Line]:
+    for section in report.sections:
+        facts = [fact for fact in section.facts if fact.name.startswith(_FACTS.get(section.id, ()))]
+        if facts:
+            yield [(f"{section.title}:", "")]
+        for fact in facts:
+            text = fact.text.partition("; ")[0] if section.id == "memory" else fact.text
+            yield from _text(f"{fact.name}: {text}", "  ", columns, below="    ")
+        if section.id == "memory":
+            for note in section.notes:
+                yield from _text(note.text, "", columns, note.style, "  ")
+
+
+def _objectives(report: Report, columns: int) -> list[Line]:
+    """A line for each judged objective; two share one if they are on target and have no interval."""
+    rows = [row for row in report.objectives if row.kind == "judged"]
+    if not rows:
+        return []
+    plain = [row for row in rows if (row.verdict, row.level, row.interval) == ("pass", "target", "")]
+    half = (columns - 2) // 2
+    short = [row for row in plain if width(f"{row.sign} {_label(row)} {row.value} {row.limit}") <= half]
+    lines: list[Line] = [[("Objectives (value, limit, interval):", "")]]
+    limits = max(width(row.limit) for row in rows)
+    for row in rows:
+        if row not in short:
+            lines += _row(row, half, limits, columns)
+    for place in range(0, len(short), 2):
+        left, *right = (_cell(row, half, limits) for row in short[place : place + 2])
+        lines.append([*left, ("  ", ""), *right[0]] if right else left)
+    return lines
+
+
+def _label(row: Objective) -> str:
+    return clean(row.label) + ("*" if row.marks else "")
+
+
+def _cell(row: Objective, columns: int, limits: int) -> Line:
+    """Label, value and limit in so many columns; the limits line up where the label leaves room."""
+    label = _label(row)
+    spare = columns - width(f"{row.sign} {label} {row.value} {row.limit}")
+    after = max(0, min(spare, limits - width(row.limit)))
+    text = f"{label}{' ' * max(0, spare - after)} {row.value} {pad(row.limit, width(row.limit) + after)}"
+    return [(f"{row.sign} ", row.verdict), (text, "")]
+
+
+def _row(row: Objective, half: int, limits: int, columns: int) -> list[Line]:
+    line = _cell(row, half, limits)
+    if row.interval:
+        line.append((f"  ({row.interval})", "dim"))
+    outcome = row.level if row.verdict in ("pass", "fail") else row.verdict
+    if outcome != "target":
+        line.append((f"  {outcome}", outcome))
+    text = "".join(part for part, _style in line)
+    return [line] if width(text) <= columns else _text(text, "", columns, row.verdict, "    ")
+
+
+def _findings(report: Report, columns: int, room: int) -> list[Line]:
+    """The findings that need action and are not yet shown with a problem, as far as there is ``room``."""
+    shown = {one for problem in report.problems if len(problem.evidence) <= MOST_EVIDENCE for one in problem.findings}
+    wanted = [one for one in report.findings if one.needs_action and one not in shown]
+    for count in range(len(wanted), 0, -1):
+        lines = [line for finding in wanted[:count] for line in _finding(finding, columns)]
+        if count < len(wanted):
+            lines.append([(f"  and {len(wanted) - count} more in the report", "dim")])
+        if len(lines) <= room or count <= LEAST_FINDINGS:
+            return lines
+    return []
+
+
+def _finding(finding: Finding, columns: int) -> list[Line]:
+    return _text(finding.sentence, f"{FINDING_SIGNS.get(finding.severity, '-')} ", columns, finding.severity)

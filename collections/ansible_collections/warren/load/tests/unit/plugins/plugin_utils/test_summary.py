@@ -1,0 +1,124 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import dataclasses
+import shlex
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.objectives.causes import grouped
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import banner, render
+from ansible_collections.warren.load.plugins.plugin_utils.report.columns import width
+from ansible_collections.warren.load.plugins.plugin_utils.report.command import command, settings
+from ansible_collections.warren.load.plugins.plugin_utils.report.content import Finding, content
+from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import escaped, markdown
+from ansible_collections.warren.load.plugins.plugin_utils.report.summary import summary
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble
+
+
+def lines_of(report, columns=78):
+    return render(summary(report, "results/1/report.html", columns)).splitlines()
+
+
+def miss(options, name, value, **more):
+    row = next(row for row in options["judgement"]["judgements"] if row["id"] == name)
+    row.update(verdict="fail", level="missed", value=value, limit=0, advice=[f"Look at {name}."], note="", **more)
+    return row
+
+
+def test_a_passing_run_fits_one_screen_with_every_judged_objective(small):
+    report = content(assemble(small))
+    lines = lines_of(report)
+    assert len(lines) <= 40
+    assert lines[-3:] == ["Verdict: ✓ PASS", f"  {report.sentence}", "Report: results/1/report.html"]
+    assert {"  Scale: small", "  Total Duration: 28s", "  Failed Creations: 0", "Memory Usage:"} <= set(lines)
+    text = " ".join(" ".join(lines).replace("*", "").split())
+    for row in report.objectives:
+        shown = f"{row.label} {row.value} {row.limit}" + (f" ({row.interval})" if row.interval else "")
+        assert (shown in text) == (row.kind == "judged"), shown
+
+
+def test_findings_that_do_not_fit_are_counted(small):
+    findings = tuple(Finding("x", "warning", f"Warning {number}.", "", True) for number in range(30))
+    lines = lines_of(dataclasses.replace(content(assemble(small)), findings=findings))
+    assert len(lines) == 40
+    assert f"  and {30 - sum(line.startswith('! Warning') for line in lines)} more in the report" in lines
+
+
+@pytest.mark.parametrize("columns", [40, 59, 78])
+def test_the_summary_keeps_to_the_width(small, columns):
+    miss(small, "api-latency-p99", 12345.0)
+    assert max(map(width, lines_of(content(assemble(small)), columns))) <= columns
+
+
+def test_a_failing_run_starts_with_the_cause_and_not_its_symptom(small):
+    miss(small, "api-latency-p50", 10000.0, at_least=True)
+    miss(small, "wrong-replies", 1000)
+    document = assemble(small)
+    assert document["judgement"]["summary"].startswith("fail: Wrong replies")
+    lines = lines_of(content(document))
+    assert lines[1:3] == ["✗ Wrong replies: 1000 (limit = 0)", "  With it:"]
+    assert lines[3].startswith("  - API latency p50: ≥ 10000 ms")
+    assert "  - Look at wrong-replies." in lines
+    assert "  - Look at api-latency-p50." not in lines
+
+
+def test_a_failed_phase_is_a_problem(small):
+    small["phases"] = [{"name": "create", "status": "failed", "duration": None, "error": "no leader"}]
+    (problem,) = content(assemble(small)).problems
+    assert "no leader" in problem.title
+
+
+UNANSWERED = {"id": "calls-answered", "value": 400, "limit": 1000}
+SLOW = {"id": "api-latency-p99", "value": 900}
+WRONG = {"id": "wrong-replies", "value": 1}
+MEMORY = {"id": "manager-memory", "value": 900}
+MISSING = {"id": "containers-running", "value": 1}
+CRASH = {"id": "process-stability", "value": 1}
+
+
+@pytest.mark.parametrize(
+    "groups",
+    [
+        [[WRONG], [SLOW]],
+        [[WRONG], [UNANSWERED, SLOW]],
+        [[SLOW], [MISSING]],
+        [[UNANSWERED, SLOW, MISSING], [MEMORY]],
+        [[CRASH, UNANSWERED, MISSING], [{"id": "my-own", "value": 1}]],
+    ],
+)
+def test_only_what_a_cause_explains_stands_with_it(groups):
+    assert grouped([row for group in groups for row in group][::-1]) == groups
+
+
+def test_the_command_has_the_settings_and_the_seed_but_no_secret(small):
+    given = {"services": "5", "warren_load_image": "a b'c", "warren_load_join_token": "x", "ansible_password": "y"}
+    recorded = {"playbooks": ["playbooks/soak.yml"], "inventory": ["my hosts"], "settings": settings(given)}
+    small["run"] |= {"command": recorded, "seed": 7}
+    document = assemble(small)
+    words = [
+        *("ansible-playbook", "-i", "my hosts", "playbooks/soak.yml", "-e", "services=5"),
+        *("-e", '{"warren_load_image": "a b\'c"}', "-e", "warren_load_seed=7"),
+    ]
+    assert shlex.split(content(document).command) == words
+    printed = render(banner(document)).partition("Repeat the Run:\n")[2].partition("\n\n")[0]
+    assert shlex.split(printed.replace("\\\n", "")) == words
+
+
+def test_the_command_of_an_older_run_is_derived():
+    assert command({"scenario": "leader-loss", "scale": "small", "services": 5}) == (
+        "ansible-playbook -i INVENTORY warren.load.leader_loss -e services=5 -e warren_load_scale=small"
+    )
+
+
+@pytest.mark.parametrize("markup", ["https://", "www.", "me@example", "![", "[x]", "<img", ":tada:", "$x$", "```"])
+def test_markup_stays_text_in_markdown(markup):
+    assert markup not in escaped("https://a.example www.a.example me@example.org ![x](y) <img> :tada: $x$ ```")
+
+
+def test_a_setting_cannot_close_its_code_block(small):
+    small["run"]["command"] = {"playbooks": ["\n````\n<img>"], "inventory": [], "settings": {}}
+    assert markdown(assemble(small)).count("```") == 4
