@@ -22,8 +22,7 @@ import typing as t
 from collections import Counter, defaultdict
 from pathlib import Path
 
-from .cases import CASES, wrong
-from .worlds import run
+from .cases import CASES, judged
 
 COLLECTION = Path(__file__).parents[2]
 TABLE = COLLECTION / "docs/trust.md"
@@ -37,18 +36,9 @@ def code() -> str:
     told = hashlib.sha256()
     for path in sorted([*COLLECTION.glob("plugins/**/*.py"), *COLLECTION.glob("roles/load/files/*.yml")]):
         told.update(path.read_bytes())
-    for path in sorted(Path(__file__).parent.glob("[cw]*.py")):
+    for path in sorted(Path(__file__).parent.glob("[!_]*.py")):
         told.update(path.read_bytes())
     return told.hexdigest()[:12]
-
-
-def judged(number: int, scale: str, seeds: t.Sequence[int]) -> list[dict[str, t.Any]]:
-    """What became of one case with each of the seeds."""
-    case = CASES[number]
-    return [
-        {"case": case.name, "scale": scale, "seed": seed, "wrong": wrong(case, *run(case.world, scale, seed))}
-        for seed in seeds
-    ]
 
 
 def bounds(count: int, of: int) -> tuple[float, float]:

@@ -11,7 +11,7 @@ import math
 import typing as t
 
 from .contention import Host
-from .worlds import World
+from .worlds import World, run
 from .wrong_replies import Lists
 
 SCALES = ("small", "medium")
@@ -170,3 +170,12 @@ def wrong(case: Case, verdicts: t.Mapping[str, str], findings: t.Collection[str]
         return f"finding {PERIODIC}"
     told = not case.finding or any(case.finding in finding for finding in findings)
     return "" if told else f"no finding {case.finding}"
+
+
+def judged(number: int, scale: str, seeds: t.Sequence[int]) -> list[dict[str, t.Any]]:
+    """What became of one case with each of the seeds."""
+    case = CASES[number]
+    return [
+        {"case": case.name, "scale": scale, "seed": seed, "wrong": wrong(case, *run(case.world, scale, seed))}
+        for seed in seeds
+    ]
