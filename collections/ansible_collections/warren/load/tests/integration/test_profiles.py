@@ -89,7 +89,8 @@ def test_profiles_around_a_load_and_at_any_time(sandbox: Sandbox, listed: tuple[
     assert "Flame Graphs: profiles/manager-1-load-cpu.html and 1 more" in shown
     shown = " ".join((folder / "report.txt").read_text(encoding="utf-8").split())
     assert "% of the CPU of manager-1 (" in shown
-    assert "heap and goroutines of 1 manager before, every 1 s and after; 2 s of the managers' CPU" in shown
+    planned = "heap and goroutines of 1 manager before, every 1 s and after; 2 s of the managers' CPU"
+    assert {"label": "Profiles", "text": planned} in results["plan"]["facts"]
 
     # An hour later, say: what the recorded program leaks meanwhile.
     listener.recorded["heap"] = "heap-after"
