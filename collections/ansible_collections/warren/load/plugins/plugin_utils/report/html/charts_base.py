@@ -76,7 +76,10 @@ def line(name: str, x: Sequence[float], y: Sequence[float | None], color: str, *
     padded = [None, *shown, None]
     alone = [padded[at] is None and padded[at + 2] is None and value is not None for at, value in enumerate(shown)]
     if any(alone):  # a line does not show a point without neighbors
-        trace |= {"mode": "lines+markers", "marker": {"size": [5 * one for one in alone], "opacity": 1}}
+        trace |= {
+            "mode": "lines+markers",
+            "marker": {"size": [5 * one for one in alone], "opacity": 1, "line": {"width": 0}},
+        }
     return trace
 
 

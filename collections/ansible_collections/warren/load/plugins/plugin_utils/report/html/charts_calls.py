@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import bisect
+import itertools
 import math
 import re
 import typing as t
@@ -196,7 +197,7 @@ def throughput(run: Run) -> Iterator[Chart]:
 
 def _name(calls: Calls) -> str:
     step = without_round(calls.step)
-    return f"reads during {step}" if calls.kind == "reads" else calls.kind
+    return f"reads ({step})" if calls.kind == "reads" else calls.kind
 
 
 def distribution(run: Run) -> Iterator[Chart]:
@@ -208,7 +209,9 @@ def distribution(run: Run) -> Iterator[Chart]:
     if not ordered:
         return
     data = []
-    for (name, own), color in zip(ordered.items(), base.PALETTE, strict=False):
+    spare = itertools.cycle((base.BLUE, base.ORANGE, base.PINK, base.BROWN, base.GRAY))
+    for name, own in itertools.islice(ordered.items(), base.TABLE_ROWS):
+        color = COLORS.get(name) or next(spare)
         # x is 1 / (1 - q), up to the slowest call.
         x = sorted({2, len(own), *(round(10 ** (step / 20), 2) for step in range(140))})
         x = [one for one in x if one <= len(own)]
@@ -232,7 +235,7 @@ def distribution(run: Run) -> Iterator[Chart]:
             }
         )
     plotted = [value for trace in data for value in trace["y"]]
-    ticks = {1: "min", 2: "p50", 10: "p90", 100: "p99", 1000: "p99.9", 10_000: "p99.99", 100_000: "p99.999"}
+    ticks = {2: "p50", 10: "p90", 100: "p99", 1000: "p99.9", 10_000: "p99.99", 100_000: "p99.999"}
     xaxis = {"type": "log", "tickvals": list(ticks), "ticktext": list(ticks.values()), "fixedrange": True}
     yaxis = _log_axis(min(plotted), 2 * max(plotted)) | {"fixedrange": True}
     yield Chart(

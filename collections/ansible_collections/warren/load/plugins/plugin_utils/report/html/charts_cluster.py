@@ -187,7 +187,9 @@ def containers(run: Run) -> Iterator[Chart]:
         trace["x"], trace["y"] = times, [trace["y"][bisect.bisect_right(trace["x"], at) - 1] for at in times]
     at, most = peaks["running"]
     outcome = (
-        f"at most {most:.0f} of {peaks['created'][1]:.0f} ran, at {number(at)} s" if most else "none was seen running"
+        f"the peak was {most:.0f} of {peaks['created'][1]:.0f} running, at {number(at)} s"
+        if most
+        else "none was seen running"
     )
     yield Chart(
         "containers",
@@ -224,7 +226,7 @@ def workers(run: Run) -> Iterator[Chart]:
     summary = f"Workers were first seen missing at {number(min(losses))} s"
     if "ready" in curves:
         at, fewest = min(curves["ready"], key=lambda point: point[1])
-        summary += f"; at {number(at)} s, {fewest:.0f} of {most:.0f} were ready"
+        summary += f"; the low was {fewest:.0f} of {most:.0f} ready, at {number(at)} s"
     if missed := run.get("measurements.hollow.missed_deadlines"):
         summary += f"; they missed {many(missed, 'heartbeat deadline')} in all"
     data = [
@@ -237,9 +239,9 @@ def workers(run: Run) -> Iterator[Chart]:
     ]
     yield Chart(
         "workers",
-        base.marked(run, "Workers", "simulator", "hollow"),
+        base.marked(run, "Ready workers", "simulator", "hollow"),
         f"{summary}.",
-        base.over_time(run, data, base.axis("workers"), 230),
+        base.over_time(run, data, base.axis("workers", **({"dtick": 1} if 0 < most < 6 else {})), 230),
         base.table(["Workers", "At (s)", "Count"], [(name, at, int(count)) for name, at, count in changed]),
     )
 

@@ -75,12 +75,13 @@ def _held(run: Run, process: Process, points: Points) -> Points:
     return filled
 
 
-def _filled(curve: Curve, run: Run) -> Curve:
-    """Without the single empty bins that a sampler's jitter leaves when a bin is as short as its interval."""
-    if run.width > 1:
-        return curve
-    triples = zip([None, *curve], curve, [*curve[1:], None], strict=False)
-    return [before if value is None and after is not None else value for before, value, after in triples]
+def _sampled(run: Run, curve: Curve) -> tuple[list[float], Curve]:
+    """The times and values of a curve. It breaks only at gaps much longer than its usual sampling interval."""
+    filled = [index for index, value in enumerate(curve) if value is not None]
+    pairs = list(itertools.pairwise(filled))
+    usual = statistics.median_low([after - before for before, after in pairs] or [1])
+    shown = sorted(filled + [before + 1 for before, after in pairs if after - before > 2 * usual])
+    return [run.centers[index] for index in shown], [curve[index] for index in shown]
 
 
 def _peak(curve: Curve) -> float:
@@ -122,9 +123,7 @@ def _by_node(run: Run, key: str, title: str, what: str, unit: str, curves: dict[
             bands += _band(run, plural, [curves[one] for one in own])
             own = own[:OUTLIERS]
         style = {"dash": "dot", "width": 1.3} if kind == "other" else {}
-        lines += [
-            base.line(names[one], run.centers, _filled(curves[one], run), next(colors), **style) for one in sorted(own)
-        ]
+        lines += [base.line(names[one], *_sampled(run, curves[one]), next(colors), **style) for one in sorted(own)]
     rows = [(names[one], peaks[one], curves[one].index(peaks[one]) * run.width) for one in ranked]
     top = next((row for one, row in zip(ranked, rows, strict=True) if kinds[one] != "other"), rows[0])
     summary = f"{what}; {top[0]} peaked at {quantity(top[1], unit)} after {top[2]} s"

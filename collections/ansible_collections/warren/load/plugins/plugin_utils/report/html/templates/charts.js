@@ -67,6 +67,21 @@ async function drawCharts(figures) {
     return labels;
   }
 
+  // Plotly's automatic margins would draw each chart twice, and shrink the plot when the legend wraps.
+  function reserveLegend(layout, data, width) {
+    const names = data.filter((trace) => trace.name && trace.showlegend !== false).map((trace) => trace.name);
+    const sizes = names.map((name) => 48 + 7 * name.length);
+    const room = width - MARGIN.l - MARGIN.r;
+    const columns = Math.max(1, Math.floor(room / Math.max(1, ...sizes)));
+    const rows = sizes.reduce((a, b) => a + b, 0) < room ? 1 : Math.ceil(names.length / columns);
+    const below = MARGIN.b + (layout.xaxis.title ? 18 : 0);
+    const legend = 20 * rows + 16;
+    layout.height += legend - 36;
+    layout.margin = { b: below + legend, autoexpand: false };
+    const plot = layout.height - MARGIN.t - layout.margin.b;
+    layout.legend = { yref: "paper", y: -below / plot, yanchor: "top", maxheight: legend + 10 };
+  }
+
   function draw(chart) {
     const { element, figure } = chart;
     const width = printing ? PRINT_WIDTH : element.clientWidth || PRINT_WIDTH;
@@ -76,7 +91,7 @@ async function drawCharts(figures) {
       Object.assign(layout.xaxis, { range: [...range], uirevision: String(range), minallowed: 0, maxallowed: whole[1] });
       layout.annotations = [...(layout.annotations ?? []), ...spanLabels(layout.meta.spans, width)];
     }
-    if (layout.showlegend && width < 600) layout.height += 10 * figure.data.length; // the legend wraps
+    if (layout.showlegend && !layout.yaxis.automargin) reserveLegend(layout, figure.data, width);
     chart.width = width;
     return Plotly.react(element, figure.data, layout, { ...config, displayModeBar: time && !printing ? "hover" : false });
   }
