@@ -228,6 +228,17 @@ def waited(pid: int) -> float | None:
     return sum(told) / 1e9 if told else None
 
 
+def runnable(pid: int) -> bool | None:
+    """Whether a thread of the process is running or waiting for a CPU right now; None if unknown."""
+    folder = os.path.join(PROC, str(pid), "task")
+    try:
+        stats = [read_text(os.path.join(folder, thread, "stat")) for thread in os.listdir(folder)]
+    except OSError:
+        return None
+    states = [stat.rpartition(") ")[2][:1] for stat in stats if stat]
+    return "R" in states if states else None
+
+
 def busy() -> float | None:
     """CPU seconds that all programs of the machine have used since it started; None where there is no /proc/stat."""
     times = _cpu_times()

@@ -38,12 +38,18 @@ class Waits:
     """One manager's ``cpu_wait``, on the generator's clock. Its host is ``ahead`` by so many s, to ``within`` s."""
 
     def __init__(self, series: str, ahead: float = 0.0, within: float = 0.0) -> None:
-        points = [point.split(":") for point in series.split()]
+        points = [point.split(":") for point in series.split() if not point.startswith("@")]
         # What may be no difference is none: the host may be the generator's own machine.
         shift = ahead if abs(ahead) > within else 0.0
         self._times = [float(when) - shift for when, _total in points]
         self._totals = [float(total) / 1e3 for _when, total in points]
+        self._asleep = [float(word[1:]) - shift for word in series.split() if word.startswith("@")]
         self._slack = SLACK + within
+
+    def _slept(self, span: Data) -> bool:
+        """Whether it wanted no CPU at some time in the span. A starved process always wants one."""
+        first = bisect.bisect_left(self._asleep, span["start"] + self._slack)
+        return first < bisect.bisect_right(self._asleep, span["end"] - self._slack)
 
     def _samples(self, start: float, end: float) -> range:
         """The samples that overlap a span. Sample i is the time from point i to point i + 1."""
@@ -81,7 +87,7 @@ class Waits:
                 # A thread that waits all the time adds only what the baseline left of it.
                 length = max(span["end"] - span["start"], 1e-3) * max(MIN_HEADROOM, 1 - baseline)
                 share = (waited - baseline * passed) / length
-            shares += [share] * span.get("calls", 1)
+            shares += [0.0 if self._slept(span) else share] * span.get("calls", 1)
         return float(statistics.median_low(shares))
 
 

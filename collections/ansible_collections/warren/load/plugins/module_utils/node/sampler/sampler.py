@@ -355,7 +355,9 @@ def row_of(
             series, _at(series.times, alive or {}), window, min(shortest, SHORTEST_COUNT)
         )
     if target.kind == "manager":
-        row["metrics"] = {name: values for name, values in pages.items() if name != sampling.WAITED}
+        row["metrics"] = {
+            name: values for name, values in pages.items() if name not in (sampling.WAITED, sampling.ASLEEP)
+        }
     if target.kind == "worker":
         row["containers"] = containers_of(pages)
     return row
@@ -436,10 +438,12 @@ def _add_disturbance(
     """Add to each manager's row how long it waited for a CPU that others used, or None if not known.
 
     ``disturbed``: other programs of its host. ``stolen``: other machines of its hypervisor. ``cpu_wait``: both over
-    time, as ``Unix s:ms so far`` with spaces between; one text costs Ansible far less than a list of numbers.
+    time, as ``Unix s:ms so far`` with spaces between, then ``@Unix s`` for each sample at which it was asleep.
+    One text costs Ansible far less than a list of numbers.
     """
     stolen = read_metric(path, sampling.STOLEN).get(sampling.OWN, {})
     waited, busy = read_metric(path, sampling.WAITED), read_metric(path, sampling.BUSY).get(sampling.OWN, {})
+    asleep = read_metric(path, sampling.ASLEEP)
     kinds = {row["name"]: row["kind"] for row in rows}
     own = [each for name, each in series.items() if kinds.get(name) in ("manager", "worker")]
     for row in rows:
@@ -450,7 +454,9 @@ def _add_disturbance(
             row["stolen"] = _number(share, "ms/s", None, 1)
             points = cpu_wait(waited.get(row["name"], {}), stolen, busy, own)
             kept = points[:: -max(1, math.ceil(len(points) / MAX_WAIT_POINTS))][::-1]
-            row["cpu_wait"] = " ".join(f"{now:.2f}:{1e3 * total:.0f}" for now, total in kept)
+            sleeping = sorted(asleep.get(row["name"], {}))[-MAX_WAIT_POINTS:]
+            words = [f"{now:.2f}:{1e3 * total:.0f}" for now, total in kept] + [f"@{now:.2f}" for now in sleeping]
+            row["cpu_wait"] = " ".join(words)
 
 
 def cpu_wait(

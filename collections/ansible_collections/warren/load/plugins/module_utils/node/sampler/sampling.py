@@ -46,6 +46,7 @@ UNREADABLE_COLUMNS = "source,name,count,example"
 PAGE, PROCESS_TABLE = "the metrics page", "the process table"  # sources of unreadable records
 GOROUTINES = "go_goroutines"
 JUDGED = (GOROUTINES, "process_resident_memory_bytes")  # objectives depend on these, so a page must not drop them
+ASLEEP = "cpu_asleep"  # of a manager: written at each sample at which none of its threads wants a CPU
 WAITED = "cpu_waited_s"  # of a manager: what its threads have waited for a CPU so far
 BUSY = "cpu_busy_s"  # of the whole machine: what all programs have used so far
 STOLEN = "cpu_stolen_s"  # of the whole machine: what the hypervisor has withheld so far
@@ -315,7 +316,12 @@ class Sampler:
     def _waited(watch: Watch, now: float) -> str:
         """What a manager has waited for a CPU."""
         waited = None if watch.pid is None else process_table.waited(watch.pid)
-        return "" if waited is None else f"{now:.2f},{csv_cells.cell(watch.target.name)},{WAITED},{waited:.3f}\n"
+        if waited is None or watch.pid is None:
+            return ""
+        name = csv_cells.cell(watch.target.name)
+        # With its own time: on a busy host this is later than the sample's.
+        asleep = f"{time.time():.2f},{name},{ASLEEP},1\n" if process_table.runnable(watch.pid) is False else ""
+        return f"{now:.2f},{name},{WAITED},{waited:.3f}\n{asleep}"
 
     def _owns(self, watch: Watch) -> bool:
         """Whether the page is the target's own; where it was never found, whether it is nobody else's that we know."""

@@ -127,3 +127,11 @@ def test_a_busy_host_does_not_excuse_slow_probe_creates_beside_fast_reads(read_m
     measurements = {"create": {"overall_rate": rate, "overall_server_rate": rate}, "latency": latency}
     audit = {"managers": {"disturbed": 0.75, "disturbance": "the leader waited"}}
     assert row(cpu_waits.annotated(measurements, waits, busy=True), "service-creation", audit)["verdict"] == verdict
+
+
+@pytest.mark.parametrize(("asleep", "excused"), [("", True), (" @12.4 @14.4", True), (" @13.4", False)])
+def test_the_backlog_after_a_stop_does_not_excuse_the_stop(asleep, excused):
+    """The kernel books a wait when it ends, so a stop and starvation differ only in the state of the threads."""
+    series = " ".join(f"{second + 0.4}:{150 * second + (1300 if second > 13 else 0)}" for second in range(60))
+    share = cpu_waits.Waits(series + asleep).of_tail((0, 60), [{"start": 12.6, "end": 13.7}])
+    assert (share > 0.9) if excused else (share == 0)

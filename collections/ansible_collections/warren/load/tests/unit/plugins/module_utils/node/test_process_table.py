@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import os
+import signal
 import socket
 import subprocess
 import sys
@@ -82,3 +83,16 @@ def test_the_file_that_a_process_writes_to(tmp_path: Path) -> None:
         for child in (logging, silent):
             child.kill()
             child.wait()
+
+
+@pytest.mark.skipif(not os.path.isdir("/proc/self/task"), reason="macOS has no /proc")
+def test_a_stopped_process_is_not_runnable():
+    with subprocess.Popen([sys.executable, "-c", "while True: pass"]) as child:
+        try:
+            child.send_signal(signal.SIGSTOP)
+            os.waitpid(child.pid, os.WUNTRACED)
+            assert process_table.runnable(child.pid) is False
+        finally:
+            child.kill()
+    assert process_table.runnable(os.getpid()) is True
+    assert process_table.runnable(child.pid) is None
