@@ -8,7 +8,7 @@ A large run (100 workers, 1000 services of 3 containers, 3000 calls, 10 minutes)
 With 300 000 calls it is made in 10 s and drawn in 3 s. The samples are synthetic, with noise so that they compress no
 better than real ones.
 
-`python tests/benchmark/bench_html.py`; exit code 1 if one figure is missed.
+`python -m ansible_collections.warren.load.tests.benchmark.bench_html`; exit code 1 if one figure is missed.
 """
 
 from __future__ import annotations
@@ -26,12 +26,12 @@ import time
 from pathlib import Path
 from typing import Any
 
-from bench_report import REPLICAS, SERVICES, run_options
 from playwright.sync_api import sync_playwright
 
 from ansible_collections.warren.load.plugins.plugin_utils.report.html import page
 from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets
+from ansible_collections.warren.load.tests.benchmark.bench_report import REPLICAS, SERVICES, run_options
 
 ZERO, SECONDS, WORKERS = 1_800_000_000, 600, 100
 NODES = [f"manager-{n}" for n in range(1, 4)] + [f"worker-{n}" for n in range(1, WORKERS + 1)]
@@ -94,6 +94,7 @@ def large_run(folder: Path, calls: int) -> dict[str, Any]:
     write_load(folder / "samples", pick, calls)
     options = run_options()
     options["environment"]["hosts"] = [options["environment"]["hosts"][0] | {"name": node} for node in NODES]
+    options["environment"]["managers"] = [{"name": node} for node in NODES[:3]]
     options["measurements"]["await"]["placement"] = {node: pick.randint(15, 45) for node in NODES[3:]}
     document = assemble(options, Secrets())
     started = datetime.datetime.fromtimestamp(ZERO, datetime.UTC).isoformat()

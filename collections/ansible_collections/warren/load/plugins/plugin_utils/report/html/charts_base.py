@@ -119,8 +119,7 @@ def over_time(run: Run, data: list[Row], yaxis: Row, height: int = 270, **layout
             shapes.append(area | {"fillcolor": "rgba(229,56,59,0.16)"})
         if span.kind == "fault":
             shapes.append(area | {"type": "line", "x1": area["x0"], "line": {"color": RED, "width": 1.5}})
-        if span.kind != "outage":
-            names.append({"name": label(span.name, 30), "x0": area["x0"], "x1": area["x1"], "kind": span.kind})
+        names.append({"name": label(span.name, 30), "x0": area["x0"], "x1": area["x1"], "kind": span.kind})
     return {
         "data": data,
         "layout": {

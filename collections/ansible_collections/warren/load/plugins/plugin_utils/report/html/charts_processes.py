@@ -104,7 +104,7 @@ def _band(run: Run, what: str, curves: list[Curve]) -> list[Row]:
 
 
 def _by_node(run: Run, key: str, title: str, what: str, unit: str, curves: dict[Process, Curve]) -> Iterator[Chart]:
-    """A line for each process. Many workers or hosts become a band, with lines for those with the highest peaks."""
+    """A line for each process. Many workers or hosts become a band, with lines for the outliers."""
     curves = {one: curve for one, curve in curves.items() if any(value is not None for value in curve)}
     if not curves:
         return
@@ -121,7 +121,8 @@ def _by_node(run: Run, key: str, title: str, what: str, unit: str, curves: dict[
         own = [one for one in ranked if kinds[one] == kind]
         if len(own) > (len(base.PALETTE) if kind == "manager" else LINES):
             bands += _band(run, plural, [curves[one] for one in own])
-            own = own[:OUTLIERS]
+            usual = statistics.median(peaks[one] for one in own)
+            own = [one for one in own[:OUTLIERS] if peaks[one] > usual + abs(usual) / 4]
         style = {"dash": "dot", "width": 1.3} if kind == "other" else {}
         lines += [base.line(names[one], *_sampled(run, curves[one]), next(colors), **style) for one in sorted(own)]
     rows = [(names[one], peaks[one], curves[one].index(peaks[one]) * run.width) for one in ranked]
@@ -130,7 +131,7 @@ def _by_node(run: Run, key: str, title: str, what: str, unit: str, curves: dict[
     yield Chart(
         key,
         title if key == "host-cpu" else base.marked(run, title, "simulator"),
-        summary + (f"; beside a band, the {OUTLIERS} highest are named." if bands else "."),
+        summary + (f"; up to {OUTLIERS} outliers above a band have their own line." if bands else "."),
         base.over_time(run, bands + lines, base.axis(unit or title.lower(), hoverformat=",.1~f")),
         base.table(["Name", f"Peak ({unit})" if unit else "Peak", "At (s)"], rows),
     )
