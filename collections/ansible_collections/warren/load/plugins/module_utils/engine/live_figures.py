@@ -29,7 +29,7 @@ class LiveFigures:
 
     def __init__(self) -> None:
         self._buckets: Counter[int] = Counter()
-        self._errors = 0
+        self.errors = 0
         self._text, self._expires = "", 0.0
 
     def watching(self, keep: Callable[[Recording], None] | None = None) -> Callable[[Recording], None]:
@@ -43,7 +43,7 @@ class LiveFigures:
                 if not recording.outcome[row]:
                     ms = max(1e-3, (recording.done[row] - recording.intended[row]) * 1e3)
                     self._buckets[round(math.log(ms) * BUCKETS)] += stride
-            self._errors += recording.unserved - failed
+            self.errors += recording.unserved - failed
             seen, failed = len(recording), recording.unserved
             if keep is not None:
                 keep(recording)
@@ -61,7 +61,7 @@ class LiveFigures:
 
     def text(self) -> str:
         """The percentiles and the errors, to be appended to a count."""
-        return f"{self.percentiles()}, {many(self._errors, 'error')}"
+        return f"{self.percentiles()}, {many(self.errors, 'error')}"
 
     def _estimate(self, share: float) -> str:
         left = share * self._buckets.total()

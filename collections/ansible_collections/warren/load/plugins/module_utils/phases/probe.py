@@ -198,8 +198,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         figures = LiveFigures()
 
         def progress(done: int) -> None:
-            # No total: the step that it runs beside ends it.
-            reporter.progress(done, 0, "probes", f"{done} probes of {many(len(managers), 'manager')}{figures.text()}")
+            # No total: the step that it runs beside ends it. Followers refuse writes, which is no error.
+            text = f"{done} probes of {many(len(managers), 'manager')}{figures.percentiles()}"
+            reporter.progress(done, 0, "probes", f"{text}, {figures.errors} refused or failed")
 
         # Spread over the period: no two are sent at the same time.
         offsets = [index / (options.rate * width) for index in range(rounds * width)]

@@ -52,6 +52,8 @@ class Row(t.NamedTuple):
         text, room = self.text, room - len(bar)
         if width(text) > room:
             text = re.sub(r"(?<=\d) of (?=\d)", "/", text)
+        if width(text) > room and ", p50 " in text:
+            text = re.sub(r"^([\d/]+) [^,]*", r"\1", text)  # the count without its unit
         while width(text) > room and ", p50 " in text:
             text = text.partition(", ")[2]
         return clip(f"{head}{bar}{self.time}  {text}", columns)

@@ -42,6 +42,7 @@ def test_a_row_fits_any_width_and_keeps_its_figures():
         assert width(line) <= columns
         assert columns < 56 or line.endswith("p50 1.8 ms, p99 7.1 ms, 0 errors")
     assert CALLS.fit(79).startswith("latency    ████░░░░ 0:23 left")
+    assert "  612/1000, p50" in CALLS.fit(75)
 
 
 def test_rows_stay_below_other_output(terminal):
