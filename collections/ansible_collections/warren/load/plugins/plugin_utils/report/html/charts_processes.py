@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import itertools
 import math
 import statistics
@@ -53,8 +54,8 @@ def _kinds(run: Run, processes: t.Iterable[Process]) -> dict[Process, str]:
     return {one: known.get(one.name) or guessed.get(one.name, "worker") for one in processes}
 
 
-def _peaks(run: Run, points: Points, scale: float = 1.0) -> Curve:
-    return [max(own) * scale if own else None for own in run.binned(points)]
+def _peaks(run: Run, points: Points, scale: float = 1.0, most: float = math.inf) -> Curve:
+    return [min(max(own) * scale, most) if own else None for own in run.binned(points)]
 
 
 def _rates(points: Points) -> Points:
@@ -149,7 +150,7 @@ def host_cpu(run: Run) -> Iterator[Chart]:
     """How busy each host was."""
     cores = {host_label(one["name"]): one.get("cores") for one in run.get("environment.hosts") or []}
     curves = {
-        one: _peaks(run, _rates(own["cpu_busy_s"]), 100 / cores[one.host])
+        one: _peaks(run, _rates(own["cpu_busy_s"]), 100 / cores[one.host], most=100)
         for one, own in run.metrics.items()
         if "cpu_busy_s" in own and cores.get(one.host)
     }
@@ -184,7 +185,10 @@ def goroutines(run: Run) -> Iterator[Chart]:
         for one, own in run.metrics.items()
         if "go_goroutines" in own
     }
-    yield from _by_node(run, "goroutines", "Goroutines", "Goroutines of each process that exports them", "", curves)
+    what = "Goroutines of each process that exports them"
+    if rate := run.get("measurements.resources.goroutines_growth"):
+        what += f"; the fastest sustained growth is {_interval(rate)} per minute"
+    yield from _by_node(run, "goroutines", "Goroutines", what, "", curves)
 
 
 def raft(run: Run) -> Iterator[Chart]:
@@ -228,7 +232,7 @@ def soak(run: Run) -> Iterator[Chart]:
             what += f"; the fastest sustained growth is {_interval(rate)} {unit or 'files'} per minute"
         for chart in _by_node(run, f"soak-{key.replace('_', '-')}", f"Soak trend: {title}", what, unit, curves):
             chart.figure["layout"]["yaxis"]["title"]["text"] = f"change ({unit or 'files'})"
-            yield chart
+            yield dataclasses.replace(chart, summary=f"{what}.")
 
 
 def _interval(figure: Row) -> str:

@@ -30,6 +30,7 @@ if t.TYPE_CHECKING:
     from .series import Row, Run
 
 FRAMES = 400  # the widest; Plotly draws each as SVG
+CHARACTERS = 170  # that fit across the graph
 LEVELS = 24  # shown at once; a click shows deeper ones
 COLORS = {"warren": "#ee8a5f", "own": "#f6c68a", "library": "#f3dc8c", "runtime": "#d5dbe3"}
 
@@ -82,6 +83,9 @@ def _chart(run: Run, row: Row, profile: Profile) -> Chart:
         "ids": [f"f{index}" for index in range(len(frames))],
         "parents": [f"f{caller}" if caller >= 0 else "" for _node, caller, _depth in frames],
         "labels": [base.label(shortened(node.name), 80) for node in nodes],
+        # Plotly hides a text that does not fit its frame, so each is cut to the width that it has on a wide screen.
+        "text": [base.label(shortened(node.name), max(12, CHARACTERS * node.width // root.width)) for node in nodes],
+        "textinfo": "text",
         "values": [node.width for node in nodes],
         "customdata": [text(node.width) for node in nodes],
         "hovertemplate": "%{label}<br>%{customdata}, %{percentRoot:.1%}<extra></extra>",
