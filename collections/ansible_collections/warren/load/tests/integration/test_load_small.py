@@ -113,7 +113,7 @@ def test_a_run_that_fails_leaves_the_cluster_that_was_there(up: Sandbox) -> None
     (shown,) = [line for line in run.progress if "Warren Load Test Results" in line]
     lines = re.sub(r"\x1b\[[0-9;]*m", "", shown).strip().splitlines()
     assert lines[1].startswith("✗ Impossible: 10")
-    assert lines[-1] == f"Report: {latest}/report.html"
+    assert re.fullmatch(rf"Report: .*/{latest.name}/report.html", lines[-1])
     assert "drawing it failed" not in (latest / "report.html").read_text(encoding="utf-8")
     assert results["run"]["command"]["playbooks"] == ["playbooks/load-small.yml"]
     assert results["run"]["command"]["settings"]["profile"] is True

@@ -24,7 +24,7 @@ _EVIDENCE = {
     "reads": ("reads-",),
     "creates": ("create-", "churn-slow", "churn-late"),
     "workers": ("workers-", "placed-on-lost", "containers-missing"),
-    "containers": ("containerd-", "containers-", "not-running", "load-short", "scheduling", "workers-down", "burst-"),
+    "containers": ("containerd-", "containers-", "not-running", "load-short", "schedul", "workers-down", "burst-"),
     "rollout": ("unconverged-", "downtime-", "not-stopped-"),
     "memory": ("memory-grows", "fills-up"),
     "leaks": ("leak",),
@@ -72,7 +72,8 @@ def _of_objectives(group: t.Sequence[t.Mapping[str, t.Any]], findings: t.Sequenc
     cause, verdict = group[0], group[0]["verdict"]
     families = dict.fromkeys(causes.family(entry) for entry in group)
     prefixes = [prefix for name in families for prefix in _EVIDENCE.get(name, ())] if verdict == "fail" else _DISTURBED
-    related = tuple(dict.fromkeys(one for prefix in prefixes for one in findings if one.id.startswith(prefix)))
+    matching = dict.fromkeys(one for prefix in prefixes for one in findings if one.id.startswith(prefix))
+    related = tuple(sorted(matching, key=lambda one: one.severity != "problem"))
     evidence = [f"{one.sentence} {one.because}".strip() for one in related]
     note = str(cause["note"])
     if note and not any(note.removeprefix("for example, ") in text for text in evidence):

@@ -20,7 +20,7 @@ if t.TYPE_CHECKING:
 SCREEN = 40  # lines
 MOST_EVIDENCE = 4
 MOST_STEPS = 4
-LEAST_FINDINGS = 4  # that are shown even if the screen is full
+CELL = (WIDTH - 2) // 2  # columns for an objective's label, value and limit
 _TITLE = "Warren Load Test Results"
 # By section: the facts of the guide's sample output, and a scenario's main figures that are no objective.
 _FACTS = {
@@ -99,15 +99,14 @@ def _objectives(report: Report, columns: int) -> list[Line]:
     if not rows:
         return []
     plain = [row for row in rows if (row.verdict, row.level, row.interval) == ("pass", "target", "")]
-    half = (columns - 2) // 2
-    short = [row for row in plain if width(f"{row.sign} {_label(row)} {row.value} {row.limit}") <= half]
+    short = [row for row in plain if columns >= WIDTH and width(_bare(row)) <= CELL]
     lines: list[Line] = [[("Objectives (value, limit, interval):", "")]]
     limits = max(width(row.limit) for row in rows)
     for row in rows:
         if row not in short:
-            lines += _row(row, half, limits, columns)
+            lines += _row(row, limits, columns)
     for place in range(0, len(short), 2):
-        left, *right = (_cell(row, half, limits) for row in short[place : place + 2])
+        left, *right = (_cell(row, limits) for row in short[place : place + 2])
         lines.append([*left, ("  ", ""), *right[0]] if right else left)
     return lines
 
@@ -116,17 +115,21 @@ def _label(row: Objective) -> str:
     return clean(row.label) + ("*" if row.marks else "")
 
 
-def _cell(row: Objective, columns: int, limits: int) -> Line:
-    """Label, value and limit in so many columns; the limits line up where the label leaves room."""
+def _bare(row: Objective) -> str:
+    return f"{row.sign} {_label(row)} {row.value} {row.limit}"
+
+
+def _cell(row: Objective, limits: int) -> Line:
+    """Label, value and limit in CELL columns; the limits line up where the label leaves room."""
     label = _label(row)
-    spare = columns - width(f"{row.sign} {label} {row.value} {row.limit}")
+    spare = CELL - width(_bare(row))
     after = max(0, min(spare, limits - width(row.limit)))
     text = f"{label}{' ' * max(0, spare - after)} {row.value} {pad(row.limit, width(row.limit) + after)}"
     return [(f"{row.sign} ", row.verdict), (text, "")]
 
 
-def _row(row: Objective, half: int, limits: int, columns: int) -> list[Line]:
-    line = _cell(row, half, limits)
+def _row(row: Objective, limits: int, columns: int) -> list[Line]:
+    line = _cell(row, limits)
     if row.interval:
         line.append((f"  ({row.interval})", "dim"))
     outcome = row.level if row.verdict in ("pass", "fail") else row.verdict
@@ -138,13 +141,13 @@ def _row(row: Objective, half: int, limits: int, columns: int) -> list[Line]:
 
 def _findings(report: Report, columns: int, room: int) -> list[Line]:
     """The findings that need action and are not yet shown with a problem, as far as there is ``room``."""
-    shown = {one for problem in report.problems if len(problem.evidence) <= MOST_EVIDENCE for one in problem.findings}
-    wanted = [one for one in report.findings if one.needs_action and one not in shown]
+    shown = [text for problem in report.problems for text in (problem.title, *problem.evidence[:MOST_EVIDENCE])]
+    wanted = [one for one in report.findings if one.needs_action and not any(one.sentence in text for text in shown)]
     for count in range(len(wanted), 0, -1):
         lines = [line for finding in wanted[:count] for line in _finding(finding, columns)]
         if count < len(wanted):
             lines.append([(f"  and {len(wanted) - count} more in the report", "dim")])
-        if len(lines) <= room or count <= LEAST_FINDINGS:
+        if len(lines) <= room or count == 1:
             return lines
     return []
 
