@@ -71,7 +71,7 @@ def marked(run: Run, title: str, *marks: str) -> str:
 def line(name: str, x: Sequence[float], y: Sequence[float | None], color: str, **style: t.Any) -> Row:
     """A line with gaps at None. ``style`` goes into Plotly's ``line``."""
     shown = [None if value is None else round(value, 3) for value in y]
-    trace = {"type": "scatter", "mode": "lines", "name": label(name), "x": list(x), "y": shown}
+    trace: Row = {"type": "scatter", "mode": "lines", "name": label(name), "x": list(x), "y": shown}
     trace["line"] = {"color": color, "width": 1.8, **style}
     padded = [None, *shown, None]
     alone = [padded[at] is None and padded[at + 2] is None and value is not None for at, value in enumerate(shown)]

@@ -52,7 +52,7 @@ def _log_axis(low: float, high: float) -> Row:
 def _markers(run: Run, name: str, points: Points, color: str, symbol: str) -> list[Row]:
     """The slowest call of each bin."""
     slowest = [(x, max(own)) for x, own in zip(run.centers, run.binned(points), strict=True) if own]
-    trace = {"type": "scatter", "mode": "markers", "name": name, "marker": {"color": color, "symbol": symbol}}
+    trace: Row = {"type": "scatter", "mode": "markers", "name": name, "marker": {"color": color, "symbol": symbol}}
     trace |= {"x": [x for x, _y in slowest], "y": [round(max(y, FASTEST), 3) for _x, y in slowest]}
     return [trace | {"hovertemplate": "%{y:,.2f} ms"}] if slowest else []
 

@@ -124,7 +124,7 @@ def _by_node(run: Run, key: str, title: str, what: str, unit: str, curves: dict[
             bands += _band(run, plural, [curves[one] for one in own])
             usual = statistics.median(peaks[one] for one in own)
             own = [one for one in own[:OUTLIERS] if peaks[one] > usual + abs(usual) / 4]
-        style = {"dash": "dot", "width": 1.3} if kind == "other" else {}
+        style: Row = {"dash": "dot", "width": 1.3} if kind == "other" else {}
         lines += [base.line(names[one], *_sampled(run, curves[one]), next(colors), **style) for one in sorted(own)]
     rows = [(names[one], peaks[one], curves[one].index(peaks[one]) * run.width) for one in ranked]
     top = next((row for one, row in zip(ranked, rows, strict=True) if kinds[one] != "other"), rows[0])

@@ -222,7 +222,7 @@ class Run:
         times = [event["t"] for event in self.journal]
         times += [own["rss_bytes"][-1][0] for own in self.usage.values() if own["rss_bytes"]]
         for calls in self.calls:
-            times += [call[0] for call in (*calls.answered, *calls.failed) if call[0] >= 0]
+            times += [call[0] for call in calls.answered] + [call[0] for call in calls.failed]
         duration = self.get("run.duration")
         # A damaged time must not squeeze the run into a corner.
         latest = 2 * duration + 600 if isinstance(duration, (int, float)) and duration > 0 else LONGEST_RUN
