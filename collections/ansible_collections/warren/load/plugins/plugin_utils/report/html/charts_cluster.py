@@ -57,7 +57,6 @@ def timeline(run: Run) -> Iterator[Chart]:
                 "hovertemplate": "%{base:,.1f} s to %{x}",
             }
         )
-        late = spans[0].start > 0.6 * run.end
         names.append(
             {
                 "text": base.label(title),
@@ -65,8 +64,8 @@ def timeline(run: Run) -> Iterator[Chart]:
                 "y": row,
                 "yshift": 12,
                 "borderpad": 0,
-                "x": max(ends) if late else max(spans[0].start, 0),
-                "xanchor": "right" if late else "left",
+                "x": round(spans[0].start, 3),
+                "xanchor": "left",
             }
         )
         listed.append((title, spans[0].start, None if spans[-1].end is None else max(ends)))

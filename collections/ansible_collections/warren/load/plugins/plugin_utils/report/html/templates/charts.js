@@ -44,9 +44,10 @@ async function drawCharts(figures) {
     };
   }
 
+  const inView = (x, size) => Math.max(range[0], Math.min(x, range[1] - size));
+
   // Names as many spans above the plot as fit side by side: faults first, then the longest steps.
-  function spanLabels(spans, width) {
-    const pixels = (width - MARGIN.l - MARGIN.r) / (range[1] - range[0]);
+  function spanLabels(spans, pixels) {
     const taken = [];
     const labels = [];
     const rank = (span) => (span.kind === "fault" ? Number.MAX_VALUE : span.x1 - span.x0);
@@ -56,7 +57,7 @@ async function drawCharts(figures) {
       const start = Math.max(span.x0, range[0]);
       const after = taken.filter(([a, b]) => a <= start && start < b && b + size < span.x1).map(([, b]) => b);
       const x = [start, ...after, start - size * 0.9]
-        .map((x) => Math.max(range[0], Math.min(x, range[1] - size)))
+        .map((x) => inView(x, size))
         .filter((x) => x >= start - size / 2 || span.x1 - span.x0 < size)
         .find((x) => taken.every(([a, b]) => x + size * 0.89 <= a || x >= b));
       if (x === undefined) continue;
@@ -89,7 +90,10 @@ async function drawCharts(figures) {
     const time = layout.meta?.time;
     if (time) {
       Object.assign(layout.xaxis, { range: [...range], uirevision: String(range), minallowed: 0, maxallowed: whole[1] });
-      layout.annotations = [...(layout.annotations ?? []), ...spanLabels(layout.meta.spans, width)];
+      const pixels = (width - MARGIN.l - MARGIN.r) / (range[1] - range[0]);
+      // The timeline's row labels stay inside the plot at any width and zoom.
+      const rows = (layout.annotations ?? []).map((one) => ({ ...one, x: inView(one.x, (one.text.length * 7) / pixels) }));
+      layout.annotations = [...rows, ...spanLabels(layout.meta.spans, pixels)];
     }
     if (layout.showlegend && !layout.yaxis.automargin) reserveLegend(layout, figure.data, width);
     chart.width = width;
