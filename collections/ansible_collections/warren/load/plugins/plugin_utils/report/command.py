@@ -14,6 +14,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, is_secret
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SHORT_NAMES
 
+_ONCE = ("resume", "confirm", "wipe")  # given for one run, and unsafe to repeat unseen
 _BARE = re.compile(r"[\w./:@+,-]+")
 _SCALES = ("small", "medium", "large", "massive")
 _SCENARIOS = ("api-throughput", "leader-loss", "leak-detection", "rolling-update", "scheduler-burst", "worker-loss")
@@ -23,7 +24,8 @@ def settings(extra_vars: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """The extra variables that configure a run, without secrets and vaulted values."""
     found = {}
     for name, value in extra_vars.items():
-        if (name.startswith(PREFIX) or name in SHORT_NAMES) and not is_secret(name):
+        is_setting = name.startswith(PREFIX) or name in SHORT_NAMES
+        if is_setting and not is_secret(name) and name.removeprefix(PREFIX) not in _ONCE:
             try:
                 found[str(name)] = json.loads(json.dumps(value))
             except (TypeError, ValueError):

@@ -22,25 +22,33 @@ MOST_EVIDENCE = 4
 MOST_STEPS = 4
 CELL = (WIDTH - 2) // 2  # columns for an objective's label, value and limit
 _TITLE = "Warren Load Test Results"
-# By section: the facts of the guide's sample output, and a scenario's main figures that are no objective.
-_FACTS = {
+# By section: the facts of the guide's sample output, and a scenario's main figures if there is room.
+_GUIDE: dict[str, tuple[str, ...]] = {
     "configuration": ("",),
     "results": ("Total Duration", "Service Creation Rate", "Failed Creations"),
+    "memory": ("Manager", "Worker"),
+}
+_FACTS = _GUIDE | {
     "scheduler": ("Scheduled", "Scheduling Rate", "Placement"),
     "throughput": ("Highest Rate",),
     "faults": ("New Leader", "Workers", "Containers", "Creates"),
-    "memory": ("Manager", "Worker"),
     "profiles": ("Flame Graphs",),
 }
 
 
 def summary(report: Report, path: str = "", columns: int = WIDTH) -> list[Line]:
     """Problems, main figures, judged objectives, findings that need action, verdict, and the report's ``path``."""
+    lines = _summary(report, path, columns, _FACTS)
+    return _summary(report, path, columns, _GUIDE) if report.verdict == "pass" and len(lines) > SCREEN else lines
+
+
+def _summary(report: Report, path: str, columns: int, wanted: dict[str, tuple[str, ...]]) -> list[Line]:
     title: list[Line] = [[(f"━━ {_TITLE} ".ljust(columns, "━"), "title")]]
     problems = [list(_problem(problem, columns)) for problem in report.problems]
     if report.trust.incomplete:
         problems.insert(0, _text(f"INCOMPLETE: {report.trust.incomplete}.", "", columns, "error"))
-    before = [*problems, list(_trust(report, columns)), list(_facts(report, columns)), _objectives(report, columns)]
+    facts = list(_facts(report, columns, wanted))
+    before = [*problems, list(_trust(report, columns)), facts, _objectives(report, columns)]
     verdict = [[("Verdict: ", ""), (report.headline, report.verdict)], *_text(report.sentence, "  ", columns)]
     if path:
         verdict.append([("Report: ", ""), (clean(path), "")])  # never wrapped, so that it can be copied
@@ -80,9 +88,9 @@ def _trust(report: Report, columns: int) -> Iterator[Line]:
         yield from _text(f"Generator: {report.trust.audit}", "! ", columns, "warning")
 
 
-def _facts(report: Report, columns: int) -> Iterator[Line]:
+def _facts(report: Report, columns: int, wanted: dict[str, tuple[str, ...]]) -> Iterator[Line]:
     for section in report.sections:
-        facts = [fact for fact in section.facts if fact.name.startswith(_FACTS.get(section.id, ()))]
+        facts = [fact for fact in section.facts if fact.name.startswith(wanted.get(section.id, ()))]
         if facts:
             yield [(f"{section.title}:", "")]
         for fact in facts:

@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.causes impo
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import banner, render
 from ansible_collections.warren.load.plugins.plugin_utils.report.columns import width
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import command, settings
-from ansible_collections.warren.load.plugins.plugin_utils.report.content import Finding, content
+from ansible_collections.warren.load.plugins.plugin_utils.report.content import Fact, Finding, Section, content
 from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import escaped, markdown
 from ansible_collections.warren.load.plugins.plugin_utils.report.summary import summary
 from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble
@@ -46,6 +46,15 @@ def test_findings_that_do_not_fit_are_counted(small):
     lines = lines_of(dataclasses.replace(content(assemble(small)), findings=findings))
     assert len(lines) == 40
     assert f"  and {30 - sum(line.startswith('! Warning') for line in lines)} more in the report" in lines
+
+
+def test_a_scenario_s_figures_give_way_on_a_full_screen(small):
+    report = content(assemble(small))
+    for count in (1, 30):
+        faults = Section("faults", "Faults", (Fact("New Leader", "manager-2"),) * count)
+        lines = lines_of(dataclasses.replace(report, sections=(*report.sections, faults)))
+        assert len(lines) <= 40
+        assert ("Faults:" in lines) == (count == 1)
 
 
 @pytest.mark.parametrize("columns", [40, 59, 78])
@@ -96,6 +105,7 @@ def test_only_what_a_cause_explains_stands_with_it(groups):
 
 def test_the_command_has_the_settings_and_the_seed_but_no_secret(small):
     given = {"services": "5", "warren_load_image": "a b'c", "warren_load_join_token": "x", "ansible_password": "y"}
+    given |= {"resume": "latest", "warren_load_confirm": True}
     recorded = {"playbooks": ["playbooks/soak.yml"], "inventory": ["my hosts"], "settings": settings(given)}
     small["run"] |= {"command": recorded, "seed": 7}
     document = assemble(small)
