@@ -91,6 +91,10 @@ def percentiles(run: Run) -> Iterator[Chart]:
     worst = sorted((at for at, own in enumerate(bins) if own), key=lambda at: -quantile(bins[at], 0.99))[:5]
     rows = [(at * run.width, len(bins[at]), quantile(bins[at], 0.5), quantile(bins[at], 0.99)) for at in worst]
     summary = f"Response time of reads and probes per {run.width} s, counted from when each was due"
+    for name, value in _limits(run):
+        share = {"p50": 0.5, "p99": 0.99}[name]
+        if over := [at for at, own in enumerate(bins) if own and quantile(own, share) > value]:
+            summary += f"; {name} first exceeded {quantity(value, 'ms')} at {over[0] * run.width} s"
     if rows:
         summary += f"; p99 was highest at {rows[0][0]} s, with {quantity(rows[0][3], 'ms')}"
     yield Chart(

@@ -162,6 +162,12 @@ def _steps(name: str, points: Points, color: str, **style: t.Any) -> Row:
     return base.line(name, [round(at, 3) for at, _y in points], [y for _at, y in points], color, shape="hv", **style)
 
 
+def _missed(run: Run) -> str:
+    """A clause on missed heartbeats. Hollow workers count them, but do not record when."""
+    missed = run.get("measurements.hollow.missed_deadlines")
+    return f"; workers missed {many(missed, 'heartbeat deadline')} in all" if missed else ""
+
+
 def containers(run: Run) -> Iterator[Chart]:
     """The containers that were asked for, that have a node, and that run."""
     services, ended = _services(run)
@@ -193,7 +199,7 @@ def containers(run: Run) -> Iterator[Chart]:
     yield Chart(
         "containers",
         base.marked(run, "Containers", "simulator", "hollow"),
-        f"Containers of the run's services until these were deleted, as last polled; {outcome}.",
+        f"Containers of the run's services until these were deleted, as last polled; {outcome}{_missed(run)}.",
         base.over_time(run, data, base.axis("containers"), 290),
         base.table(["Containers", "Peak", "Reached at (s)"], [(k, int(y), float(x)) for k, (x, y) in peaks.items()]),
     )
@@ -226,8 +232,6 @@ def workers(run: Run) -> Iterator[Chart]:
     if "ready" in curves:
         at, fewest = min(curves["ready"], key=lambda point: point[1])
         summary += f"; the low was {fewest:.0f} of {most:.0f} ready, at {number(at)} s"
-    if missed := run.get("measurements.hollow.missed_deadlines"):
-        summary += f"; they missed {many(missed, 'heartbeat deadline')} in all"
     data = [
         _steps(name, own, base.GREEN if name == "ready" else base.RED)
         | {"mode": "lines+markers", "marker": {"size": 5}}
@@ -239,7 +243,7 @@ def workers(run: Run) -> Iterator[Chart]:
     yield Chart(
         "workers",
         base.marked(run, "Ready workers", "simulator", "hollow"),
-        f"{summary}.",
+        f"{summary}{_missed(run)}.",
         base.over_time(run, data, base.axis("workers", **({"dtick": 1} if 0 < most < 6 else {})), 230),
         base.table(["Workers", "At (s)", "Count"], [(name, at, int(count)) for name, at, count in changed]),
     )

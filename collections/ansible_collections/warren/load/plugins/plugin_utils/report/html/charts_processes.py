@@ -14,6 +14,7 @@ import typing as t
 from collections import Counter, defaultdict
 
 from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clean
 
 from . import charts_base as base
 from .charts_base import Chart
@@ -29,6 +30,7 @@ if t.TYPE_CHECKING:
 MEGABYTE = 1 << 20
 LINES = 6  # more workers or hosts than this become a band
 OUTLIERS = 3
+SATURATED = 95  # % of all cores
 LEAKS = {
     "heap": "Heap",
     "goroutines": "Goroutines",
@@ -155,6 +157,10 @@ def host_cpu(run: Run) -> Iterator[Chart]:
         if "cpu_busy_s" in own and cores.get(one.host)
     }
     what = "CPU use of all programs on a host, where 100 % is all its cores"
+    saturated = {one.host: sum((value or 0) >= SATURATED for value in curve) for one, curve in curves.items()}
+    if any(saturated.values()):
+        host = max(saturated, key=saturated.__getitem__)
+        what += f"; {clean(host)} reached {SATURATED} % in {saturated[host]} of {len(run.centers)} intervals"
     for chart in _by_node(run, "host-cpu", "CPU by host", what, "%", curves):
         chart.figure["layout"]["height"] = 230
         chart.figure["layout"]["yaxis"]["range"] = [0, 105]

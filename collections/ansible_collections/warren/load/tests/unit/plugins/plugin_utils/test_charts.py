@@ -88,6 +88,7 @@ def test_the_distribution_shows_the_limits_that_were_judged(run):
     objective = {"id": "api-latency-p99", "statistic": "p99", "limit": 80, "unit": "ms"}
     run.document["judgement"] = {"objectives": [objective]}
     assert plotted(run.charts()["distribution"], "limits on reads") == {100: 80}
+    assert "p99 first exceeded 80 ms at 10 s" in run.charts()["latency"].summary
 
 
 def test_a_follower_that_refuses_a_probe_is_no_error(run):
