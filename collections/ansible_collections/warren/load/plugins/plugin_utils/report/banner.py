@@ -13,6 +13,7 @@ import itertools
 import shlex
 import typing as t
 
+from . import scenario_sections
 from .columns import WIDTH, Line, clean, pad, width, wrapped
 from .content import content
 from .wording import FINDING_SIGNS, MARK_SENTENCES
@@ -22,6 +23,7 @@ if t.TYPE_CHECKING:
 
     from .model import Fact, Objective, Report, Section, Table
 
+MOST_TICKS = scenario_sections.MOST_TICKS
 EDGE = 80  # columns that a table may take
 
 STYLES = {
@@ -56,10 +58,7 @@ def banner(document: dict[str, t.Any], folder: str = "") -> list[Line]:
         [line for mark in report.trust.marks for line in wrapped(mark.text, "  ", style="mark")],
         wrapped(f"INCOMPLETE: {incomplete}.", "  ", style="error") if incomplete else [],
         *(list(section_lines(section)) for section in report.sections),
-        list(_objectives(report.objectives)),
-        list(_advice(report)),
-        list(_findings(report)),
-        [[("Environment:", "")], *(line for fact in report.environment for line in _fact(fact))],
+        *(list(block(report)) for block in _BLOCKS),
         [[("Repeat the Run:", "")], *_command(report.command)],
     ]
     lines: list[Line] = [rule, [("  Warren Load Test Results", "title")], rule, []]
@@ -122,7 +121,8 @@ def _table(table: Table) -> Iterator[Line]:
         yield [("  " + " ".join(cells), "dim" if row is table.columns else "")]
 
 
-def _objectives(rows: t.Sequence[Objective]) -> Iterator[Line]:
+def _objectives(report: Report) -> Iterator[Line]:
+    rows = report.objectives
     if not rows:
         return
     shown = [row for row in rows if row.kind == "judged"]
@@ -189,6 +189,12 @@ def _findings(report: Report) -> Iterator[Line]:
         yield from wrapped(because, "    ", style="dim")
 
 
+def _environment(report: Report) -> Iterator[Line]:
+    yield [("Environment:", "")]
+    for fact in report.environment:
+        yield from _fact(fact)
+
+
 def _command(command: str) -> Iterator[Line]:
     """A shell command, continued between its options. A long option is not broken, so that it can be copied."""
     words = shlex.split(clean(command))
@@ -214,3 +220,17 @@ def _verdict(report: Report, folder: str) -> Iterator[Line]:
             yield [(lead.rstrip(), "dim")]
             lead = "  "
         yield [(lead + clean(folder), "dim")]
+
+
+def _figures(report: Report) -> Iterator[Line]:
+    for section in report.sections:
+        yield from section_lines(section)
+
+
+def _of_document(block: Callable[[Report], Iterator[Line]]) -> Callable[[dict[str, t.Any]], Iterator[Line]]:
+    return lambda document: block(content(document))
+
+
+_BLOCKS = (_objectives, _advice, _findings, _environment)
+SECTIONS = tuple(map(_of_document, (_figures, *_BLOCKS)))
+"""The parts of the banner as functions of a results document, as earlier releases offered them."""
