@@ -21,7 +21,7 @@ from markupsafe import Markup
 
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
 from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clean
-from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
+from ansible_collections.warren.load.plugins.plugin_utils.report.content import Objective, Report, content
 
 from . import charts, plotly_js
 
@@ -47,10 +47,9 @@ def render(document: dict[str, t.Any], folder: Path) -> bytes:
     plotly = plotly_js.bundle() if found else None
     script = _read("charts.js") + _read("loader.js")
     figures = _mapped({chart.id: chart.figure for chart in found}, masked) if plotly else {}
-    judged = {row.id: row for row in report.objectives if row.kind == "judged"}
     page = _template().render(
         report=report,
-        headline=[judged[name] for name in _HEADLINE if name in judged],
+        headline=_headline(report),
         charts=[
             {
                 "id": chart.id,
@@ -65,6 +64,13 @@ def render(document: dict[str, t.Any], folder: Path) -> bytes:
         figures=Markup(json.dumps(figures, separators=(",", ":"), allow_nan=False).translate(_JSON_ESCAPES)),
     )
     return page.encode("utf-8", "replace")
+
+
+def _headline(report: Report) -> list[Objective]:
+    """The objectives for the row of tiles. Other scenarios fill it with their own that have levels."""
+    judged = {row.id: row for row in report.objectives if row.kind == "judged"}
+    names = dict.fromkeys([*_HEADLINE, *(row.id for row in judged.values() if row.acceptable)])
+    return [judged[name] for name in names if name in judged][: len(_HEADLINE)]
 
 
 def _policy(scripts: t.Sequence[str]) -> str:
