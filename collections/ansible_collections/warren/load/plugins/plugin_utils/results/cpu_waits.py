@@ -140,8 +140,8 @@ def annotated(measurements: Data, waits: Mapping[str, Waits], *, busy: bool) -> 
         for name, figure in figures.items():
             if figure.get("value"):
                 figures[name] = mark(figure, min(1.0, share) * min(1.0, work / figure["value"]))
-    if (share := _of_probe_creates(found, waits)) is not None:
-        found["create"]["overall_rate"] = mark(found["create"]["overall_rate"], share)
+    if (explained := _of_probe_creates(found, waits)) is not None:
+        found["create"]["overall_rate"] = mark(found["create"]["overall_rate"], explained)
     return found
 
 
