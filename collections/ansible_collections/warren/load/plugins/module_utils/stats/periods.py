@@ -19,7 +19,7 @@ if t.TYPE_CHECKING:
 FEWEST_EVENTS = 8
 FEWEST_TICKS = 3
 MOST_TICKS = 2000  # in the span of the events; bounds the search
-COHERENCE = 0.9  # 1 if all events have the same phase; 0.9 allows them to spread over a quarter of the period
+COHERENCE = 0.75  # 1 if all events have the same phase; 0.75 allows them to spread over 40 % of the period
 SURPRISE = 4.0  # random events fit some candidate with a probability of about exp(-SURPRISE) at most
 STEPS = 16  # candidates per cycle of drift over the span
 

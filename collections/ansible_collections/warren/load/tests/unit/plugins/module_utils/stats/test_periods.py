@@ -39,3 +39,13 @@ def test_a_scheduler_without_a_timer_has_no_period(delay):
 @pytest.mark.parametrize(("period", "count"), [(5.0, 0), (5.0, 7), (100.0, 20), (35.0, 20)])
 def test_too_few_events_or_ticks_give_none(period, count):
     assert estimate(1, lambda at: period * math.ceil(at / period), count)["value"] is None
+
+
+def test_a_period_is_found_when_a_pass_takes_a_third_of_it():
+    for seed in range(20):
+        source = random.Random(seed)
+
+        def serve(at, source=source):
+            return 5.0 * (math.ceil(at / 5.0) + source.uniform(0, 0.33))
+
+        assert estimate(seed, serve, 40)["value"] == pytest.approx(5.0, rel=0.03), seed
