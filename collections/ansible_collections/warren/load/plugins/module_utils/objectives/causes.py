@@ -38,6 +38,8 @@ def family(entry: Judgement) -> str:
 def grouped(missed: t.Sequence[Judgement]) -> list[list[Judgement]]:
     """The objectives in groups of one cause. The cause leads its group, and the most basic cause comes first."""
     prefixes = [prefix for known in FAMILIES.values() for prefix in known]
+    if _overloaded(missed):
+        prefixes.insert(prefixes.index(FAMILIES["calls"][0]), "containers-running")
     groups: list[list[Judgement]] = []
     for entry in sorted(missed, key=lambda one: _rank(str(one["id"]), prefixes)):
         group = next((group for group in groups if _explains(group[0], entry, missed)), None)
@@ -53,6 +55,11 @@ def is_root(entry: Judgement) -> bool:
     return family(entry) in ("crash", "replies", "writes")
 
 
+def _overloaded(missed: t.Sequence[Judgement]) -> bool:
+    """Whether containers are missing while the scheduler is behind: the manager cannot keep up with the load."""
+    return {"containers-running", "scheduler-latency"} <= {entry["id"] for entry in missed}
+
+
 def _rank(name: str, prefixes: list[str]) -> int:
     return next((place for place, prefix in enumerate(prefixes) if name.startswith(prefix)), len(prefixes))
 
@@ -62,6 +69,8 @@ def _explains(cause: Judgement, entry: Judgement, missed: t.Sequence[Judgement])
     if kind == other:
         return True
     if kind == "crash":
+        return other in _NEED_THE_API
+    if kind == "containers" and _overloaded(missed):
         return other in _NEED_THE_API
     unanswered = sum(_unanswered(one) for one in missed)
     if kind == "replies":

@@ -25,6 +25,9 @@ def creations(evidence: Evidence) -> Iterator[Finding]:
     if failed:
         causes = listed(evidence.counts("create.causes"))
         yield Finding("create-failed", "problem", f"{failed} of {services} creates failed{causes}")
+    if probes := evidence.count("create.probes_failed"):
+        causes = listed(evidence.counts("latency.probes.errors"))
+        yield Finding("create-probes", "problem", f"{many(probes, 'probe service')} could not be created{causes}")
     if ambiguous:
         yield Finding(
             "create-ambiguous",

@@ -321,7 +321,7 @@
   if_missing: no read was timed while services were created
   advice: &beside
     - Check whether the write holds a lock that ListServices needs. The manager's mutex or block profile shows that.
-    - Plot samples/*-reads-samples.csv.gz against the writes in create-samples.csv.gz or *-deletes-samples.csv.gz.
+    - In report.html, see whether the slow reads coincide with slow creates or deletes.
 
 - id: reads-during-create-p99
   label: Reads in create p99
