@@ -30,7 +30,8 @@ def test_page_and_process_table_agree(world: World) -> None:
     assert -0.1 < usage.cpu - page["process_cpu_seconds_total"] < 5
     assert abs(page["process_open_fds"] - usage.open_files) < 10
     assert page["go_goroutines"] >= 1
-    assert not any("_bucket" in name for name in page)
+    judged = ("warren_raft_apply_duration_seconds_bucket", "warren_reconciliation_duration_seconds_bucket")
+    assert not any("_bucket" in name and not name.startswith(judged) for name in page)
     assert len(page) < 120
 
 

@@ -26,7 +26,7 @@ def creations(evidence: Evidence) -> Iterator[Finding]:
         causes = listed(evidence.counts("create.causes"))
         yield Finding("create-failed", "problem", f"{failed} of {services} creates failed{causes}")
     if probes := evidence.count("create.probes_failed"):
-        causes = listed(evidence.counts("latency.probes.errors"))
+        causes = listed(evidence.counts("latency.probes.errors") or evidence.counts("await.probes.errors"))
         yield Finding("create-probes", "problem", f"{many(probes, 'probe service')} could not be created{causes}")
     if ambiguous:
         yield Finding(

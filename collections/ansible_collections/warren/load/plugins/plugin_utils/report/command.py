@@ -57,7 +57,7 @@ def _derived(run: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     else:
         playbook = scenario.replace("-", "_") if scenario in (*_SCENARIOS, "soak", "scale") else "scenario"
         given |= {f"{PREFIX}scale": scale} if scale in _SCALES else {}
-        given |= {f"{PREFIX}scenario": "FILE"} if playbook == "scenario" else {}
+        given |= {f"{PREFIX}scenario_file": "FILE"} if playbook == "scenario" else {}
     if run.get("fail_at") not in (None, "missed"):
         given[f"{PREFIX}fail_at"] = run["fail_at"]
     if run.get("profiling"):

@@ -51,6 +51,8 @@ _SETTINGS = (
     ("number of hollow workers", "environment.hollow_workers"),
     ("simulator's cost model", "environment.costs"),
     ("clock factor", "environment.clock_factor"),
+    ("concurrency of creates", "measurements.create.concurrency"),
+    ("number of callers in a closed loop", "measurements.latency.concurrency"),
     ("measured calls", "measurements.latency.method"),
     ("number of measured calls", "measurements.latency.calls"),
     ("planned rate", "measurements.latency.rate_planned"),
@@ -228,6 +230,9 @@ def _settings(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[str]:
         before, after = (_scalar(lookup(document, path)) for document in (base, new))
         if before != after and None not in (before, after):
             yield f"Not the same {name}: {before}, now {after}."
+    caps = [_scalar(lookup(document, "measurements.create.rate_planned")) or "none" for document in (base, new)]
+    if caps[0] != caps[1] and all("create" in document["measurements"] for document in (base, new)):
+        yield f"Not the same cap on creates per second: {caps[0]}, now {caps[1]}."
     methods = [_scalar(document["run"].get("method", 1)) for document in (base, new)]
     if methods[0] != methods[1]:
         yield f"Not the same measuring method: {methods[0]}, now {methods[1]}. Repeat the older run."

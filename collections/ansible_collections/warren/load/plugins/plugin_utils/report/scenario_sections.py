@@ -78,7 +78,7 @@ def _nodes(placed: dict[str, int], most: int = 3) -> str:
 def throughput_entries(document: dict[str, t.Any]) -> Iterator[Entry]:
     """The guide's API Throughput Test: what its closed loops reached, and planned arrivals at half of it."""
     measured = document["measurements"].get("throughput")
-    if not measured:
+    if not measured or "ab" not in measured:  # of a killed step, only the planned calls are known
         return
     yield "API Throughput"
     for one in (measured["ab"], measured["parallel"], *measured["wider"]):

@@ -78,6 +78,10 @@ def _results(document: dict[str, t.Any]) -> Iterator[Entry]:
     yield fact("Service Creation Rate", told)
     failed = count_at(measured, "create.failed")
     yield fact("Failed Creations", failed if failed is not None else "not measured")
+    if probes := lookup(measured, "latency.probes") or lookup(measured, "await.probes"):
+        text = f"{probes['sent']}, {probes['failed']} failed, {probes['unplaced']} never placed"
+        period = value_at(probes, "scheduler_period")
+        yield fact("Probe Services", text + (f", scheduler period {number(period)}s" if period else ""))
     kind = "response_time" if value_at(measured, "create.rate_planned") else "service_time"
     yield from percentiles("Create Latency", lookup(measured, f"create.{kind}"), "p50 p95 p99 max")
     expected, running = count_at(measured, "await.expected"), count_at(measured, "await.running")

@@ -31,6 +31,8 @@ def with_probes(measurements: Mapping[str, t.Any], steps: Iterable[Mapping[str, 
 
 
 def _create(create: Data, probed: list[Data]) -> Data:
+    if "rate" not in create:  # the run was killed while it created
+        return create
     # Probes are sent one at a time. At their pace, each of the load's concurrent senders would reach their rate.
     senders = min(create.get("concurrency") or 1, create.get("services") or 1)
     slowest = min(probed, key=lambda one: one["create_rate"]["value"])

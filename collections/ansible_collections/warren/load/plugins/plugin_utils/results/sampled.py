@@ -103,7 +103,9 @@ def merged(
             told["unavailable"].append(_unbounded(name, each))
     told["unavailable"] = list(dict.fromkeys(told["unavailable"]))
     _mark_gaps(told, lost)
-    if interrupted or (share is not None and share < 1) or any(gap["source"] != LOG for gap in told["unreadable"]):
+    # A sampler that only began late was not interrupted: the run was resumed, or the host's clock is ahead.
+    died = share is not None and share < 1 and any(row.get("missed") for row in told["sampler"])
+    if interrupted or died or any(gap["source"] != LOG for gap in told["unreadable"]):
         told["interrupted"] = True
     return told
 

@@ -159,8 +159,10 @@ def _probing(steps: list[Step]) -> list[Step]:
     if any(step["phase"] in FAULT_PHASES for step in steps):
         return []
     loaded = list(itertools.dropwhile(lambda step: step["phase"] != "create", steps))
-    timing = [step for step in loaded if step["phase"] in ("latency", "throughput")]
-    return timing or [step for step in loaded if step["phase"] == "await"][-1:]
+    timing: dict[str, Step] = {}  # one of the steps that run together, or their probes would have the same names
+    for step in (one for one in loaded if one["phase"] in ("latency", "throughput")):
+        timing.setdefault(step["beside"] or step["key"], step)
+    return list(timing.values()) or [step for step in loaded if step["phase"] == "await"][-1:]
 
 
 def _check_beside(scenario: Scenario) -> None:
@@ -198,6 +200,7 @@ class _Services:
         self._live: list[tuple[int, Settings]] = []  # creates since the last delete: first number and settings
         self._awaited = 0  # how many of them
         self._replicas = Replicas()
+        self._rolled_out = ""  # the phase that changed the live services since they were created
         self._cache: dict[str, Settings] = {}
 
     def account(self, entry: Entry, step: Step) -> None:
@@ -218,12 +221,19 @@ class _Services:
             self._next += own["services"]
             self._replicas.create(own)
         elif entry.phase == "hold" and own.get("churn"):
+            if self._rolled_out:
+                problem = (
+                    f"churn would undo the {self._rolled_out} step before it: put the hold first, or set churn: 0."
+                )
+                raise self._scenario.error(entry.source, None, problem)
             interval = own["churn_interval"]
             self._next += replaced(own["services"], own["churn"], own["hold"] + 2 * interval, interval)
         elif entry.phase == "settle":
             self._live, self._awaited, self._replicas = [], 0, Replicas()
+            self._rolled_out = ""
         elif entry.phase in METHODS:
             step["settings"] |= self._roll_out(entry, own)
+            self._rolled_out = "" if step["settings"].get("scale_to") == "initial" else entry.phase
 
     def _roll_out(self, entry: Entry, own: Settings) -> dict[str, t.Any]:
         if self._awaited < len(self._live):

@@ -292,9 +292,12 @@ class RunState:
 
     @cached
     def steady_from(self) -> float | None:
-        """Since when the load has not changed: the last await, unless services came or went after it."""
-        changing = [step for step in self.schedule.steps if step["phase"] in ("create", "await", "settle")]
+        """Since when the load has not changed: the last await or rollout, unless services came or went after it."""
+        phases = ("create", "await", "settle", "scale", "rolling_update")
+        changing = [step for step in self.schedule.steps if step["phase"] in phases]
         waited = self._own("load_records").get(changing[-1]["key"], {}).get("measurements", {}) if changing else {}
+        if waited.get("unconverged") == 0:
+            return float(waited["started"] + waited["duration"])
         return waited.get("last_running") if waited.get("settled") else None
 
     @cached

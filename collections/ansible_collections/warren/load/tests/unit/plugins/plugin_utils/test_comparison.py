@@ -22,6 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.document impor
 
 @pytest.fixture
 def runs(small):
+    small["measurements"]["create"]["concurrency"], small["measurements"]["latency"]["concurrency"] = 1, 0
     base = assemble(small)
     new = copy.deepcopy(base)
     new["run"]["id"] = "20261124-120102-77c0"
@@ -115,6 +116,9 @@ def test_objectives_that_only_one_run_has_are_shown(runs):
         (lambda d: d["environment"]["hosts"][0].update(cores=64), "64 cores of AMD EPYC"),
         (lambda d: d["environment"]["managers"].append({"name": "m"}), "Not the same number of managers: 1, now 2."),
         (lambda d: d["environment"].update(workers_ready=5), "Not the same number of ready workers: 2, now 5."),
+        (lambda d: d["measurements"]["create"].update(rate_planned=2), "cap on creates per second: none, now 2."),
+        (lambda d: d["measurements"]["create"].update(concurrency=4), "concurrency of creates: 1, now 4."),
+        (lambda d: d["measurements"]["latency"].update(concurrency=8), "callers in a closed loop: 0, now 8."),
         (lambda d: d["run"].pop("method"), "same measuring method: 2, now 1"),
         (lambda d: d["environment"]["controller"].update(collection="0.2.0"), "same warren.load: 0.1.0, now 0.2.0."),
         (lambda d: d["measurements"]["latency"].update(method="GetService"), "same measured calls: ListServices"),

@@ -235,3 +235,19 @@ def test_peaks_of_cpu_and_goroutines_name_their_phase():
         "cpu_share": {"phase": "create", "after": 2.0},
         "goroutines": {"phase": "faults", "after": 5.0},
     }
+
+
+@pytest.mark.parametrize(
+    ("sampler", "interrupted"),
+    [
+        ({"began": 1030.0, "ended": 1130.0, "missed": 0.0}, False),
+        ({"began": 990.0, "ended": 1005.0, "missed": 95.0}, True),
+    ],
+)
+def test_a_sampler_that_began_late_was_not_interrupted(sampler, interrupted):
+    """It begins late in a resumed run, or seems to if its host's clock is ahead."""
+    told = answer(process("manager-1"))
+    told["sampler"] |= sampler
+    found = merged([told], 1, (1000.0, 1100.0))
+    assert not found["manager_rss_max"]["complete"]
+    assert found.get("interrupted", False) is interrupted

@@ -119,6 +119,7 @@ def test_the_command_has_the_settings_and_the_seed_but_no_secret(small):
 
 
 def test_the_command_of_an_older_run_is_derived():
+    assert command({"scenario": "growth"}).endswith("warren.load.scenario -e warren_load_scenario_file=FILE")
     assert command({"scenario": "leader-loss", "scale": "small", "services": 5}) == (
         "ansible-playbook -i INVENTORY warren.load.leader_loss -e services=5 -e warren_load_scale=small"
     )
@@ -132,3 +133,13 @@ def test_markup_stays_text_in_markdown(markup):
 def test_a_setting_cannot_close_its_code_block(small):
     small["run"]["command"] = {"playbooks": ["\n````\n<img>"], "inventory": [], "settings": {}}
     assert markdown(assemble(small)).count("```") == 4
+
+
+def test_a_run_killed_in_the_planned_calls_of_a_throughput_step_has_a_report(small):
+    small["measurements"]["throughput"] = {"planned": small["measurements"]["latency"]}
+    assert "API Latency" in render(banner(assemble(small)))
+
+
+def test_the_figures_of_probe_services_are_shown_apart(small):
+    small["measurements"]["latency"]["probes"] = {"sent": 20, "failed": 1, "unplaced": 2, "scheduler_period": None}
+    assert "Probe Services: 20, 1 failed, 2 never placed" in render(banner(assemble(small)))

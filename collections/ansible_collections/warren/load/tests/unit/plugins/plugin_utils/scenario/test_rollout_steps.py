@@ -53,6 +53,7 @@ def test_a_tag_is_made_up_only_if_no_worker_pulls_it(run):
             5,
             "would undo",
         ),
+        (f"{RUNNING}- phase: scale\n- {{phase: hold, with: {{churn: 10}}}}\n", 5, "churn would undo"),
         (f"{RUNNING}- phase: rolling_update\nsettings: {{scale: medium}}\n", 4, "no RPC UpdateServiceImage"),
     ],
 )
@@ -61,3 +62,16 @@ def test_a_step_that_cannot_work_is_refused(run, tmp_path, text, line, said):
         run(text).read_scenario()
     assert str(caught.value).startswith(f"{tmp_path}/mine.yml, line {line}: ")
     assert said in str(caught.value)
+
+
+def test_the_load_is_steady_only_after_a_scale_step(run):
+    records = {
+        "await": {"measurements": {"settled": True, "last_running": 10.0}},
+        "scale": {"measurements": {"unconverged": 0, "started": 12.0, "duration": 30.0}},
+    }
+    assert run(f"{RUNNING}- phase: scale\n- phase: hold\n", {"load_records": records}).steady_from == 42.0
+
+
+def test_steps_that_run_together_share_one_set_of_probes(run):
+    steps = "- {id: a, phase: latency}\n- {id: b, phase: latency, beside: a}\n- {id: c, phase: latency}\n"
+    assert [step["id"] for step in run(RUNNING + steps).schedule.steps if step["probes"]] == ["a", "c"]
