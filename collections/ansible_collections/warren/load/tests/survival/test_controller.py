@@ -85,6 +85,14 @@ def test_struck_again_and_again(place: Place, world: World) -> None:
     check_cleanup(place, world)
 
 
+def own_figures(measured):
+    """Without what is added from the probes of a later step, and from the samplers."""
+    if not isinstance(measured, dict):
+        return measured
+    added = ("overall_rate", "overall_server_rate", "probes_failed", "starved")
+    return {key: own_figures(value) for key, value in measured.items() if key not in added}
+
+
 def test_a_killed_run_is_reported_and_goes_on(place: Place, world: World) -> None:
     """With what it had measured, as incomplete; then with the first phase that has no result, on the same services."""
     strike_in(place, "latency", signal.SIGKILL)
@@ -99,7 +107,7 @@ def test_a_killed_run_is_reported_and_goes_on(place: Place, world: World) -> Non
     place.run(resume=run_id)
     whole = place.outcome()
     assert (whole["run"]["id"], whole["judgement"]["verdict"]) == (run_id, "pass")
-    assert whole["measurements"]["create"] == killed["measurements"]["create"]
+    assert own_figures(whole["measurements"]["create"]) == own_figures(killed["measurements"]["create"])
     assert whole["measurements"]["latency"]["ok"] == place.variables["warren_load_latency_calls"]
     assert records_of(world) == 0
 
