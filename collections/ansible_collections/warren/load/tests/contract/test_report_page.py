@@ -102,8 +102,8 @@ def failing(browser, tmp_path_factory):
     """The page of a failed run, shared by the tests that leave it as it is, with its document and folder."""
     folder = tmp_path_factory.mktemp("failing")
     document = failed(stored(folder))
-    with opened(browser, document, folder) as page:
-        yield page, document, folder
+    with contextlib.ExitStack() as stack:
+        yield stack.enter_context(opened(browser, document, folder)), document, folder
 
 
 def traces(page, chart):

@@ -45,6 +45,45 @@ def examples(module, replacements):
     return tasks
 
 
+def run_examples(sandbox, tmp_path, modules, earlier_run=""):
+    (pid_file,) = sandbox.state.glob("**/manager-1/pid.json")
+    replacements = {
+        "/srv/manager-1": str(pid_file.parent),
+        "/srv": str(tmp_path),
+        "/var/lib/warren-load": str(tmp_path / "work"),
+        "/var/lib/warren": str(tmp_path),
+        "/tmp/": f"{tmp_path}/",
+        "20261124-120102-77c0": earlier_run,
+        "127.0.0.1:9090": f"127.0.0.1:{sandbox.port_base + 2}",
+    }
+    for index in range(3):
+        for offset, port in enumerate((8080, 7946)):
+            replacements[f"10.0.0.{index + 1}:{port}"] = f"127.0.0.1:{sandbox.port_base + 10 * index + offset}"
+    tasks = [task for module in modules for task in examples(module, replacements)]
+    play = {"hosts": "localhost", "gather_facts": False, "vars": {"ansible_python_interpreter": sys.executable}}
+    (tmp_path / "examples.yml").write_text(yaml.safe_dump([{**play, "tasks": tasks}]), encoding="utf-8")
+    (tmp_path / "ansible.cfg").write_text(f"[defaults]\ncollections_path = {ROOT / 'collections'}\n", encoding="utf-8")
+    done = subprocess.run(
+        [Path(sys.executable).with_name("ansible-playbook"), "examples.yml"],
+        cwd=tmp_path,
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+        check=False,
+        timeout=600,
+    )
+    assert done.returncode == 0, done.stdout[-4000:] + done.stderr
+    assert f"ok={len(tasks)} " in done.stdout
+
+
+@pytest.mark.long
+def test_the_example_of_rolling_update_runs(sandbox, tmp_path):
+    """Apart from the others, since a cluster of three managers lacks its RPC."""
+    assert sandbox.play("cluster-up", warren_load_clock_factor=5).rc == 0
+    run_examples(sandbox, tmp_path, ["create", "await_containers", "rolling_update", "cleanup"])
+    assert sandbox.play("cluster-down").rc == 0
+
+
 def test_every_example_runs(sandbox, tmp_path):
     sandbox.variables |= {"warren_load_managers": 3, "warren_load_workers": 5, "warren_load_clock_factor": 5}
     assert sandbox.play("cluster-up").rc == 0
@@ -66,32 +105,5 @@ def test_every_example_runs(sandbox, tmp_path):
             COLLECTION / f"tests/unit/fixtures/pprof/{recorded}.pb.gz", first / f"profiles/manager-1-{name}.pb.gz"
         )
 
-    (pid_file,) = sandbox.state.glob("**/manager-1/pid.json")
-    replacements = {
-        "/srv/manager-1": str(pid_file.parent),
-        "/srv": str(tmp_path),
-        "/var/lib/warren-load": str(tmp_path / "work"),
-        "/var/lib/warren": str(tmp_path),
-        "/tmp/": f"{tmp_path}/",
-        "20261124-120102-77c0": first.name,
-        "127.0.0.1:9090": f"127.0.0.1:{sandbox.port_base + 2}",
-    }
-    for index in range(3):
-        for offset, port in enumerate((8080, 7946)):
-            replacements[f"10.0.0.{index + 1}:{port}"] = f"127.0.0.1:{sandbox.port_base + 10 * index + offset}"
-    tasks = [task for module in user_modules() for task in examples(module, replacements)]
-    play = {"hosts": "localhost", "gather_facts": False, "vars": {"ansible_python_interpreter": sys.executable}}
-    (tmp_path / "examples.yml").write_text(yaml.safe_dump([{**play, "tasks": tasks}]), encoding="utf-8")
-    (tmp_path / "ansible.cfg").write_text(f"[defaults]\ncollections_path = {ROOT / 'collections'}\n", encoding="utf-8")
-    done = subprocess.run(
-        [Path(sys.executable).with_name("ansible-playbook"), "examples.yml"],
-        cwd=tmp_path,
-        stdin=subprocess.DEVNULL,
-        capture_output=True,
-        text=True,
-        check=False,
-        timeout=600,
-    )
-    assert done.returncode == 0, done.stdout[-4000:] + done.stderr
-    assert f"ok={len(tasks)} " in done.stdout
+    run_examples(sandbox, tmp_path, [name for name in user_modules() if name != "rolling_update"], first.name)
     assert sandbox.play("cluster-down").rc == 0

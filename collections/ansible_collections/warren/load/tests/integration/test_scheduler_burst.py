@@ -57,9 +57,11 @@ def test_a_burst_is_told_tick_by_tick_and_a_late_scheduler_is_found(sandbox: San
     verdicts = {row["id"]: row["verdict"] for row in results["judgement"]["objectives"]}
     failed = [name for name, verdict in verdicts.items() if verdict == "fail"]
     assert failed == ["schedule-p95", "schedule-rate", "start-p99"]
-    assert any("more than one scheduler tick" in found["sentence"] for found in results["findings"])
+    (late,) = (found for found in results["findings"] if found["id"] == "scheduling")
+    assert late["severity"] == "warning"
+    assert "period was not measured" in late["because"]
     assert "api-latency-p99" not in verdicts
     assert "latency" not in {phase["name"] for phase in results["run"]["phases"]}
     for name in ("report.txt", "report.md"):
         assert "Scheduler Burst:" in (sandbox.results / "latest" / name).read_text(encoding="utf-8")
-    assert any("gave each container a node" in " ".join(line.split()) for line in run.progress)
+    assert any("gave each container a node" in fact["text"] for fact in results["plan"]["facts"])

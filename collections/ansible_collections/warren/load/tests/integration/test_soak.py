@@ -117,7 +117,10 @@ def test_what_each_deleted_service_leaves_is_found_and_named(sandbox: Sandbox) -
     assert run.rc == 2
     assert sandbox.processes() == {}
     results, verdicts = judged(sandbox)
-    assert failed(verdicts) == ["leaked-records", *LEAKS]
+    # Lists with a service that came back are wrong. They count as failed reads, in a share that depends on timing.
+    certain = [name for name in failed(verdicts) if not name.startswith("reads-during-")]
+    assert certain == ["wrong-replies", "leaked-records", *LEAKS]
+    assert "which was deleted" in results["measurements"]["replies"]["examples"][0]
     leaks = results["measurements"]["leaks"]
     assert leaks["rounds"] == 3
     for key in ("create", "create-2", "create-3"):  # every round keeps its samples

@@ -135,7 +135,7 @@ def test_load_small_without_an_inventory(alone: Path) -> None:
     assert "Calls to a dummy server on its own host took: p50 " in markdown
     assert "| Step | | Takes | Timer |" in markdown
     rc = 0 if results["judgement"]["green"] else 2
-    assert report.strip() in run(alone, "ansible-playbook", "warren.load.report", cwd=empty, rc=rc)
+    assert report.strip() in run(alone, "ansible-playbook", "warren.load.report", "-v", cwd=empty, rc=rc)
     same = f"base and new are the same run, {results['run']['id']}"
     assert same in run(alone, "ansible-playbook", "warren.load.compare", "-e", "base=latest", cwd=empty, rc=2)
 

@@ -39,7 +39,7 @@ WRONG = "wrong reply"  # how the error text of such a call begins
 CLOCK_SLACK = 0.05  # seconds by which the journal's clock and the calls' may disagree
 FOLLOWER_LAG = 5.0  # seconds that a follower may be behind the leader
 LEADER_TIMEOUT = 1.0  # seconds
-EXAMPLES = 5
+MAX_EXAMPLES = 5
 LISTS = {
     "ListServices": "service",
     "ListContainers": "container",
@@ -93,7 +93,7 @@ class ReplyTally:
             "checked": self._checked,
             "wrong": self._kinds.total() if self._checked else None,
             "lag_allowed": self._lag if math.isfinite(self._lag) else None,
-            "examples": [self._examples[kind] for kind, _count in self._kinds.most_common(EXAMPLES)],
+            "examples": [self._examples[kind] for kind, _count in self._kinds.most_common(MAX_EXAMPLES)],
         }
 
 

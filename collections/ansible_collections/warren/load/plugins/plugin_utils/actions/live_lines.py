@@ -44,23 +44,24 @@ class Row(t.NamedTuple):
         """The row in at most ``columns``. The figures are the last to go."""
         head = f"{self.step:<{NAME}} "
         room = columns - width(head) - len(self.time) - 2
-        bar = ""
+        gauge = ""
         if self.percent is not None and room >= 6 * BAR[0]:
             size = max(BAR[0], min(BAR[1], room - TEXT))
             full = size * self.percent // 100
-            bar = f"{blocks[0] * full}{blocks[1] * (size - full)} "
-        text, room = self.text, room - len(bar)
+            gauge = f"{blocks[0] * full}{blocks[1] * (size - full)} "
+        text, room = self.text, room - len(gauge)
         if width(text) > room:
             text = re.sub(r"(?<=\d) of (?=\d)", "/", text)
         if width(text) > room and ", p50 " in text:
             text = re.sub(r"^([\d/]+) [^,]*", r"\1", text)  # the count without its unit
         while width(text) > room and ", p50 " in text:
             text = text.partition(", ")[2]
-        return clip(f"{head}{bar}{self.time}  {text}", columns)
+        return clip(f"{head}{gauge}{self.time}  {text}", columns)
 
 
-def redraws(stream: t.Any, environ: Mapping[str, str] = os.environ) -> bool:
+def redraws(stream: t.Any, environ: Mapping[str, str] | None = None) -> bool:
     """Whether a person watches ``stream``. ansible-runner and some CI systems give us a pty, but keep a log of it."""
+    environ = os.environ if environ is None else environ
     logged = environ.get("AWX_ISOLATED_DATA_DIR") or environ.get("CI", "").lower() not in ("", "0", "false")
     plain = environ.get("NO_COLOR") or environ.get("TERM", "") in ("", "dumb", "unknown")
     return not (logged or plain) and bool(stream.isatty())

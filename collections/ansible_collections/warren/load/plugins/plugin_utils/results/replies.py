@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Iterable, Iterator, Mapping
 
-EXAMPLES = 5
+MAX_EXAMPLES = 5
 
 Data = Mapping[str, t.Any]
 
@@ -19,7 +19,7 @@ def measured(records: Iterable[Data]) -> dict[str, t.Any]:
     if not parts:
         return {}
     answered, checked, wrong = (sum(part.get(key) or 0 for part in parts) for key in ("answered", "checked", "wrong"))
-    examples = list(dict.fromkeys(text for part in parts for text in part.get("examples") or []))[:EXAMPLES]
+    examples = list(dict.fromkeys(text for part in parts for text in part.get("examples") or []))[:MAX_EXAMPLES]
     coverage = f"{checked} checked" if checked == answered else f"{checked} of {answered} checked"
     count = {"value": wrong, "unit": "calls", "low": None, "high": None, "n": checked, "coverage": coverage}
     return {

@@ -238,7 +238,10 @@ def workers(run: Run) -> Iterator[Chart]:
         for name, own in curves.items()
     ]
     changed = [
-        (name, *next(same)) for name, own in curves.items() for _y, same in itertools.groupby(own, lambda one: one[1])
+        (name, *point)
+        for name, own in curves.items()
+        for _y, same in itertools.groupby(own, lambda one: one[1])
+        for point in itertools.islice(same, 1)
     ]
     yield Chart(
         "workers",
@@ -259,10 +262,10 @@ def start_time(run: Run) -> Iterator[Chart]:
     texts = [
         text or f"{number(one['low'])} to {quantity(one['high'], 's')}" for text, one in zip(spans, stages, strict=True)
     ]
-    bar = {"type": "bar", "orientation": "h", "y": names, "hoverinfo": "skip"}
+    trace = {"type": "bar", "orientation": "h", "y": names, "hoverinfo": "skip"}
     data = [
-        bar | {"name": "at least", "x": [one["low"] for one in stages], "marker": {"color": base.BLUE}},
-        bar
+        trace | {"name": "at least", "x": [one["low"] for one in stages], "marker": {"color": base.BLUE}},
+        trace
         | {"name": "at most", "x": [round(one["high"] - one["low"], 6) for one in stages], "text": texts}
         | {"marker": {"color": "rgba(59,130,246,0.3)"}, "textposition": "outside", "cliponaxis": False},
     ]
@@ -279,7 +282,7 @@ def start_time(run: Run) -> Iterator[Chart]:
         "start-time",
         base.marked(run, "Where a container's start time goes", "simulator", "hollow"),
         f"Mean time of each stage from create to running, with bounds where it was not seen directly; "
-        f"“{longest['step']}” took at least {quantity(longest['low'], 's')}.",
+        f"'{longest['step']}' took at least {quantity(longest['low'], 's')}.",
         {"data": data, "layout": layout},
         base.table(
             ["Stage", "What happens", "Mean", "Timer (s)"],

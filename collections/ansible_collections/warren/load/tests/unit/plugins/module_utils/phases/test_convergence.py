@@ -80,7 +80,10 @@ def test_availability_is_judged_by_what_the_polls_can_prove(polls, gap, expected
 
 def test_times_have_the_polls_as_bounds():
     target = follow("a b", "a b", "a- b-", "X+ Y+", "X+ Y+", "X Y+", "X Y", "X Y")
-    ends = lambda one: (one["low"], one["high"])  # noqa: E731
+
+    def ends(one):
+        return one["low"], one["high"]
+
     assert ends(time_to_converge([target], 3.5)) == (2.5, 3.0)
     assert ends(availability([target])["downtime"]) == (1.0, 2.0)
     stuck = time_to_converge([target, follow("a", "a")], 3.5)

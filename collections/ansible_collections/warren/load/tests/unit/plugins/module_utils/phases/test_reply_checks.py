@@ -37,7 +37,7 @@ def call(method, reply, request=b""):
     return types.SimpleNamespace(request=types.SimpleNamespace(method=method, message=bytes(5) + request), reply=reply)
 
 
-def checked(method, answers, lag=0.0, events=JOURNAL, request=b""):
+def checked(method, answers, lag=0.0, events=tuple(JOURNAL), request=b""):
     """The error of each call. ``answers``: the fields of a reply, or its bytes, by the time of the call."""
     recording = Recording()
     for index, (sent, answer) in enumerate(answers.items()):
