@@ -85,6 +85,7 @@ def test_the_example_of_rolling_update_runs(sandbox, tmp_path):
     assert sandbox.play("cluster-down").rc == 0
 
 
+@pytest.mark.long
 def test_every_example_runs(sandbox, tmp_path):
     sandbox.variables |= {"warren_load_managers": 3, "warren_load_workers": 5, "warren_load_clock_factor": 5}
     assert sandbox.play("cluster-up").rc == 0
