@@ -134,7 +134,8 @@ class Play:
 
     def marks(self) -> list[dict[str, t.Any]]:
         """Tasks begun and ended so far."""
-        return [json.loads(line) for line in self._marks.read_text(encoding="utf-8").splitlines()]
+        *lines, _unfinished = self._marks.read_text(encoding="utf-8").split("\n")  # the play may be writing one
+        return [json.loads(line) for line in lines]
 
     def until(self, check: Callable[[], t.Any], what: str, within: float = TIME_LIMIT) -> t.Any:
         """Wait for something while the play goes on; AssertionError if it ends first."""
