@@ -10,8 +10,6 @@ import datetime as dt
 import time
 import typing as t
 
-from ansible.utils.display import Display
-
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import (
     ObjectiveError,
@@ -20,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import expiry
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import plan_lines, render
-from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
+from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show, verbose
 from ansible_collections.warren.load.plugins.plugin_utils.results import unfinished
 from ansible_collections.warren.load.plugins.plugin_utils.results.document import plain, run_folder
 from ansible_collections.warren.load.plugins.plugin_utils.results.earlier_runs import with_containers
@@ -81,7 +79,7 @@ class ActionModule(ControllerAction):
         facts = plan_facts(options, plan)
         plan["facts"] = [{"label": label, "text": text} for label, text in facts]
         lines = plan_lines(facts, plan["notes"], options["marks"], title)
-        if self._task.check_mode or Display().verbosity:
+        if self._task.check_mode or verbose():
             show(lines)
         else:
             warnings = plan_warnings(options)

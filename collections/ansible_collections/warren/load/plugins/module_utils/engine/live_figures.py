@@ -10,6 +10,7 @@ import time
 import typing as t
 from collections import Counter
 
+from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import quantile
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 
 from .status import STATUS_PERIOD
@@ -76,6 +77,5 @@ class LiveFigures:
 def final_text(recording: Recording) -> str:
     """LiveFigures.text() with exact values, for when the calls are over and their replies checked."""
     times = sorted(recording.response_time())
-    ranks = {name: math.ceil(share * len(times)) - 1 for name, share in SHARES.items() if times}
-    percentiles = "".join(f", {name} {number(times[rank])} ms" for name, rank in ranks.items())
+    percentiles = "".join(f", {name} {number(quantile(times, share))} ms" for name, share in SHARES.items() if times)
     return f"{percentiles}, {many(recording.unserved, 'error')}"

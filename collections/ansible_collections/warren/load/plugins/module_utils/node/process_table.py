@@ -217,25 +217,25 @@ def parse_usage(pid: int) -> Usage | None:
     return _usage_from_proc(pid) if has_proc() else _usage_from_ps(pid)
 
 
-def waited(pid: int) -> float | None:
-    """Seconds that the threads of a process have waited for a CPU so far, added up; None where that is not told."""
+def _of_threads(pid: int, name: str) -> list[str]:
+    """The text of a file in /proc for each thread of a process; empty if they cannot be read."""
     folder = os.path.join(PROC, str(pid), "task")
     try:
-        waits = [read_text(os.path.join(folder, thread, "schedstat")).split() for thread in os.listdir(folder)]
+        return [read_text(os.path.join(folder, thread, name)) for thread in os.listdir(folder)]
     except OSError:
-        return None
+        return []
+
+
+def waited(pid: int) -> float | None:
+    """Seconds that the threads of a process have waited for a CPU so far, added up; None where that is not told."""
+    waits = [text.split() for text in _of_threads(pid, "schedstat")]
     told = [int(words[1]) for words in waits if len(words) == 3]  # a thread that has just ended has none
     return sum(told) / 1e9 if told else None
 
 
 def runnable(pid: int) -> bool | None:
     """Whether a thread of the process is running or waiting for a CPU right now; None if unknown."""
-    folder = os.path.join(PROC, str(pid), "task")
-    try:
-        stats = [read_text(os.path.join(folder, thread, "stat")) for thread in os.listdir(folder)]
-    except OSError:
-        return None
-    states = [stat.rpartition(") ")[2][:1] for stat in stats if stat]
+    states = [stat.rpartition(") ")[2][:1] for stat in _of_threads(pid, "stat") if stat]
     return "R" in states if states else None
 
 

@@ -58,7 +58,7 @@ def _spread(unit: str) -> Fields:
 _COUNTS = Each(Leaf("1"))
 _PEAKS = Each(Fields({"phase": Leaf(), "after": Leaf("s")}))
 _UNREADABLE = Items(
-    Fields({"count": Leaf("records"), **dict.fromkeys(("source", "host", "process", "example", "starved"), Leaf())})
+    Fields({"count": Leaf("records"), **dict.fromkeys(("source", "host", "process", "example"), Leaf())})
 )
 _PROCESS = Fields(
     {
@@ -621,22 +621,8 @@ MEASUREMENTS = Fields(
 )
 
 _PARTS_OF_A_NUMBER = (
-    *(
-        "value",
-        "unit",
-        "low",
-        "high",
-        "n",
-        "effective",
-        "largest",
-        "timers",
-        "at_least",
-        "coverage",
-        "complete",
-        "unjudged",
-    ),
-    "example",
-    "starved",
+    *("value", "unit", "low", "high", "n", "effective", "largest", "timers", "at_least", "coverage", "complete"),
+    *("unjudged", "example", "starved"),
 )
 
 

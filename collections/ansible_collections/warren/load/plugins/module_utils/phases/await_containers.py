@@ -79,11 +79,11 @@ class _Wanted:
     sent: float | None = None
 
 
-def _journaled(reporter: Reporter, options: Options) -> dict[str, _Wanted]:
+def _journaled(events: list[dict[str, t.Any]], options: Options) -> dict[str, _Wanted]:
     """The services that were acknowledged or found, by name."""
     sent: dict[str, _Wanted] = {}
     there: dict[str, _Wanted] = {}
-    for event in journal.read(reporter.journal.path):
+    for event in events:
         name = str(event.get("service", ""))
         if event.get("phase") != "create" or not options.owns(name):
             continue
@@ -184,12 +184,11 @@ class _Workers:
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
     """Wait for them all, or until the deadline; measurements as M(await_containers) documents them."""
     observer = Observer(cluster)
-    wanted = _journaled(reporter, options)
+    events = list(journal.read(reporter.journal.path))
+    wanted = _journaled(events, options)
     stamps: dict[str, int] = {}  # ns at which the leader took note of each service
     retries = Retries(reporter)
-    rolled_out = {
-        row["id"]: row["rollouts"][-1][2] for row in of_run(journal.read(reporter.journal.path)) if "rollouts" in row
-    }
+    rolled_out = {row["id"]: row["rollouts"][-1][2] for row in of_run(events) if "rollouts" in row}
     for service in await retries(observer.services):
         if options.owns(service.name):
             wanted.setdefault(service.name, _Wanted(service.replicas))
@@ -201,7 +200,6 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         raise ValueError(
             f"run_id: run {options.run_id} has no services on the cluster; create them first, under the same run id"
         )
-    events = list(journal.read(reporter.journal.path))
     sightings = _Sightings(options, from_journal(events, options.owns))
     capped = any(event.get("event") == CAPPED and event["first"] >= options.first for event in events)
     polls = Observer(cluster)

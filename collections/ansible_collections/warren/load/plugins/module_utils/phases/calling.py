@@ -179,17 +179,7 @@ class Calls:
 
     def slowest(self, recording: Recording) -> list[dict[str, t.Any]]:
         """The calls that were waited for longest, as ``latency.slowest`` in the results."""
-        columns = (recording.index, recording.intended, recording.done, recording.outcome)
-        found = heapq.nlargest(SLOWEST, zip(*columns, strict=True), key=lambda call: call[2] - call[1])
-        return [
-            {
-                "due": round(recording.origin + intended, 3),
-                "waited": round((done - intended) * 1e3, 3),
-                "method": self.plan[index],
-                "error": recording.texts[position],
-            }
-            for index, intended, done, position in found
-        ]
+        return slowest_calls(recording, lambda index: self.plan[index])
 
     def by_method(
         self, recording: Recording, options: CallOptions, seconds: float | None, stalls: Stalls | None = None
@@ -280,6 +270,21 @@ def slow_spans(recording: Recording) -> list[dict[str, t.Any]]:
     return [
         {"start": round(recording.origin + start, 3), "end": round(recording.origin + end, 3), "calls": count}
         for start, end, count in sorted(kept)
+    ]
+
+
+def slowest_calls(recording: Recording, method: Callable[[int], str]) -> list[dict[str, t.Any]]:
+    """The SLOWEST longest waits. ``method`` names the method of a call, given its index in the plan."""
+    columns = (recording.index, recording.intended, recording.done, recording.outcome)
+    found = heapq.nlargest(SLOWEST, zip(*columns, strict=True), key=lambda call: call[2] - call[1])
+    return [
+        {
+            "due": round(recording.origin + intended, 3),
+            "waited": round((done - intended) * 1e3, 3),
+            "method": method(index),
+            "error": recording.texts[position],
+        }
+        for index, intended, done, position in found
     ]
 
 

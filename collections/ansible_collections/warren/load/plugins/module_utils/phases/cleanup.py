@@ -74,11 +74,16 @@ class Options:
 
     def __post_init__(self) -> None:
         check_positive(outstanding=self.outstanding, interval=self.interval)
-        if self.all_runs or self.runs:
+        if not self.one_run:
             return
         if self.run_id is None:
             raise ValueError("run_id: give the id of a run, or some in runs, or set all_runs")
         check_run_id(self.run_id)
+
+    @property
+    def one_run(self) -> bool:
+        """Whether only this run is cleaned up. Otherwise nothing is measured."""
+        return not (self.all_runs or self.runs)
 
     def owns(self, name: str) -> bool:
         """Whether a service of that name is to go; never one that does not carry the name of a run."""
@@ -401,8 +406,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     """Delete, purge and count; measurements as M(cleanup) documents them."""
     started = time.monotonic()
     cleanup = Cleanup(cluster, options, reporter)
-    cleanup.leftovers.waiting = not (options.all_runs or options.runs)  # those measure nothing
-    counting = cleanup.leftovers.waiting and not options.check_mode
+    cleanup.leftovers.waiting = options.one_run
+    counting = options.one_run and not options.check_mode
     await cleanup.first_look()
     for _again in range(2):  # one incomplete list does not prove that a service is gone
         if cleanup.vanished:
@@ -425,8 +430,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         await release(cluster, cleanup.claims, cleanup.retries)
         reporter.progress(0, 0, "records", "the load stays, and others may test the cluster", now=True)
         return {"services_vanished": vanished}
-    apart = not (options.all_runs or options.runs)  # one run's counts are those of its load, without its probes
-    probes = cleanup.probes if apart else set()
+    probes = cleanup.probes if options.one_run else set()  # one run's counts are those of its load
     orphans = sum(
         one.service_id not in cleanup.services_left for one in cleanup.containers_left.values() if one.id not in probes
     )
@@ -461,7 +465,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     reporter.event("cleaned", services_left=len(cleanup.services_left), containers_left=len(cleanup.containers_left))
     names = [service.name for service in cleanup.services.values()]
     names += [one.service_name for one in cleanup.containers.values()]
-    probes = (cleanup.probes if apart else set()) - cleanup.services_left - cleanup.containers_left.keys()
+    probes = (cleanup.probes if options.one_run else set()) - cleanup.services_left - cleanup.containers_left.keys()
     by_warren = cleanup.leftovers.removed_by_warren
     return {
         "services_found": services_found,

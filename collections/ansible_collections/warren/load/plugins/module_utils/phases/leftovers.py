@@ -19,10 +19,10 @@ SOON = 10.0  # seconds after a delete in which a record that skips the steps of 
 
 
 class Leftovers:
-    """Follows the records of deleted services. With ``wait`` false there is no canary: the purge starts at once."""
+    """Follows the records of deleted services. Clear ``waiting`` to skip the canary and start the purge at once."""
 
-    def __init__(self, *, wait: bool = True) -> None:
-        self.waiting = wait
+    def __init__(self) -> None:
+        self.waiting = True
         self._canary: str | None = None
         self._passed = False  # whether the previous poll already showed the reconciler's pass
         self._moved = False  # whether the last poll showed Warren acting on more records

@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-import heapq
 import itertools
 import math
 import random
@@ -26,7 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import censored, summary
 
-from .calling import COLUMNS, SLOWEST, describe
+from .calling import COLUMNS, describe, slowest_calls
 from .expected_services import Expected
 from .observing import LEADER_PATIENCE, most_frequent
 from .reply_checks import ReplyChecks
@@ -69,7 +68,6 @@ def needs_more(longest: float, seconds: float, reads: int) -> bool:
 def summarize(recording: Recording, stalls: Stalls, rate: float) -> dict[str, t.Any]:
     """The measurements of the reads. A failed read counts as at least TIMEOUT, as in the latency phase."""
     least = 1e3 * TIMEOUT if recording.failed else None
-    slowest = heapq.nlargest(SLOWEST, recording.rows(), key=lambda row: row[2] - row[0])
     return {
         "calls": len(recording),
         "ok": len(recording) - recording.failed,
@@ -80,15 +78,7 @@ def summarize(recording: Recording, stalls: Stalls, rate: float) -> dict[str, t.
         "ended": recording.origin + max(recording.done),
         "response_time": censored(summary(recording.waits(TIMEOUT), "ms"), least),
         "server_time": censored(summary(recording.waits(TIMEOUT, stalls.within), "ms"), least),
-        "slowest": [
-            {
-                "due": round(recording.origin + due, 3),
-                "waited": round(1e3 * (done - due), 3),
-                "method": METHOD,
-                "error": error,
-            }
-            for due, _sent, done, error in slowest
-        ],
+        "slowest": slowest_calls(recording, lambda _index: METHOD),
     }
 
 

@@ -11,6 +11,7 @@ import statistics
 import typing as t
 
 from .means import student
+from .quantiles import quantile
 from .summaries import Number, number
 
 if t.TYPE_CHECKING:
@@ -37,7 +38,7 @@ def timer_period(moments: Sequence[float], waits: Sequence[float]) -> Number:
         return unknown
     first = min(moments)
     times = [moment - first for moment in moments]
-    span, long_wait = max(times), sorted(waits)[math.ceil(0.9 * count) - 1]
+    span, long_wait = max(times), quantile(sorted(waits), 0.9)
     if not 0 < span <= MOST_TICKS * long_wait:
         return unknown
     lowest, highest = 1 / (2.2 * long_wait), 1 / (0.8 * long_wait)

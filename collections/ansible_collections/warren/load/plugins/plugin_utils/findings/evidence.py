@@ -66,7 +66,7 @@ class Evidence:
     @property
     def scheduler_period(self) -> float | None:
         """The period of the scheduler in s, if this run measured it."""
-        return self.value("latency.probes.scheduler_period") or self.value("throughput.probes.scheduler_period")
+        return self.value("latency.probes.scheduler_period")
 
     def rows(self, path: str) -> list[t.Any]:
         """The list at ``path``, empty where it was not measured."""

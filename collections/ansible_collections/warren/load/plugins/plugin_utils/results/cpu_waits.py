@@ -19,6 +19,7 @@ import typing as t
 from collections.abc import Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.phases.methods import WRITES
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup
 
 from .sampled import DISTURBED_LIMIT
 
@@ -151,12 +152,12 @@ def _of_probe_creates(measurements: Data, waits: Mapping[str, Waits]) -> float |
     The manager that answered the reads beside them cannot have starved much more than those reads show.
     """
     latency = measurements.get("latency") or {}
-    create, read = (_at(latency, *path, "mean", "value") for path in (("probes", "create_time"), ("service_time",)))
+    create, read = lookup(latency, "probes.create_time.mean.value"), lookup(latency, "service_time.mean.value")
     if not (
         create
         and read
         and "ended" in latency
-        and _at(measurements, "create", "overall_rate", "coverage") == "probe services"
+        and lookup(measurements, "create.overall_rate.coverage") == "probe services"
     ):
         return None
     shares = {name: one.mean((latency["started"], latency["ended"])) or 0.0 for name, one in waits.items()}
@@ -172,16 +173,10 @@ def _scheduler_work(measurements: Data) -> float | None:
     of the containers on average. A stall of the whole manager shows in the calls beside the probes.
     """
     waited = measurements.get("await") or {}
-    placing = max((tick["duration"] for tick in _at(waited, "scheduler", "rows") or []), default=None)
+    placing = max((tick["duration"] for tick in lookup(waited, "scheduler.rows") or []), default=None)
     if placing is None or not waited.get("overall_scheduling_latency"):
         return None
-    return float(4 * placing + (_at(measurements, "latency", "response_time", "max", "value") or 0.0) / 1e3)
-
-
-def _at(node: t.Any, *keys: str) -> t.Any:
-    for key in keys:
-        node = node.get(key) if isinstance(node, Mapping) else None
-    return node
+    return float(4 * placing + (lookup(measurements, "latency.response_time.max.value") or 0.0) / 1e3)
 
 
 def _narrowed(context: Data, node: Data, first_sent: float | None) -> Data:

@@ -15,6 +15,8 @@ from collections.abc import Iterable, Mapping
 from ansible_collections.warren.load.plugins.module_utils.phases.await_report import by_ticks
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 
+from .rounds import with_gaps
+
 Data = dict[str, t.Any]
 PROBING = ("await", "latency", "throughput")
 
@@ -69,10 +71,4 @@ def _await(waited: Data, probed: list[Data]) -> Data:
 
 def _worst(figures: list[Data]) -> Data:
     """The largest. It is incomplete if any is, and only a lower bound if any is."""
-    worst = dict(max(figures, key=lambda one: -1.0 if one["value"] is None else one["value"]))
-    for one in figures:
-        if one.get("complete") is False:
-            worst |= {"complete": False, "coverage": one["coverage"]}
-        if one.get("at_least"):
-            worst |= {"at_least": True, "high": None}
-    return worst
+    return with_gaps(max(figures, key=lambda one: -1.0 if one["value"] is None else one["value"]), figures)

@@ -118,13 +118,19 @@ def _reads(rounds: list[Row]) -> Row:
 
 def _worst(spreads: list[Row]) -> Row:
     """The slowest spread. It is incomplete if that of any round is, and a lower bound if that of any round is."""
-    worst = {name: dict(one) for name, one in max(spreads, key=_slowest).items()}
-    for name, one in (item for spread in spreads for item in spread.items()):
+    worst = max(spreads, key=_slowest)
+    return {name: with_gaps(one, (spread.get(name, {}) for spread in spreads)) for name, one in worst.items()}
+
+
+def with_gaps(figure: Row, others: t.Iterable[Row]) -> Row:
+    """A copy of a figure that stands for others too: incomplete if any of them is, and a lower bound if any is."""
+    figure = dict(figure)
+    for one in others:
         if one.get("complete") is False:
-            worst[name] |= {"complete": False, "coverage": one["coverage"]}
+            figure |= {"complete": False, "coverage": one["coverage"]}
         if one.get("at_least"):
-            worst[name] |= {"at_least": True, "high": None}
-    return worst
+            figure |= {"at_least": True, "high": None}
+    return figure
 
 
 def _slowest(spread: Row) -> list[float]:
