@@ -14,17 +14,21 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import VERDICTS, audit_reasons
 from ansible_collections.warren.load.plugins.module_utils.units import convert, number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.conditions import differences
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup, value_of
 
 from .columns import WIDTH, Line, clean, pad, width, wrapped
 from .markdown import escaped
-from .wording import SIGNS, host_text, program_text, value_text
+from .wording import SIGNS, program_text, value_text
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
 
-CHANCE = "One run each: ≈ is a change within what is known of both values; of the others, too, some may be chance."
+CHANCE = (
+    "With one run a side, every change here may be chance (≈: within the intervals of both values). "
+    "ab.yml repeats the runs and tells."
+)
 LEGEND = ", ".join(f"{SIGNS[verdict]} {verdict}" for verdict in VERDICTS)
 _GONE = "·"  # the objective is not in that run
 
@@ -38,35 +42,6 @@ _FIGURES = (
     ("Cleanup time", "cleanup.duration"),
     ("Churn to running p95", "hold.churn.to_running.p95"),
 )
-# Settings that have to be equal: name, path in the document.
-_SETTINGS = (
-    ("scenario", "run.scenario"),
-    ("scale", "run.scale"),
-    ("number of services", "run.services"),
-    ("number of replicas", "run.replicas"),
-    ("image", "run.image"),
-    ("services file", "measurements.create.workload"),
-    ("dialect", "run.dialect"),
-    ("number of ready workers", "environment.workers_ready"),
-    ("number of hollow workers", "environment.hollow_workers"),
-    ("simulator's cost model", "environment.costs"),
-    ("clock factor", "environment.clock_factor"),
-    ("concurrency of creates", "measurements.create.concurrency"),
-    ("number of callers in a closed loop", "measurements.latency.concurrency"),
-    ("measured calls", "measurements.latency.method"),
-    ("number of measured calls", "measurements.latency.calls"),
-    ("planned rate", "measurements.latency.rate_planned"),
-    ("arrivals", "measurements.latency.arrivals"),
-    ("time of measuring latency", "measurements.latency.window.seconds"),
-    ("time of holding the load", "measurements.hold.seconds"),
-    ("churn", "measurements.hold.churn.percent"),
-    ("rounds", "measurements.leaks.rounds"),
-    ("level from which on a run fails", "run.fail_at"),
-    ("warren.load", "environment.controller.collection"),
-)
-
-
-_FOUND = ("measurements.latency.calls", "measurements.latency.rate_planned")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -98,7 +73,7 @@ class Comparison:
 def compare(base: dict[str, t.Any], new: dict[str, t.Any]) -> Comparison:
     """Compare two results documents."""
     return Comparison(base, new, [*_objectives(base, new), *_figures(base, new)], _program(base, new), [
-        *_settings(base, new), *_hosts(base, new), *_audits(base, new)
+        *differences(base, new), *_audits(base, new)
     ], list(_remarks(base, new)))  # fmt: skip
 
 
@@ -221,60 +196,6 @@ def _program(base: dict[str, t.Any], new: dict[str, t.Any]) -> str:
     return f"The program differs: {program_text(base['environment'])}; now {program_text(new['environment'])}."
 
 
-def _settings(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[str]:
-    # What api-throughput plans comes from what it found, so another rate is a result and no setting.
-    found = "throughput" in base["measurements"]
-    for name, path in _SETTINGS:
-        if found and path in _FOUND:
-            continue
-        before, after = (_scalar(lookup(document, path)) for document in (base, new))
-        if before != after and None not in (before, after):
-            yield f"Not the same {name}: {before}, now {after}."
-    caps = [_scalar(lookup(document, "measurements.create.rate_planned")) or "none" for document in (base, new)]
-    if caps[0] != caps[1] and all("create" in document["measurements"] for document in (base, new)):
-        yield f"Not the same cap on creates per second: {caps[0]}, now {caps[1]}."
-    methods = [_scalar(document["run"].get("method", 1)) for document in (base, new)]
-    if methods[0] != methods[1]:
-        yield f"Not the same measuring method: {methods[0]}, now {methods[1]}. Repeat the older run."
-    marks = [set(document["run"].get("marks") or []) for document in (base, new)]
-    for mark in sorted(marks[0] ^ marks[1]):
-        yield f"Only the {'base' if mark in marks[0] else 'new run'} carries the mark {mark}."
-    profiled = [bool(document["run"].get("profiling")) for document in (base, new)]
-    if profiled[0] != profiled[1]:
-        yield f"Only the {'base' if profiled[0] else 'new run'} took profiles, which slow down what is measured."
-    cold = [lookup(document["measurements"], "containers.cold") for document in (base, new)]
-    if None not in cold and bool(cold[0]) != bool(cold[1]):
-        yield f"Only the {'base' if cold[0] else 'new run'} had to pull the image, which delays its containers."
-    managers = [len(document["environment"].get("managers") or []) for document in (base, new)]
-    if managers[0] != managers[1] and all(managers):
-        yield f"Not the same number of managers: {managers[0]}, now {managers[1]}."
-    limits = [
-        {entry["id"]: entry["limits"] for entry in document["judgement"]["objectives"] if entry["direction"] != "equal"}
-        for document in (base, new)
-    ]
-    changed = [name for name in limits[0] if name in limits[1] and limits[0][name] != limits[1][name]]
-    # Where the scale differs, its limits do; where a limit is a measured value ("equal"), the value is in the table.
-    if changed and base["run"].get("scale") == new["run"].get("scale"):
-        yield f"Not the same limits of {', '.join(changed[:3])}{' and more' if len(changed) > 3 else ''}."
-
-
-def _hosts(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[str]:
-    found = [
-        sorted(
-            f"{host.get('kind') or 'host'}: {host_text(host)}" for host in document["environment"].get("hosts") or []
-        )
-        for document in (base, new)
-    ]
-    if found[0] == found[1] or not all(found):
-        return
-    if len(found[0]) != len(found[1]):
-        yield f"Not the same number of hosts: {len(found[0])}, now {len(found[1])}."
-    gone = [host for host in dict.fromkeys(found[0]) if host not in found[1]]
-    come = [host for host in dict.fromkeys(found[1]) if host not in found[0]]
-    if gone and come:
-        yield f"Not the same hosts: {gone[0]}; now {come[0]}."
-
-
 def _audits(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[str]:
     for name, document in (("base", base), ("new run", new)):
         if audit_reasons(document.get("audit")):
@@ -294,14 +215,6 @@ def _remarks(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[str]:
         if lookup(measured, "throughput.limit.of") not in (None, "server"):
             because = lookup(measured, "throughput.limit.because")
             yield f"The highest call rate of the {name} may not be the server's limit: {clean(because)}."
-
-
-def _scalar(value: t.Any) -> t.Any:
-    """A setting as it can be compared and shown: numbers by their value."""
-    found = value_of(value)
-    return (
-        number(found) if found is not None else (str(value) if isinstance(value, (str, bool)) and value != "" else None)
-    )
 
 
 def _table(rows: list[Row]) -> Iterator[Line]:

@@ -1,0 +1,93 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Whether two sets of independent values differ: Welch's t-test, and Fisher's test for counts.
+
+PRIVATE to the collection.
+"""
+
+from __future__ import annotations
+
+import math
+import statistics
+import typing as t
+
+if t.TYPE_CHECKING:
+    from collections.abc import Sequence
+
+
+class Shift(t.NamedTuple):
+    """An estimate with its standard error and degrees of freedom."""
+
+    estimate: float
+    error: float
+    freedom: float
+
+    @property
+    def p(self) -> float:
+        """The two-sided p-value of "the true value is 0"."""
+        if not self.error:
+            return 0.0 if self.estimate else 1.0
+        return student_tail(self.estimate / self.error, self.freedom)
+
+    def interval(self, alpha: float) -> tuple[float, float]:
+        """The interval that misses the true value with probability ``alpha``."""
+        reach = student_reach(alpha, self.freedom) * self.error
+        return self.estimate - reach, self.estimate + reach
+
+
+def welch(base: Sequence[float], new: Sequence[float], least_spread: float = 0.0) -> Shift:
+    """Mean of ``new`` minus mean of ``base``. Each needs two values.
+
+    ``least_spread`` is a floor for the standard deviations, for rounded values that may be equal by chance.
+    """
+    sides = (base, new)
+    parts = [max(statistics.variance(side), least_spread**2) / len(side) for side in sides]
+    spread = sum(part**2 / (len(side) - 1) for part, side in zip(parts, sides))
+    freedom = sum(parts) ** 2 / spread if spread else len(base) + len(new) - 2
+    return Shift(statistics.fmean(new) - statistics.fmean(base), math.sqrt(sum(parts)), freedom)
+
+
+def mean(values: Sequence[float], least_spread: float = 0.0) -> Shift:
+    """The mean of two or more values."""
+    spread = max(statistics.stdev(values), least_spread)
+    return Shift(statistics.fmean(values), spread / math.sqrt(len(values)), len(values) - 1)
+
+
+def fisher(base_hits: int, base: int, new_hits: int, new: int) -> float:
+    """The one-sided p-value of "hits are no more likely among ``new`` trials than among ``base`` trials"."""
+    hits = base_hits + new_hits
+    ways = sum(math.comb(new, count) * math.comb(base, hits - count) for count in range(new_hits, min(hits, new) + 1))
+    return ways / math.comb(base + new, hits)
+
+
+def student_tail(value: float, freedom: float) -> float:
+    """The probability that Student's variable is further from 0 than ``value``."""
+    return _incomplete_beta(freedom / (freedom + value * value), freedom / 2, 0.5)
+
+
+def student_reach(alpha: float, freedom: float) -> float:
+    """The inverse of ``student_tail``."""
+    low, high = 0.0, 1.0
+    while student_tail(high, freedom) > alpha:
+        low, high = high, 2 * high
+    while high - low > 1e-7 * high:
+        middle = (low + high) / 2
+        low, high = (middle, high) if student_tail(middle, freedom) > alpha else (low, middle)
+    return high
+
+
+def _incomplete_beta(x: float, a: float, b: float) -> float:
+    """The regularized incomplete beta function, by its continued fraction (Abramowitz and Stegun 26.5.8)."""
+    if not 0 < x < 1:
+        return x
+    if x > (a + 1) / (a + b + 2):  # the fraction converges quickly only below this
+        return 1 - _incomplete_beta(1 - x, b, a)
+    tail = 0.0
+    for m in range(20 + int(math.sqrt(a + b)), 0, -1):
+        odd = -(a + m) * (a + b + m) * x / ((a + 2 * m) * (a + 2 * m + 1))
+        even = m * (b - m) * x / ((a + 2 * m - 1) * (a + 2 * m))
+        tail = even / (1 + odd / (1 + tail))
+    front = math.exp(math.lgamma(a + b) - math.lgamma(a) - math.lgamma(b) + a * math.log(x) + b * math.log1p(-x))
+    return front / a / (1 - (a + b) * x / (a + 1) / (1 + tail))

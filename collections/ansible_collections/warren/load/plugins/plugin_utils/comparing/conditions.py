@@ -1,0 +1,170 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What must be equal, apart from the program, for runs to be comparable. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import json
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.units import number
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup, value_of
+from ansible_collections.warren.load.plugins.plugin_utils.report.wording import host_text
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+
+Document = t.Mapping[str, t.Any]
+
+# Name, path in the document, and the settings that lead to it. Results of every release have these paths.
+_RECORDED = (
+    ("scenario", "run.scenario", ()),
+    ("scale", "run.scale", ("scale",)),
+    ("number of services", "run.services", ("services",)),
+    ("number of replicas", "run.replicas", ("replicas",)),
+    ("image", "run.image", ("image",)),
+    ("services file", "measurements.create.workload", ("services_file",)),
+    ("dialect", "run.dialect", ("dialect",)),
+    ("number of ready workers", "environment.workers_ready", ()),
+    ("number of hollow workers", "environment.hollow_workers", ("workers",)),
+    ("simulator's cost model", "environment.costs", ("costs",)),
+    ("clock factor", "environment.clock_factor", ("clock_factor",)),
+    ("concurrency of creates", "measurements.create.concurrency", ("create_concurrency",)),
+    ("number of callers in a closed loop", "measurements.latency.concurrency", ("latency_concurrency",)),
+    ("measured calls", "measurements.latency.method", ()),
+    ("number of measured calls", "measurements.latency.calls", ("latency_calls",)),
+    ("planned rate", "measurements.latency.rate_planned", ("latency_rate",)),
+    ("arrivals", "measurements.latency.arrivals", ("latency_arrivals",)),
+    ("time of measuring latency", "measurements.latency.window.seconds", ("latency_seconds",)),
+    ("time of holding the load", "measurements.hold.seconds", ("hold",)),
+    ("churn", "measurements.hold.churn.percent", ("churn",)),
+    ("rounds", "measurements.leaks.rounds", ("rounds",)),
+    ("level from which on a run fails", "run.fail_at", ("fail_at",)),
+    ("warren.load", "environment.controller.collection", ()),
+)
+# After a throughput step these follow from what it found, so they are results.
+_FOUND = ("measurements.latency.calls", "measurements.latency.rate_planned")
+# The program itself, and settings that change no measurement.
+_IGNORED = frozenset(
+    ("binary", "binary_sha256", "seed", "results_dir", "state_dir", "port_base", "confirm", "resume", "wipe", "wheels")
+)
+_CAP, _METHOD, _MANAGERS = "cap on creates per second", "measuring method", "number of managers"
+_SAID_OTHERWISE = {"create_rate": _CAP, "managers": _MANAGERS, "profile": "profiles"}
+_SAID_OTHERWISE |= {setting: name for name, _path, settings in _RECORDED for setting in settings}
+
+
+def conditions(document: Document) -> dict[str, str]:
+    """The conditions of a run by name. One is missing if the run does not record it."""
+    return _recorded(document) | {
+        "marks": ", ".join(sorted(map(str, document["run"].get("marks") or ()))),
+        **({"hosts": "; ".join(hosts)} if (hosts := _hosts(document)) else {}),
+        **{f"warren_load_{name}": text for name, text in _settings(document).items() if name not in _SAID_OTHERWISE},
+        **{f"content of {name}": digest for name, digest in _digests(document).items()},
+    }
+
+
+def differences(base: Document, new: Document) -> list[str]:
+    """A sentence for each condition that differs."""
+    before, after = _recorded(base), _recorded(new)
+    differing = [name for name in before if before[name] != after.get(name, before[name])]
+    return [
+        *(_sentence(name, before[name], after[name]) for name in differing),
+        *_other_settings(base, new, before.keys() & after.keys()),
+        *_marks(base, new),
+        *_limits(base, new),
+        *_other_hosts(base, new),
+    ]
+
+
+def _recorded(document: Document) -> dict[str, str]:
+    run, measured = document["run"], document["measurements"]
+    found = {
+        name: _scalar(lookup(document, path))
+        for name, path, _settings in _RECORDED
+        if not (path in _FOUND and "throughput" in measured)
+    }
+    if "create" in measured:
+        found[_CAP] = _scalar(lookup(measured, "create.rate_planned")) or "none"
+    found[_METHOD] = _scalar(run.get("method", 1))
+    found["profiles"] = "on" if run.get("profiling") else "off"
+    if (cold := lookup(measured, "containers.cold")) is not None:
+        found["image pull"] = "on" if cold else "off"
+    found[_MANAGERS] = _scalar(len(document["environment"].get("managers") or ()) or None)
+    return {name: text for name, text in found.items() if text is not None}
+
+
+def _sentence(name: str, before: str, after: str) -> str:
+    only = f"Only the {'base' if before == 'on' else 'new run'}"
+    if name == "profiles":
+        return f"{only} took profiles, which slow down what is measured."
+    if name == "image pull":
+        return f"{only} had to pull the image, which delays its containers."
+    return f"Not the same {name}: {before}, now {after}." + (" Repeat the older run." if name == _METHOD else "")
+
+
+def _settings(document: Document) -> dict[str, str]:
+    """The settings that had another value than their default. Files count by their content, not by their path."""
+    given = (document["run"].get("settings") or {}).items()
+    skipped = _IGNORED | _digests(document).keys()
+    return {name: _scalar(value) or json.dumps(value, sort_keys=True) for name, value in given if name not in skipped}
+
+
+def _digests(document: Document) -> dict[str, str]:
+    return {str(name): str(digest) for name, digest in (document["run"].get("digests") or {}).items()}
+
+
+def _other_settings(base: Document, new: Document, compared: t.Collection[str]) -> Iterator[str]:
+    if "settings" not in base["run"] or "settings" not in new["run"]:
+        return
+    before, after = _settings(base), _settings(new)
+    for name in sorted(before.keys() | after.keys()):
+        if before.get(name) != after.get(name) and _SAID_OTHERWISE.get(name) not in compared:
+            yield _sentence(f"warren_load_{name}", before.get(name, "the default"), after.get(name, "the default"))
+    before, after = _digests(base), _digests(new)
+    for name in sorted(before.keys() | after.keys()):
+        if before.get(name) != after.get(name) and _SAID_OTHERWISE.get(name) not in compared:
+            yield f"Not the same content of warren_load_{name}."
+
+
+def _marks(base: Document, new: Document) -> Iterator[str]:
+    marks = [set(document["run"].get("marks") or []) for document in (base, new)]
+    for mark in sorted(marks[0] ^ marks[1]):
+        yield f"Only the {'base' if mark in marks[0] else 'new run'} carries the mark {mark}."
+
+
+def _limits(base: Document, new: Document) -> Iterator[str]:
+    limits = [
+        {entry["id"]: entry["limits"] for entry in document["judgement"]["objectives"] if entry["direction"] != "equal"}
+        for document in (base, new)
+    ]
+    changed = [name for name in limits[0] if name in limits[1] and limits[0][name] != limits[1][name]]
+    # Where the scale differs, its limits do; where a limit is a measured value ("equal"), the value is in the table.
+    if changed and base["run"].get("scale") == new["run"].get("scale"):
+        yield f"Not the same limits of {', '.join(changed[:3])}{' and more' if len(changed) > 3 else ''}."
+
+
+def _hosts(document: Document) -> list[str]:
+    hosts: list[Mapping[str, t.Any]] = document["environment"].get("hosts") or []
+    return sorted(f"{host.get('kind') or 'host'}: {host_text(host)}" for host in hosts)
+
+
+def _other_hosts(base: Document, new: Document) -> Iterator[str]:
+    before, after = _hosts(base), _hosts(new)
+    if before == after or not (before and after):
+        return
+    if len(before) != len(after):
+        yield f"Not the same number of hosts: {len(before)}, now {len(after)}."
+    gone = [host for host in before if host not in after]
+    come = [host for host in after if host not in before]
+    if gone and come:
+        yield f"Not the same hosts: {gone[0]}; now {come[0]}."
+
+
+def _scalar(value: t.Any) -> str | None:
+    """A setting as it can be compared and shown: numbers by their value."""
+    found = value_of(value)
+    if found is not None:
+        return str(int(found)) if found.is_integer() else number(found)
+    return str(value) if isinstance(value, (str, bool)) and value != "" else None
