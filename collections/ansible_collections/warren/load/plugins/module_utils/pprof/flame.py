@@ -13,8 +13,10 @@ from __future__ import annotations
 
 import html
 import math
+import statistics
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.stats.shifts import student_reach
 from ansible_collections.warren.load.plugins.module_utils.units import number
 
 from .profile import ProfileError
@@ -22,9 +24,11 @@ from .sampling import changes
 from .views import origin, shortened
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Mapping, Sequence
 
     from .profile import Profile, Sample, ValueType
+
+    Run = Mapping[tuple[str, ...], float]  # values by stack, the outermost function first
 
 NARROWEST = 0.001  # of the whole: a pixel of a screen
 SURE = 3.0  # standard deviations of the sampling, from which on a difference is coloured
@@ -107,6 +111,36 @@ def diff_flame_graph(before: Profile, after: Profile, sample_type: str = "", tit
     weight = (after.period if kind.type == "cpu" else 1) if sampled else 0
     for sample, old, new in stacks.values():
         root.add(sample, max(old, new), new, old, float(weight * (old + new)))
+    return _page(root, kind, title, compared=True)
+
+
+def runs_flame_graph(before: Sequence[Run], after: Sequence[Run], kind: ValueType, period: float, title: str) -> str:
+    """The page of what changed between the means of two sets of runs. One sample stands for ``period``.
+
+    Grey is what is within the spread between the runs, or within the sampling error if that is larger.
+    """
+    runs = [*before, *after]
+    root = Node("all")
+    values: dict[Node, list[float]] = {root: [0.0] * len(runs)}
+    for index, run in enumerate(runs):
+        for stack, value in run.items():
+            node = root
+            values[root][index] += value
+            for name in stack:
+                node = node.below(name)
+                if node not in values:
+                    values[node] = [0.0] * len(runs)
+                values[node][index] += value
+    freedom = len(runs) - 2
+    widening = (student_reach(2 * statistics.NormalDist().cdf(-SURE), freedom) / SURE) ** 2 if freedom else 0.0
+    for node, each in reversed(values.items()):  # callees before their callers
+        sides = (each[: len(before)], each[len(before) :])
+        means = [sum(side) / len(side) for side in sides]
+        node.before, node.value = map(round, means)
+        squares = sum((value - mean) ** 2 for side, mean in zip(sides, means) for value in side)
+        between = widening * squares / max(1, freedom) * sum(1 / len(side) for side in sides)
+        node.variance = max(between, period * sum(mean / len(side) for side, mean in zip(sides, means)))
+        node.width = max(node.before, node.value, sum(called.width for called in node.called.values()))
     return _page(root, kind, title, compared=True)
 
 

@@ -1,0 +1,59 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""When the calls of a run were answered, from its samples. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import csv
+import gzip
+import typing as t
+import zlib
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+    from pathlib import Path
+
+# Tables without a column "method" are known by a column that only they have.
+_METHOD_BY_COLUMN = {"attempts": "CreateService", "service_id": "DeleteService"}
+_MOST_WARM_UP_CALLS = 1_000_000
+
+
+def answered_calls(folder: Path, measurements: Mapping[str, t.Any]) -> dict[str, list[float]]:
+    """The Unix times of the generator's answered calls, by API method. Raises ValueError if samples are damaged."""
+    times: dict[str, list[float]] = {}
+    for path in sorted(folder.glob("samples/*-samples.csv.gz")):
+        try:
+            for method, time in _sampled(path):
+                times.setdefault(method, []).append(time)
+        except (OSError, EOFError, zlib.error, csv.Error, ValueError, TypeError) as error:
+            raise ValueError(f"samples/{path.name} is damaged") from error
+    for step in measurements.values():
+        for method, time in _warm_up(step):
+            times.setdefault(method, []).append(time)
+    return times
+
+
+def _sampled(path: Path) -> Iterator[tuple[str, float]]:
+    with gzip.open(path, "rt", encoding="utf-8", newline="") as stream:
+        rows = csv.DictReader(stream)
+        columns = set(rows.fieldnames or ())
+        implied = next((method for column, method in _METHOD_BY_COLUMN.items() if column in columns), "")
+        if {"origin_unix_s", "done_s"} <= columns:
+            for row in rows:
+                method = row.get("method") or implied
+                if method and row["done_s"] and not row.get("error"):
+                    yield method, float(row["origin_unix_s"]) + float(row["done_s"])
+
+
+def _warm_up(step: t.Any) -> Iterator[tuple[str, float]]:
+    """Warm-up calls have no samples. They come just before their step, in its mix of methods."""
+    try:
+        calls, seconds = min(int(step["warm_up"]["calls"]), _MOST_WARM_UP_CALLS), float(step["warm_up"]["seconds"])
+        started, total = float(step["started"]), sum(step["mix"].values())
+        counts = {method: round(calls * weight / total) for method, weight in step["mix"].items()}
+    except (LookupError, TypeError, ValueError, AttributeError, ArithmeticError):
+        return
+    for method, count in counts.items():
+        yield from ((method, started - seconds * (index + 1) / count) for index in range(count))

@@ -1,0 +1,246 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The functions that use more CPU or allocate more in one set of runs than in another. PRIVATE to the collection.
+
+Each function has one value for each run. Welch's test compares the runs, with Bonferroni's correction for all
+functions of all profiles.
+"""
+
+from __future__ import annotations
+
+import math
+import statistics
+import typing as t
+from dataclasses import dataclass
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.pprof.flame import runs_flame_graph
+from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ValueType
+from ansible_collections.warren.load.plugins.module_utils.pprof.views import shortened
+from ansible_collections.warren.load.plugins.module_utils.stats.shifts import Shift, welch
+from ansible_collections.warren.load.plugins.module_utils.units import many, number, some
+
+from .profile_owners import functions
+from .profile_shares import Part, Share, Shares, rates
+from .profile_usage import ALLOCATIONS, CPU, Usage, read_usage
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Sequence
+    from pathlib import Path
+
+    from .profile_owners import Owner
+
+ALPHA = 0.05  # two-sided, and only gains are reported: equal programs have a gain in at most half of that
+LEAST_RISE = 0.05  # of what the function used before
+LEAST_SHARE = 0.01  # of what the processes use in all
+CALL_SITE = 0.2  # of a callee's usage: a line with less does not count as a place that calls it
+VALUES = {CPU: ValueType("CPU", "nanoseconds"), ALLOCATIONS: ValueType("allocated", "bytes")}
+
+Subject = tuple[str, str]  # kind and process
+
+
+@dataclass(frozen=True)
+class Gain:
+    """A function that uses more. The numbers are ``unit`` (nanoseconds or bytes) ``per`` call or second."""
+
+    kind: str  # "CPU" or "allocations"
+    process: str  # "managers" or "workers"
+    function: str
+    location: str  # file:line in the new program, may be empty
+    sentence: str
+    unit: str
+    per: str  # "second", or such as "ListServices call"
+    base: float
+    new: float
+    low: float  # the interval of new - base, corrected for the number of functions
+    high: float
+    share: float  # the gain as a part of all that the processes use
+
+
+@dataclass(frozen=True)
+class Gains:
+    """``gains``: CPU first, then the largest first. ``pages``: differential flame graphs by file name."""
+
+    gains: list[Gain]
+    pages: dict[str, str]
+    notes: list[str]
+
+
+class _Candidate(t.NamedTuple):
+    subject: Subject
+    share: Share
+    total: float
+    replaced: float  # per second: what functions without a caller in Warren used that only the base has
+
+
+def profile_gains(base: Sequence[Path], new: Sequence[Path]) -> Gains:
+    """Compare the profiles in two sets of run folders. What cannot be used becomes a note."""
+    notes: list[str] = []
+    old, now = _read(base, "base", notes), _read(new, "new", notes)
+    seen = [functions(usage for runs in side.values() for usage in runs) for side in (old, now)]
+    shared = seen[0] & seen[1]
+    pages: dict[str, str] = {}
+    candidates: list[_Candidate] = []
+    for subject in sorted(old.keys() | now.keys()):
+        sides = _comparable(subject, old.get(subject, []), now.get(subject, []), notes)
+        if all(sides):
+            shares = Shares(*sides, shared)
+            pages[f"{subject[1]}-{subject[0].lower()}-change.html"] = _page(subject, shares)
+            candidates += _candidates(subject, shares, seen[1], notes)
+    gains = [gain for each in candidates if (gain := _gain(each, ALPHA / len(candidates)))]
+    named: dict[tuple[str, str, str], Gain] = {}
+    for gain in sorted(gains, key=lambda gain: (gain.kind != CPU, -gain.share)):
+        if gain.function:
+            named.setdefault((gain.kind, gain.process, gain.function), gain)
+        elif not any(other.function and other.process == gain.process for other in gains):
+            notes.append(f"{gain.sentence} See the flame graph of the {gain.process}.")
+    if not base or not new:
+        notes.append("Profiles are not compared: one side has no runs.")
+    return Gains(list(named.values()), pages, [untrusted.line(note) for note in dict.fromkeys(notes)])
+
+
+def _read(folders: Sequence[Path], side: str, notes: list[str]) -> dict[Subject, list[Usage]]:
+    usages: dict[Subject, list[Usage]] = {}
+    runs: dict[str, list[str]] = {}
+    for folder in folders:
+        found, problems = read_usage(folder)
+        for subject, usage in found.items():
+            usages.setdefault(subject, []).append(usage)
+        for problem in dict.fromkeys(problems):
+            runs.setdefault(problem, []).append(folder.name)
+    for problem, names in runs.items():
+        which = f"{side} run {names[0]}" if len(names) == 1 else f"{len(names)} {side} runs ({some(names, 2)})"
+        notes.append(f"In {which}, {problem}.")
+    return usages
+
+
+def _comparable(
+    subject: Subject, base: list[Usage], new: list[Usage], notes: list[str]
+) -> tuple[list[Usage], list[Usage]]:
+    """The runs that have profiles of all processes."""
+    kind, process = subject
+    runs = [*base, *new]
+    most = max(run.processes for run in runs)
+    base, new = ([run for run in side if run.processes == most] for side in (base, new))
+    if partial := len(runs) - len(base) - len(new):
+        notes.append(f"Left out: {many(partial, 'run')} with profiles of fewer than {most} {process}.")
+    if not base or not new:
+        notes.append(f"No comparison of the {process}' {kind}: the {'new' if base else 'base'} runs have no profiles.")
+    elif min(len(base), len(new)) < 2:
+        notes.append(
+            f"No function is named for the {process}' {kind}: that takes two or more runs a side. "
+            "The colours of the flame graph may be chance."
+        )
+    if kind == CPU and (missing := sum(run.misses_latency for run in runs)):
+        notes.append(
+            f"In {missing} of {many(len(runs), 'run')}, the CPU profile covers little or none of the latency step: "
+            "raise warren_load_profile_seconds."
+        )
+    return base, new
+
+
+def _page(subject: Subject, shares: Shares) -> str:
+    kind, process = subject
+    base, new = shares.by_stack()
+    period = max(run.period for side in shares.sides for run in side)
+    title = f"{process.capitalize()}: {kind} per run, {many(len(new), 'new run')} against {many(len(base), 'base run')}"
+    return runs_flame_graph(base, new, VALUES[kind], period, title)
+
+
+def _candidates(subject: Subject, shares: Shares, in_new: set[str], notes: list[str]) -> Iterator[_Candidate]:
+    """The functions that are large enough to test. The choice ignores the sides, so it does not bias the test."""
+    if min(map(len, shares.sides)) < 2:
+        return
+    total, found = shares.total(), shares.by_function()
+    gone = [share for share in found if share.function and share.function not in in_new and share.base]
+    for share in found:
+        parts = [*share.base, *share.new]
+        if not parts or statistics.fmean(part.amount for part in parts) <= total * LEAST_SHARE / 2:
+            continue
+        if min(len(share.base), len(share.new)) < 2:
+            notes.append(f"Too few profiles cover calls of {share.method} to compare their {subject[0]}.")
+            continue
+        replaced = sum(_rate(other.base) for other in gone if other.method == share.method)
+        yield _Candidate(subject, share, total, 0.0 if _rate(share.base) else replaced)
+
+
+def _rate(parts: Sequence[Part]) -> float:
+    return statistics.fmean(part.amount / part.work for part in parts)
+
+
+def _shift(share: Share, work: Callable[[Part], float], offset: float = 0.0) -> Shift:
+    """Runs that happen to agree do not make a value more exact than its sampling allows."""
+    parts = [*share.base, *share.new]
+    sampling = math.sqrt(statistics.fmean(part.amount * part.period / work(part) ** 2 for part in parts))
+    base, new = ([part.amount / work(part) for part in side] for side in (share.base, share.new))
+    return welch([value + offset for value in base], new, sampling)
+
+
+def _gain(candidate: _Candidate, alpha: float) -> Gain | None:
+    (kind, process), share, total, replaced = candidate
+    base, new = _rate(share.base) + replaced, _rate(share.new)
+    work = statistics.fmean(part.work for part in (*share.base, *share.new))
+    shift = _shift(share, lambda part: part.work, replaced)
+    if shift.estimate < max(LEAST_RISE * base, LEAST_SHARE * total / work) or shift.p > alpha:
+        return None
+    if not share.method:
+        # Without a count of calls, a fixed job must not gain just because the run was shorter.
+        whole = _shift(share, lambda _part: 1.0)
+        if whole.estimate < LEAST_SHARE * total or whole.p > ALPHA:
+            return None
+    per = f"{share.method} call" if share.method else "second"
+    low, high = shift.interval(alpha)
+    lines = rates(share.new, lambda owner: owner.location)
+    callee = _most(share, lambda owner: owner.callee)
+    lines = rates(share.new, lambda owner: owner.location if owner.callee == callee else "") if callee else lines
+    return Gain(
+        kind=kind,
+        process=process,
+        function=_shown(share.function),
+        location=untrusted.line(max(filter(None, lines), key=lines.__getitem__, default="")),
+        sentence=_sentence(kind, share, base, new, callee),
+        unit=VALUES[kind].unit,
+        per=per,
+        base=base,
+        new=new,
+        low=low,
+        high=high,
+        share=shift.estimate * work / total,
+    )
+
+
+def _most(share: Share, key: Callable[[Owner], str]) -> str:
+    """The caller or callee that has more than half of the gain, if there is one."""
+    base, new = rates(share.base, key), rates(share.new, key)
+    gained = {name: rate - base.get(name, 0) for name, rate in new.items()}
+    name = max(gained, key=gained.__getitem__)
+    return name if gained[name] > (_rate(share.new) - _rate(share.base)) / 2 else ""
+
+
+def _call_sites(parts: Sequence[Part], callee: str) -> int:
+    lines = rates(parts, lambda owner: owner.location if owner.callee == callee else "")
+    lines.pop("", None)
+    return sum(rate >= CALL_SITE * sum(lines.values()) for rate in lines.values())
+
+
+def _sentence(kind: str, share: Share, base: float, new: float, callee: str) -> str:
+    amount = VALUES[kind].text(new - base)
+    text = _shown(share.function) or "Code outside Warren's functions, such as gRPC, Raft or the garbage collector,"
+    text += f" uses {amount} more CPU" if kind == CPU else f" allocates {amount} more"
+    own_call = share.function.endswith(f".(*Server).{share.method}")
+    text += " per call" if own_call else f" per {share.method} call" if share.method else " per second"
+    text += f" (+{number(round(100 * (new - base) / base))} %)" if base else " (none before)"
+    if caller := _most(share, lambda owner: owner.caller):
+        text += f" when called by {_shown(caller)}"
+    if callee:
+        text += f", most of it in {_shown(callee)}"
+        before, now = _call_sites(share.base, callee), _call_sites(share.new, callee)
+        if 0 < before < now:
+            text += f", which it reaches from {now} lines instead of {before}"
+    return f"{text}."
+
+
+def _shown(function: str) -> str:
+    return untrusted.line(shortened(function))

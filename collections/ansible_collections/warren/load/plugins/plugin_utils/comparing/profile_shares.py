@@ -1,0 +1,128 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The usage of several runs, split by owner and scaled to the same work. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import collections
+import statistics
+import typing as t
+
+from .profile_owners import Owner, owner, stable_name
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Sequence
+
+    from .profile_usage import Stack, Usage
+
+FEWEST_CALLS = 10
+LEAST_COVERAGE = 0.25  # of the calls in the best profile: with fewer, a profile shows another part of the load
+
+
+class Part(t.NamedTuple):
+    """What one function used in one run, and the calls or seconds it used that for."""
+
+    amounts: dict[Owner, float]
+    work: float
+    period: float
+
+    @property
+    def amount(self) -> float:
+        """Nanoseconds or bytes."""
+        return sum(self.amounts.values())
+
+
+class Share(t.NamedTuple):
+    """A function in the runs of both sides. Work is calls of ``method``, or seconds if that is empty."""
+
+    function: str
+    method: str
+    base: list[Part]
+    new: list[Part]
+
+
+class Shares:
+    """One kind of usage in the runs of both sides. ``shared``: the functions that both builds have."""
+
+    def __init__(self, base: Sequence[Usage], new: Sequence[Usage], shared: Collection[str]) -> None:
+        self.sides = (base, new)
+        self._runs = [*base, *new]
+        most: dict[str, float] = {}
+        for run in self._runs:
+            for method, calls in run.calls.items():
+                most[method] = max(calls, most.get(method, 0))
+        self._needed = {
+            method: max(FEWEST_CALLS, LEAST_COVERAGE * calls) for method, calls in most.items() if calls >= FEWEST_CALLS
+        }
+        self._busiest = max(self._needed, key=self._needed.__getitem__, default="")
+        self._owners: dict[Stack, Owner] = {}
+        for run in self._runs:
+            for stack in run.stacks:
+                if stack not in self._owners:
+                    found = owner(stack, shared)
+                    self._owners[stack] = found if found.method in self._needed else found._replace(method="")
+
+    def total(self) -> float:
+        """What the average run used in all."""
+        return statistics.fmean(sum(run.stacks.values()) for run in self._runs)
+
+    def by_function(self) -> list[Share]:
+        """Each function, once for each counted method that it serves. Runs with too few of its calls are left out."""
+        split = [[(run, self._split(run)) for run in side] for side in self.sides]
+        shares = []
+        for key in sorted({key for side in split for _run, amounts in side for key in amounts}):
+            base, new = (
+                [
+                    Part(amounts.get(key, {}), work, run.period)
+                    for run, amounts in side
+                    if (work := self._work(run, key[1]))
+                ]
+                for side in split
+            )
+            shares.append(Share(*key, base, new))
+        return shares
+
+    def by_stack(self) -> list[list[dict[tuple[str, ...], float]]]:
+        """For each side and run, the values by function names, as if all runs had done the average work."""
+        sides = [[run for run in side if self._work(run, self._busiest)] or side for side in self.sides]
+        usual = {
+            method: statistics.fmean([work for side in sides for run in side if (work := self._work(run, method))])
+            for method in ("", *self._needed)
+            if any(self._work(run, method) for side in sides for run in side)
+        }
+        return [[self._scaled(run, usual) for run in side] for side in sides]
+
+    def _work(self, run: Usage, method: str) -> float:
+        if not method:
+            return run.seconds
+        calls = run.calls.get(method, 0)
+        return calls if calls >= self._needed[method] else 0
+
+    def _split(self, run: Usage) -> dict[tuple[str, str], dict[Owner, float]]:
+        split: dict[tuple[str, str], dict[Owner, float]] = {}
+        for stack, value in run.stacks.items():
+            found = self._owners[stack]
+            amounts = split.setdefault((found.function, found.method), {})
+            amounts[found] = amounts.get(found, 0) + value
+        return split
+
+    def _scaled(self, run: Usage, usual: dict[str, float]) -> dict[tuple[str, ...], float]:
+        scaled: dict[tuple[str, ...], float] = collections.defaultdict(float)
+        for stack, value in run.stacks.items():
+            method = self._owners[stack].method
+            work = self._work(run, method)
+            scaled[tuple(stable_name(frame.function) for frame in stack)] += value * (
+                usual[method] / work if work else 1
+            )
+        return scaled
+
+
+def rates(parts: Sequence[Part], key: Callable[[Owner], str]) -> dict[str, float]:
+    """The mean usage for each unit of work, by ``key``."""
+    found: dict[str, float] = collections.defaultdict(float)
+    for part in parts:
+        for each, amount in part.amounts.items():
+            found[key(each)] += amount / part.work / len(parts)
+    return dict(found)

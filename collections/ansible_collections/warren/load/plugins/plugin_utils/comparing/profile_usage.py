@@ -1,0 +1,155 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the processes of one run used, by stack, and the work they did meanwhile. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import collections
+import re
+import statistics
+import typing as t
+from dataclasses import dataclass
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.pprof import reading, views
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup
+from ansible_collections.warren.load.plugins.plugin_utils.profiles.summary import FILE, LOOKING
+
+from .answered_calls import answered_calls
+
+if t.TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+    from pathlib import Path
+
+    from ansible_collections.warren.load.plugins.module_utils.pprof.profile import Frame
+
+CPU, ALLOCATIONS = "CPU", "allocations"
+PROCESSES = {"manager": "managers", "worker": "workers"}
+ENOUGH_SECONDS = 10.0  # of the latency step in a CPU profile; half of a shorter step is enough too
+
+Stack = tuple["Frame", ...]  # the outermost call first
+Row = dict[str, t.Any]
+
+_LOOKING = re.compile(LOOKING)
+_DAMAGE = (ValueError, LookupError, TypeError, AttributeError, ArithmeticError)
+
+
+@dataclass(frozen=True)
+class Usage:
+    """Nanoseconds or bytes of all managers, or all workers, of one run. ``period`` is what one sample stands for."""
+
+    stacks: dict[Stack, float]
+    period: float
+    processes: int
+    seconds: float
+    calls: dict[str, float]
+    misses_latency: bool
+
+
+class _Capture(t.NamedTuple):
+    """The same for one process, between two Unix times."""
+
+    stacks: dict[Stack, float]
+    period: float
+    began: float
+    ended: float
+
+
+def read_usage(folder: Path) -> tuple[dict[tuple[str, str], Usage], list[str]]:
+    """Usage by kind and processes, such as ("CPU", "managers"), and half a sentence on each thing that is missing."""
+    try:
+        document = untrusted.load_json(untrusted.read_file(folder / "results.json"))
+        if lookup(document, "environment.program.simulator"):
+            return {}, ["the simulator has no profiles"]
+        rows: dict[str, dict[str, list[Row]]] = {}
+        for row in lookup(document, "measurements.profiles.captures") or ():
+            if row["kind"] in PROCESSES:
+                rows.setdefault(PROCESSES[row["kind"]], {}).setdefault(row["process"], []).append(row)
+    except (OSError, untrusted.TooLarge, *_DAMAGE):
+        return {}, ["results.json is missing or damaged"]
+    if not rows:
+        return {}, ["no profiles were taken (-e profile=true takes them)"]
+    try:
+        times = answered_calls(folder, document["measurements"])
+    except ValueError as error:
+        return {}, [str(error)]
+    found, problems = {}, []
+    for processes, by_name in rows.items():
+        for kind, capture in ((CPU, _cpu), (ALLOCATIONS, _allocations)):
+            if (kind, processes) == (CPU, "workers"):  # a load test does not take these
+                continue
+            try:
+                captures = [capture(folder / "profiles", own) for own in by_name.values()]
+                found[kind, processes] = _together(captures, times if processes == "managers" else {}, document)
+            except _UnusableError as error:
+                problems.append(str(error))
+            except _DAMAGE:
+                problems.append("the list of profiles in results.json is damaged")
+    return found, problems
+
+
+class _UnusableError(Exception):
+    """Half a sentence: why the profiles of a process cannot be used."""
+
+
+def _cpu(folder: Path, rows: Sequence[Row]) -> _Capture:
+    row = _row(rows, "load", "cpu")
+    stacks, period = _stacks(folder, row, "cpu")
+    return _Capture(stacks, period, float(row["began"]), float(row["began"]) + float(row["seconds"]))
+
+
+def _allocations(folder: Path, rows: Sequence[Row]) -> _Capture:
+    """Go counts allocations from the start of the process, so those of the run are a difference."""
+    first, last = _row(rows, "baseline", "allocs"), _row(rows, "after", "allocs")
+    if first.get("pid") != last.get("pid"):
+        raise _UnusableError(f"{first['process']} was restarted, so its allocations are unknown")
+    before, _period = _stacks(folder, first, "alloc_space")
+    after, period = _stacks(folder, last, "alloc_space")
+    stacks = {stack: value - before.get(stack, 0) for stack, value in after.items() if value > before.get(stack, 0)}
+    return _Capture(stacks, period, float(first["began"]), float(last["began"]))
+
+
+def _row(rows: Sequence[Row], moment: str, profile: str) -> Row:
+    for row in rows:
+        if (row["moment"], row["profile"]) == (moment, profile) and FILE.fullmatch(row["file"]):
+            return row
+    raise _UnusableError(f"{rows[0]['process']} has no {moment} {profile} profile")
+
+
+def _stacks(folder: Path, row: Row, sample_type: str) -> tuple[dict[Stack, float], float]:
+    """The values of a profile without what profiling and scraping cost, and its period."""
+    try:
+        profile = reading.read(folder / row["file"])
+        column = profile.column(sample_type)
+    except ValueError as error:
+        raise _UnusableError(f"profiles/{row['file']} is missing or damaged") from error
+    stacks: dict[Stack, float] = collections.defaultdict(float)
+    for sample in profile.samples:
+        if sample.values[column] > 0:
+            stacks[views.frames(sample)[::-1]] += sample.values[column]
+    looking = set(filter(_LOOKING.search, {frame.function for stack in stacks for frame in stack}))
+    own = {stack: value for stack, value in stacks.items() if looking.isdisjoint(frame.function for frame in stack)}
+    return own, max(1, profile.period)
+
+
+def _together(captures: Sequence[_Capture], times: Mapping[str, list[float]], document: Row) -> Usage:
+    began = statistics.fmean(capture.began for capture in captures)
+    ended = statistics.fmean(capture.ended for capture in captures)
+    if not 0 < ended - began < float("inf"):
+        raise ValueError("the profiles cover no time")
+    stacks: dict[Stack, float] = collections.defaultdict(float)
+    for capture in captures:
+        for stack, value in capture.stacks.items():
+            stacks[stack] += value
+    first, last = (lookup(document, f"measurements.latency.{end}") for end in ("started", "ended"))
+    return Usage(
+        stacks=dict(stacks),
+        period=max(capture.period for capture in captures),
+        processes=len(captures),
+        seconds=ended - began,
+        calls={method: sum(began <= time <= ended for time in each) for method, each in times.items()},
+        misses_latency=bool(first and last)
+        and min(ended, last) - max(began, first) < min(ENOUGH_SECONDS, (last - first) / 2),
+    )
