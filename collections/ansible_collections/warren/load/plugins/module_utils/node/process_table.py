@@ -13,6 +13,7 @@ import itertools
 import os
 import re
 import sys
+import time
 from dataclasses import dataclass
 
 from ansible_collections.warren.load.plugins.module_utils.node import commands
@@ -231,6 +232,16 @@ def waited(pid: int) -> float | None:
     waits = [text.split() for text in _of_threads(pid, "schedstat")]
     told = [int(words[1]) for words in waits if len(words) == 3]  # a thread that has just ended has none
     return sum(told) / 1e9 if told else None
+
+
+def cpu_clock(pid: int) -> float | None:
+    """CPU seconds that a process has used so far, without the rounding to ticks of /proc; None except on Linux."""
+    if sys.platform != "linux" or pid <= 0:
+        return None
+    try:
+        return time.clock_gettime(~pid << 3 | 2)  # the id that clock_getcpuclockid(3) gives, which Python lacks
+    except (OSError, OverflowError):
+        return None
 
 
 def runnable(pid: int) -> bool | None:

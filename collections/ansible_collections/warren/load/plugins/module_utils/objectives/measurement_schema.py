@@ -202,6 +202,7 @@ _LATENCY = Fields(
         "reply_bytes": Leaf("B"),
         "started": Leaf(),
         "ended": Leaf(),
+        "answers": Fields(dict.fromkeys(("start", "end", "counts"), Leaf())),
         "unsent": Leaf("calls"),
         "withheld": Leaf("calls"),
         "rate_planned": Leaf("1/s"),
@@ -565,6 +566,7 @@ MEASUREMENTS = Fields(
                 "unavailable": Items(Leaf()),
             }
         ),
+        "cost": Fields({"cpu_per_call": Leaf("ms"), "allocated_per_call": Leaf("KB"), "unknown": Each(Leaf())}),
         "published": Fields(
             {
                 **{name: Leaf("%") for name in ("busiest_worker", "manager_cpu", "worker_cpu")},

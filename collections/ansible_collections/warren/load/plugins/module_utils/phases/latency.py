@@ -10,6 +10,7 @@ import dataclasses
 import time
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.engine.answers import answers
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import lasting, schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import closed_loop, open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
@@ -133,6 +134,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "rates": calls.by_rate(recording, options, rate, offsets, audit.stalls) if planned else [],
         "methods": calls.by_method(recording, options, seconds, audit.stalls),
         "slowest": calls.slowest(recording),
+        "answers": answers(recording),
         "probes": probed,
         "replies": checks.summary(),
     }

@@ -22,6 +22,7 @@ import time
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import SCHEDULER_TICK
+from ansible_collections.warren.load.plugins.module_utils.engine.answers import answers
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import lasting, mean_share, schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording, closed_loop, merged, open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit, Share
@@ -351,6 +352,7 @@ class _Test:
             "rates": calls.by_rate(recording, options, rate, offsets, audit.stalls),
             "methods": calls.by_method(recording, options, seconds, audit.stalls),
             "slowest": calls.slowest(recording),
+            "answers": answers(recording),
             "probes": probed,
         }
 

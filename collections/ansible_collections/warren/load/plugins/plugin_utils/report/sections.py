@@ -122,6 +122,7 @@ def _results(document: dict[str, t.Any]) -> Iterator[Entry]:
             text += f", {unsent} unsent"
         lag = value_at(measured, "latency.send_lag.p99")
         yield fact("Measured Calls", text + (f", send lag p99 {number(lag)}ms" if lag is not None else ""))
+    yield from _cost(measured)
     if warmed := count_at(measured, "latency.warm_up.calls"):
         seconds = value_at(measured, "latency.warm_up.seconds") or 0.0
         yield fact("Warm-Up", f"{warmed} calls in {number(seconds)}s, not counted")
@@ -133,6 +134,18 @@ def _results(document: dict[str, t.Any]) -> Iterator[Entry]:
         own = count_at(measured, "cleanup.containers_removed_by_warren")
         text = f"{purged} records purged, " + (f"{own} removed by Warren, " if own else "") + f"{left} left"
         yield fact("Cleanup", text + (f", {number(spent)}s" if spent else ""))
+
+
+def _cost(measured: dict[str, t.Any]) -> Iterator[Entry]:
+    """What the managers spent on each measured call; nothing if neither figure is known."""
+    cpu, allocated = (value_at(measured, f"cost.{name}_per_call") for name in ("cpu", "allocated"))
+    if cpu is None and allocated is None:
+        return
+    parts = (
+        "CPU unknown" if cpu is None else f"{number(cpu)}ms CPU",
+        "allocations unknown" if allocated is None else f"{number(allocated)}KB allocated",
+    )
+    yield fact("Cost per Call", f"{', '.join(parts)} (with background work)")
 
 
 def _time_goes(document: dict[str, t.Any]) -> Iterator[Entry]:

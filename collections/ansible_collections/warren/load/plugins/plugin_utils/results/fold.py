@@ -15,7 +15,7 @@ from collections.abc import Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASES, phase_of
 
-from . import container_lives, cpu_waits, published_targets, replies, sampled, timeline
+from . import container_lives, cost, cpu_waits, published_targets, replies, sampled, timeline
 from .leaks import leaks
 from .probed import PROBING, with_probes
 from .rounds import over_rounds
@@ -39,6 +39,7 @@ class Observations:
     workers: Sequence[str] = ()  # the hosts with containers
     has_hollow_workers: bool = False
     fault_target: str = ""
+    managers: int = 0  # how many the inventory or the sandbox has
 
 
 def fold(
@@ -61,6 +62,7 @@ def fold(
     if seen.resources:
         measurements["resources"] = sampled.located(seen.resources, measurements)
     found = {
+        "cost": _cost(steps, records, seen),
         "hollow": seen.hollow,
         "replies": replies.measured(records.values()),
         "published": published_targets.measured(measurements),
@@ -131,6 +133,15 @@ def fault_rows(steps: Sequence[Data], records: Mapping[str, Data]) -> list[Data]
 def _faults(steps: Sequence[Data], records: Mapping[str, Data], measurements: Data, seen: Observations) -> Data:
     probe, recovery = measurements.get("probe"), measurements.get("recovery")
     return timeline.measured(fault_rows(steps, records), probe, seen.hosts, seen.generator, recovery, seen.fault_target)
+
+
+def _cost(steps: Sequence[Data], records: Mapping[str, Data], seen: Observations) -> Data:
+    planned = [one["planned"] for one in _measured(steps, records, "throughput") if one.get("planned")]
+    # Behind an endpoint there can be more managers than the one that is sampled.
+    expected = max(seen.managers, len(records.get("preflight", {}).get("managers") or []))
+    offsets = timeline.offsets(seen.hosts, seen.generator) | {seen.generator: (0.0, 0.0)}
+    calls = [*_measured(steps, records, "latency"), *planned]
+    return cost.measured(calls, seen.resources.get("managers") or [], expected, offsets)
 
 
 def _leaks(steps: Sequence[Data], records: Mapping[str, Data], seen: Observations) -> Data:

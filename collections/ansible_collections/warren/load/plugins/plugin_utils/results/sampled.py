@@ -255,8 +255,8 @@ def located(resources: t.Mapping[str, t.Any], measurements: t.Mapping[str, t.Any
 
 
 def _without_series(row: Row) -> Row:
-    """The series is too long for the results; samples/ has the counters that it is made of."""
-    return {key: value for key, value in row.items() if key != "cpu_wait"}
+    """The series are too long for the results; samples/ has the counters that they are made of."""
+    return {key: value for key, value in row.items() if key not in ("cpu_wait", "counters")}
 
 
 def _peaks(row: Row, measurements: t.Mapping[str, t.Any]) -> dict[str, Row]:

@@ -320,6 +320,7 @@ class RunState:
             workers=self.cluster["container_hosts"],
             has_hollow_workers="hollow" in self.marks,
             fault_target=self.fault.get("role", ""),
+            managers=len(self.cluster["managers"]),
         )
         return fold.fold(self.schedule.steps, self.records, self._own("load_broken"), seen)
 

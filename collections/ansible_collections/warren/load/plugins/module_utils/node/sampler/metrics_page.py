@@ -32,7 +32,7 @@ GOROUTINES = re.compile(r"^goroutine profile: total (\d+)\r?\n")
 # The buckets of two histograms are kept, because Warren publishes targets for their p99.
 NOISE = re.compile(
     r"^(?!warren_(raft_apply|reconciliation)_duration_seconds_bucket\{)[\w:]*_bucket\{"
-    r"|^go_(?!goroutines|threads|memstats_(heap_(alloc|inuse)|sys)_bytes)|^promhttp_"
+    r"|^go_(?!goroutines|threads|memstats_((heap_(alloc|inuse)|sys)_bytes|alloc_bytes_total))|^promhttp_"
 )
 
 

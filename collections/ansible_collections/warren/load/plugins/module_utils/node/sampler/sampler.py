@@ -37,7 +37,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats import trends
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
-from . import log_lines, metrics_page, sampling
+from . import counters, log_lines, metrics_page, sampling
 
 MEGABYTE = 1 << 20  # the guide's MB: its script divides ps's KiB by 1024
 FILES = {"resources": "resources.csv", "metrics": "metrics.csv"}
@@ -191,6 +191,7 @@ def collect(
             missing.setdefault(sentence, []).append(target.name)
     told["unavailable"] += [sentence.format(all_of(names)) for sentence, names in missing.items()]
     _add_disturbance(told["rows"], series, os.path.join(folder, FILES["metrics"]), window)
+    _add_counters(told["rows"], series, os.path.join(folder, FILES["metrics"]))
     if not ran and own.times:
         told["unavailable"].append(
             f"The sampler on {platform.node()} ended {now - own.times[-1]:.0f} s before the run did: what came later "
@@ -356,7 +357,9 @@ def row_of(
         )
     if target.kind == "manager":
         row["metrics"] = {
-            name: values for name, values in pages.items() if name not in (sampling.WAITED, sampling.ASLEEP)
+            name: values
+            for name, values in pages.items()
+            if name not in (sampling.WAITED, sampling.ASLEEP, sampling.USED)
         }
     if target.kind == "worker":
         row["containers"] = containers_of(pages)
@@ -430,6 +433,27 @@ def cpu_use(series: Series) -> tuple[float | None, float | None, float | None]:
                 shares.append((100 * (spent - before[1]) / (now - before[0]), now))
         before = (now, spent)
     return (total, *max(shares)) if shares else (total, None, None)
+
+
+def _add_counters(rows: list[dict[str, Any]], series: dict[str, Series], path: str) -> None:
+    """Add ``counters`` to each manager's row: ``cpu`` (s) and ``allocated`` (bytes) over time, see counters.py."""
+    managers = [row for row in rows if row["kind"] == "manager"]
+    if not managers:
+        return
+    used, paged, allocated = (
+        read_metric(path, name) for name in (sampling.USED, sampling.PAGE_CPU, sampling.ALLOCATED)
+    )
+    for row in managers:
+        name = row["name"]
+        own = series.get(name, Series())
+        restarts = sorted(
+            now for now, one, last in zip(own.times[1:], own.identities[1:], own.identities) if one != last
+        )
+        cpu = used.get(name) or dict(zip(own.times, own.cpu)) or paged.get(name, {})
+        row["counters"] = {
+            "cpu": counters.encode(cpu, restarts),
+            "allocated": counters.encode(allocated.get(name, {}), restarts),
+        }
 
 
 def _add_disturbance(

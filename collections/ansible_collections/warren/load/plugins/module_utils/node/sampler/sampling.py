@@ -7,8 +7,8 @@ It stands beside what it measures, so it computes nothing: sampler.py does that 
 it is told to, when its time is over, or when its folder is gone; nobody has to be alive for that.
 
     resources.csv   COLUMNS: a line each second; one without pid says that the process does not run (any more)
-    metrics.csv     METRIC_COLUMNS: only what has changed since the last page; GOROUTINES without a value where a page
-                    that told them is silent from then on
+    metrics.csv     METRIC_COLUMNS: COUNTERS, and what else has changed since the last page; GOROUTINES without a value
+                    where a page that told them is silent from then on
     containers.csv  with images in the settings: what containerd.Watch writes of Warren's containers
     unreadable.csv  UNREADABLE_COLUMNS: records of a page or of the process table that could not be parsed
 
@@ -48,6 +48,10 @@ GOROUTINES = "go_goroutines"
 JUDGED = (GOROUTINES, "process_resident_memory_bytes")  # objectives depend on these, so a page must not drop them
 ASLEEP = "cpu_asleep"  # of a manager: written at each sample at which none of its threads wants a CPU
 WAITED = "cpu_waited_s"  # of a manager: what its threads have waited for a CPU so far
+USED = "cpu_used_s"  # of a manager: its CPU time so far, more exact than that in resources.csv
+ALLOCATED = "go_memstats_alloc_bytes_total"
+PAGE_CPU = "process_cpu_seconds_total"
+COUNTERS = (ALLOCATED, PAGE_CPU)  # matched with calls, so written for every page, with the moment at which it came
 BUSY = "cpu_busy_s"  # of the whole machine: what all programs have used so far
 STOLEN = "cpu_stolen_s"  # of the whole machine: what the hypervisor has withheld so far
 CONTAINERS = ("containers", "containers_bytes", "shims_bytes")  # of a worker, as if they stood on a page of its own
@@ -195,9 +199,10 @@ class Sampler:
                 look_at = now + LOOK
                 if not os.path.isdir(self.folder):
                     return
-            pages = now >= scrape_at
+            # By the grid, not by the clock: a sample that is less late than the last must not put the page off.
+            pages = due + self.interval / 2 >= scrape_at
             if pages:
-                scrape_at = now + self.scrape
+                scrape_at = due + self.scrape
             self.tick(time.time(), pages=pages)
             if not told:
                 told = True
@@ -254,7 +259,9 @@ class Sampler:
                 watch.owner = (watch.pid or 0, self._owns(watch))
             if not watch.owner[1]:
                 return self._silent(watch, now)
-            found = self._parse(watch, metrics_page.get(url, PAGE_TIMEOUT, first_line=not target.metrics_url))
+            page = metrics_page.get(url, PAGE_TIMEOUT, first_line=not target.metrics_url)
+            came = now + time.monotonic() - clock
+            found = self._parse(watch, page)
             self.scrapes += 1
             watch.failures, watch.answered = 0, True
         except (OSError, ValueError):
@@ -266,11 +273,13 @@ class Sampler:
             return self._silent(watch, now)
         finally:
             self.scrape_seconds += time.monotonic() - began
-        changed = [(name, value) for name, value in found.items() if watch.told.get(name) != value]
+        changed = [(name, value) for name, value in found.items() if name in COUNTERS or watch.told.get(name) != value]
         gone = "" if GOROUTINES in found else self._silent(watch, now)
         watch.told = found
-        front = f"{now:.2f},{csv_cells.cell(target.name)}"
-        return gone + "".join(f"{front},{csv_cells.cell(name)},{value:.15g}\n" for name, value in changed)
+        process, moments = csv_cells.cell(target.name), dict.fromkeys(COUNTERS, came)
+        return gone + "".join(
+            f"{moments.get(name, now):.2f},{process},{csv_cells.cell(name)},{value:.15g}\n" for name, value in changed
+        )
 
     def _parse(self, watch: Watch, text: str) -> dict[str, float]:
         """The values of a target's page. Raises ValueError if it is not that kind of page."""
@@ -310,7 +319,13 @@ class Sampler:
             return ""
         host = {BUSY: process_table.busy(), STOLEN: process_table.stolen()}
         lines = [f"{now:.2f},{OWN},{name},{value:.2f}\n" for name, value in host.items() if value is not None]
-        return "".join(lines + [self._waited(watch, now) for watch in managers])
+        return "".join(lines + [self._used(watch) + self._waited(watch, now) for watch in managers])
+
+    @staticmethod
+    def _used(watch: Watch) -> str:
+        """A manager's CPU time, with the moment at which it was read."""
+        used = None if watch.pid is None else process_table.cpu_clock(watch.pid)
+        return "" if used is None else f"{time.time():.2f},{csv_cells.cell(watch.target.name)},{USED},{used:.4f}\n"
 
     @staticmethod
     def _waited(watch: Watch, now: float) -> str:

@@ -1,0 +1,129 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""``measurements.cost``: the managers' CPU time and allocated bytes for each measured call. Pure.
+
+PRIVATE to the collection. A counter's growth between its first and last reading among the measured calls is divided by
+the calls that were answered between those same two moments. Whatever else a manager did meanwhile is included.
+"""
+
+from __future__ import annotations
+
+import itertools
+import statistics
+import typing as t
+from collections.abc import Iterable, Mapping, Sequence
+
+from ansible_collections.warren.load.plugins.module_utils.engine.answers import Answers
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
+
+Data = Mapping[str, t.Any]
+Span = tuple[float, float]
+Offsets = Mapping[str, tuple[float, float]]
+
+# Measurement -> the sampler's counter, its name in a sentence, the unit, and the factor to that unit.
+FIGURES = {
+    "cpu_per_call": ("cpu", "CPU time", "ms", 1e3),
+    "allocated_per_call": ("allocated", "allocation counter", "KB", 1 / 1024),
+}
+FEWEST_CALLS = 100  # between two readings: a call that is under way at one of them is then 1 % at most
+LONGEST_GAP = 2.5  # usual intervals without a reading, at either end of the calls
+
+
+class Unknown(Exception):
+    """A figure that cannot be known; str() says why, in half a sentence."""
+
+
+def measured(steps: Iterable[Data], managers: Sequence[Data], expected: int, offsets: Offsets) -> dict[str, t.Any]:
+    """Both figures, pooled over the measurements of ``steps``; empty if there are no steps.
+
+    ``managers``: the samplers' rows, of ``expected`` managers. ``offsets``: as timeline.offsets() gives them.
+    The value of a figure that cannot be known is None, and ``unknown`` has the reason under its name.
+    """
+    recorded = [step.get("answers") for step in steps]
+    if not recorded:
+        return {}
+    found: dict[str, t.Any] = {}
+    unknown = {}
+    for name, (counter, words, unit, factor) in FIGURES.items():
+        try:
+            if len(managers) < max(1, expected):
+                raise Unknown(
+                    f"{len(managers)} of {expected} managers were sampled" if managers else "nothing was sampled"
+                )
+            value, calls = _per_call(_answers(recorded), managers, counter, words, offsets)
+            found[name] = number(factor * value, unit, round(calls))
+        except Unknown as error:
+            found[name], unknown[name] = number(None, unit, 0), str(error)
+    return found | {"unknown": unknown}
+
+
+def _answers(recorded: Sequence[t.Any]) -> list[Answers]:
+    try:
+        return [Answers(one) for one in recorded]
+    except (KeyError, TypeError, ValueError):
+        raise Unknown("a step did not record when its calls were answered") from None
+
+
+def _per_call(
+    steps: Sequence[Answers], managers: Sequence[Data], counter: str, words: str, offsets: Offsets
+) -> tuple[float, float]:
+    """The sum of the managers' figures, and the fewest calls that one of them rests on."""
+    windows = _windows(steps)
+    # Each window counts by all of its calls, so that the moments of the readings do not shift the weights.
+    weights = [sum(step.between(*window) for step in steps) for window in windows]
+    total, counted = 0.0, []
+    for manager in managers:
+        lives, margin = _readings(manager, counter, words, offsets)
+        calls = 0.0
+        for (start, end), weight in zip(windows, weights, strict=True):
+            (first, before), (last, after) = _ends(lives, (start + margin, end - margin), manager["name"], words)
+            answered = sum(step.between(first, last) for step in steps)
+            if answered < FEWEST_CALLS:
+                raise Unknown(f"fewer than {FEWEST_CALLS} calls were answered between two readings of the {words}")
+            total += (after - before) / answered * weight / sum(weights)
+            calls += answered
+        counted.append(calls)
+    if total <= 0:
+        raise Unknown(f"the {words} did not advance")
+    return total, min(counted)
+
+
+def _windows(steps: Sequence[Answers]) -> list[Span]:
+    """When calls were sent. Steps that ran side by side share a window, or their cost would count twice."""
+    windows: list[Span] = []
+    for start, end in sorted((step.start, step.end) for step in steps):
+        first, last = windows.pop() if windows and start < windows[-1][1] else (start, end)
+        windows.append((first, max(last, end)))
+    return windows
+
+
+def _readings(manager: Data, counter: str, words: str, offsets: Offsets) -> tuple[list[list[Span]], float]:
+    """A counter in each life of a manager, on the generator's clock, and by how many s its times may be off."""
+    try:
+        lives = counters.decode((manager.get("counters") or {}).get(counter) or "")
+    except ValueError:
+        lives = []
+    if not lives:
+        raise Unknown(f"the {words} of {manager['name']} could not be read")
+    if manager["host"] not in offsets:
+        raise Unknown(f"the clock of {manager['host']} was not compared with the generator's")
+    ahead, within = offsets[manager["host"]]
+    shift = ahead if abs(ahead) > within else 0.0  # the host may be the generator's own machine
+    return [[(when - shift, value) for when, value in life] for life in lives], within
+
+
+def _ends(lives: Sequence[Sequence[Span]], window: Span, name: str, words: str) -> tuple[Span, Span]:
+    """The first and the last reading within a window."""
+    start, end = window
+    inside = [points for life in lives if (points := [one for one in life if start <= one[0] <= end])]
+    if len(inside) > 1:
+        raise Unknown(f"{name} was restarted during the calls")
+    if not inside or len(inside[0]) < 2:
+        raise Unknown(f"the {words} of {name} was not read twice during the calls")
+    first, last = inside[0][0], inside[0][-1]
+    usual = statistics.median(later[0] - one[0] for life in lives for one, later in itertools.pairwise(life))
+    if max(first[0] - start, end - last[0]) > LONGEST_GAP * usual:
+        raise Unknown(f"the {words} of {name} was read during only a part of the calls")
+    return first, last
