@@ -11,7 +11,6 @@ import typing as t
 from collections.abc import Iterator, Mapping
 
 from ansible import context
-from ansible.errors import AnsibleError
 
 from ansible_collections.warren.load.plugins.action import _fail
 from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat
@@ -20,7 +19,12 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings import cluste
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import some
 from ansible_collections.warren.load.plugins.plugin_utils.settings.mistyped import Problem, setting_of
-from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import known, public_variables
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import (
+    host_settings,
+    known,
+    public_variables,
+    typed_variables,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import EMPTY, Public
 
 Variables = Mapping[str, t.Any]
@@ -46,13 +50,13 @@ class _Check:
         self.playbook, self.used = playbook, unused.USED.get(playbook, unused.ALL)
         self.variables, self.context = variables, (variables, templar, loader)
         self.public = public_variables(templar, loader, variables)
-        self.typed = dict(ansible_compat.load_extra_vars(loader))
+        self.typed = typed_variables(loader, variables)
         self.has_cluster = "endpoint" in self.used
         groups = variables["groups"]
         self.reader = (groups.get("generators") or ["localhost"])[0] if self.has_cluster else "localhost"
         hosts = [host for group in ("managers", "workers", "generators") for host in groups.get(group, [])]
         self.raw = {host: ansible_compat.raw_host_vars(variables["hostvars"], host) for host in [*hosts, "localhost"]}
-        self.hosts = {host: _settings(*found) for host, found in self.raw.items()}
+        self.hosts = {host: host_settings(*found) for host, found in self.raw.items()}
 
     def problems(self, valid: bool) -> list[Problem]:
         """``valid``: the lookup found no errors, so that it says what the playbook will do."""
@@ -73,7 +77,7 @@ class _Check:
         typed = {name: value for name, value in self.typed.items() if name in names}
         given = {name: self.public.given(name) for name in SETTINGS}
         critical = {"objectives_file", "fail_at", "all_targets"}
-        if self.playbook in ("run", "cluster-up") and not given["endpoint"]:
+        if self.playbook in ("run", "repeat", "cluster-up") and not given["endpoint"]:
             critical |= {"binary", "endpoint"} if self.public.get("sandbox") else {"binary"}
         yield from mistyped.cut_short(context.CLIARGS.get("extra_vars") or ())
         yield from mistyped.wrong_prefixes(names, self.used)
@@ -117,14 +121,3 @@ class _Check:
         if self.playbook not in READ_ONLY:
             managers = self.variables["groups"].get("managers", [])
             yield from unused.misplaced(self.hosts, self.reader, managers, set(self.used) - set(typed))
-
-
-def _settings(raw: Variables, template: t.Callable[[t.Any], t.Any]) -> dict[str, t.Any]:
-    """A host's variables that have the prefix, without it."""
-    found = {}
-    for name in (one for one in raw if one.startswith(PREFIX)):
-        try:
-            found[name.removeprefix(PREFIX)] = template(raw[name])
-        except AnsibleError:
-            continue  # it may need facts that a later play gathers
-    return {name: value for name, value in found.items() if value not in EMPTY}

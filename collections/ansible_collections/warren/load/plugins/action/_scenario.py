@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.scenario import select
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import Scenario, ScenarioError
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import TASKS
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.run_state import RunState
-from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup
+from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup, recorded
 
 ONE_HOST_AT_A_TIME = ("pause", "add_host")  # Ansible's free strategy refuses them
 
@@ -39,7 +39,7 @@ class ActionModule(ControllerAction):
         warnings = [*selection.unused(scenario, typed, from_file=not run.var("load_scenario"))]
         with contextlib.suppress(ObjectiveError):  # the next tasks report it, together with other problems
             warnings += run.unused_in_files(typed)
-        return {"changed": False, "scenario": prepared, "warnings": warnings}
+        return {"changed": False, "scenario": prepared, "warnings": warnings, **recorded.of_run(*context, run.cluster)}
 
     def _check_tasks(self, scenario: Scenario, *, side_by_side: bool) -> None:
         """A task file that Ansible cannot load would end the playbook in the middle of the run, without a cleanup."""

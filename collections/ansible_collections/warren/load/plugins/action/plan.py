@@ -87,6 +87,7 @@ class ActionModule(ControllerAction):
         if options["work_dir"] and not self._task.check_mode:
             run = {"id": options["run_id"], "started": time.time(), **{key: options[key] for key in _OF_THE_RUN}}
             run |= {"scenario": name, "services": plan["services"], "containers": plan["containers"]}
+            run |= {key: options[key] for key in ("settings", "digests") if options[key] is not None}
             begun = {"run": run, "marks": options["marks"], "plan": plan}
             begun = plain(begun, secrets=known_to(task_vars, self._templar.template))
             unfinished.begin(

@@ -31,4 +31,14 @@ scenario:
   returned: success
   type: dict
   sample: {name: load, judge_as: load, steps: [{key: create, id: create, phase: create}], objectives: []}
+settings:
+  description: The settings that differ from their defaults, for C(run.settings) of the results.
+  returned: success
+  type: dict
+  sample: {latency_seconds: 15.0, http_address@manager-1: "127.0.0.1:9091"}
+digests:
+  description: The SHA-256 of each file that shapes the load, for C(run.digests) of the results.
+  returned: success
+  type: dict
+  sample: {}
 """

@@ -234,6 +234,12 @@ options:
     description: Whether the services stay after the run.
     type: bool
     default: false
+  settings:
+    description: The settings that differ from their defaults. They are kept for the report of a killed run.
+    type: dict
+  digests:
+    description: The SHA-256 of each file that shapes the load, kept likewise.
+    type: dict
 """
 
 EXAMPLES = r"""

@@ -36,7 +36,8 @@ _LONG_TEXT = 2000  # characters of one text in it
 
 _CUT_LEAST = 40  # entries: a shorter list or mapping of measurements is not cut, nor a shorter mapping of anything
 SAMPLES = 256 * untrusted.MEGABYTE  # bytes of one file of samples, unpacked: a million calls take 40 MB
-_DIGESTS = ("sha256", "pin")  # the fields of the document that hold a digest, which somebody compares
+# The fields of the document that hold a digest, which somebody compares.
+_DIGESTS = ("sha256", "pin", "binary_sha256", "services_file", "scenario_file", "objectives_file")
 _DIGEST = re.compile(r"[0-9a-f]{64}")
 _NAMES = ("id", "name", "host", "node", "process", "phase", "run_id", "scale", "scenario", "kind")
 _NAME = re.compile(r"[a-z0-9][a-z0-9_.-]{0,39}")
@@ -134,13 +135,16 @@ def run_id(run: dict[str, t.Any]) -> str:
     return found
 
 
-def load(path: Path) -> dict[str, t.Any]:
+def load(path: Path, *, masked: bool = True) -> dict[str, t.Any]:
     """A results document from a file. Raises ResultsError for what is none that this version reads.
 
-    An older version, or a person, may have left secrets in it.
+    An older version, or a person, may have left secrets in it. Masking them takes most of the time; a caller that turns
+    it off has to mask and clean every text that it shows.
     """
     try:
-        document = plain(untrusted.clean(untrusted.load_json(untrusted.read_file(path), str(path)), untrusted.lines))
+        document = untrusted.load_json(untrusted.read_file(path), str(path))
+        if masked:
+            document = plain(untrusted.clean(document, untrusted.lines))
     except OSError as error:
         raise ResultsError(f"{path} cannot be read ({error.strerror}): name another run.") from error
     except untrusted.TooLarge as error:
@@ -232,7 +236,7 @@ def plain(value: t.Any, key: str = "", secrets: Secrets = NOTHING_KNOWN) -> t.An
     if isinstance(value, float):
         return float(value) if math.isfinite(value) else None
     text = str(value)
-    if (key in _DIGESTS and _DIGEST.fullmatch(text)) or (key in _NAMES and _NAME.fullmatch(text)):
+    if (key.partition("@")[0] in _DIGESTS and _DIGEST.fullmatch(text)) or (key in _NAMES and _NAME.fullmatch(text)):
         return text
     text = secrets.out_of(text)
     return text if len(text) <= _LONG_TEXT else text[: _LONG_TEXT - 1] + "…"

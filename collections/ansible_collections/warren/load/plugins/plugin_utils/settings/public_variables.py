@@ -10,13 +10,18 @@ import functools
 import typing as t
 
 from ansible import constants
+from ansible.errors import AnsibleError
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.ansible_compat import load_extra_vars
 
 from .declarations import PREFIX, SETTINGS, SHORT_NAMES
-from .values import Public
+from .values import EMPTY, Public
 
 LATENCY_PLAN = {f"warren_load_latency_{name}" for name in ("calls", "rate", "seconds")}  # two give the third
+SERIES_ARGUMENTS = (
+    *(f"{side}_binary{suffix}" for side in ("base", "new") for suffix in ("", "_sha256")),
+    *("runs", "threshold", "playbook"),
+)
 PYTHON = "ansible_python_interpreter"
 # Settings of Ansible that no play can set otherwise: its name in constants and in ansible.cfg, and why not.
 UNFIT = (
@@ -29,6 +34,12 @@ UNFIT = (
 def known() -> frozenset[str]:
     """Their names: those that role cluster documents."""
     return frozenset(PREFIX + name for name in SETTINGS)
+
+
+def typed_variables(loader: t.Any, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Those of the command line. In ab.yml, repeat.yml and their runs, without the arguments of these playbooks."""
+    own = SERIES_ARGUMENTS if "load_series" in variables else ()
+    return {name: value for name, value in load_extra_vars(loader).items() if name not in own}
 
 
 def public_variables(
@@ -47,7 +58,7 @@ def public_variables(
         for name, value in variables.items()
         if name.startswith("warren_load_") or name in SHORT_NAMES
     }
-    said = load_extra_vars(loader)
+    said = typed_variables(loader, variables)
     layers = [
         {f"warren_load_{name}": value for name, value in (defaults or {}).items()},
         given,
@@ -71,3 +82,14 @@ def public_variables(
         if (value := constants.config.get_config_value(option))
     )
     return public
+
+
+def host_settings(raw: t.Mapping[str, t.Any], template: t.Callable[[t.Any], t.Any]) -> dict[str, t.Any]:
+    """A host's variables that have the prefix, without it."""
+    found = {}
+    for name in (one for one in raw if one.startswith(PREFIX)):
+        try:
+            found[name.removeprefix(PREFIX)] = template(raw[name])
+        except AnsibleError:
+            continue  # it may need facts that a later play gathers
+    return {name: value for name, value in found.items() if value not in EMPTY}

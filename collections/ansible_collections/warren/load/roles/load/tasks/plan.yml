@@ -4,6 +4,8 @@
     run_id: "{{ load_run_id }}"
     work_dir: "{{ load_work_dir }}"
     results_dir: "{{ load_cluster.results_dir }}"
+    settings: "{{ load_checked.settings | default(omit) }}"
+    digests: "{{ load_checked.digests | default(omit) }}"
     cluster: "{{ load_cluster.name }}"
     scale: "{{ load_cluster.scale }}"
     services: "{{ load_cluster.services }}"

@@ -19,6 +19,8 @@
       seed: "{{ load_measurements.latency.seed | default(load_cluster.seed) }}"
       keep: "{{ load_cluster.keep }}"
       profiling: "{{ load_cluster.profile }}"
+      settings: "{{ load_checked.settings | default(omit) }}"
+      digests: "{{ load_checked.digests | default(omit) }}"
     measurements: "{{ load_measurements }}"
     audit: "{{ load_outcome.audit }}"
     judgement: "{{ load_judged }}"
