@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.flame import run
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ValueType
 from ansible_collections.warren.load.plugins.module_utils.pprof.views import shortened
 from ansible_collections.warren.load.plugins.module_utils.stats.shifts import Shift, welch
-from ansible_collections.warren.load.plugins.module_utils.units import many, number, some
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, number, some
 
 from .profile_owners import functions
 from .profile_shares import Part, Share, Shares, rates
@@ -35,6 +35,7 @@ if t.TYPE_CHECKING:
 ALPHA = 0.05  # two-sided, and only gains are reported: equal programs have a gain in at most half of that
 LEAST_RISE = 0.05  # of what the function used before
 LEAST_SHARE = 0.01  # of what the processes use in all
+FEW_RUNS = 4
 CALL_SITE = 0.2  # of a callee's usage: a line with less does not count as a place that calls it
 VALUES = {CPU: ValueType("CPU", "nanoseconds"), ALLOCATIONS: ValueType("allocated", "bytes")}
 
@@ -133,6 +134,8 @@ def _comparable(
             f"No function is named for the {process}' {kind}: that takes two or more runs a side. "
             "The colours of the flame graph may be chance."
         )
+    elif min(len(base), len(new)) < FEW_RUNS:
+        notes.append(f"With fewer than {FEW_RUNS} runs a side, profiles show only very large gains.")
     if kind == CPU and (missing := sum(run.misses_latency for run in runs)):
         notes.append(
             f"In {missing} of {many(len(runs), 'run')}, the CPU profile covers little or none of the latency step: "
@@ -192,14 +195,13 @@ def _gain(candidate: _Candidate, alpha: float) -> Gain | None:
             return None
     per = f"{share.method} call" if share.method else "second"
     low, high = shift.interval(alpha)
-    lines = rates(share.new, lambda owner: owner.location)
     callee = _most(share, lambda owner: owner.callee)
-    lines = rates(share.new, lambda owner: owner.location if owner.callee == callee else "") if callee else lines
+    lines = _lines(share.new, callee)
     return Gain(
         kind=kind,
         process=process,
         function=_shown(share.function),
-        location=untrusted.line(max(filter(None, lines), key=lines.__getitem__, default="")),
+        location=untrusted.line(max(lines, key=lines.__getitem__, default="")),
         sentence=_sentence(kind, share, base, new, callee),
         unit=VALUES[kind].unit,
         per=per,
@@ -219,10 +221,16 @@ def _most(share: Share, key: Callable[[Owner], str]) -> str:
     return name if gained[name] > (_rate(share.new) - _rate(share.base)) / 2 else ""
 
 
-def _call_sites(parts: Sequence[Part], callee: str) -> int:
-    lines = rates(parts, lambda owner: owner.location if owner.callee == callee else "")
-    lines.pop("", None)
-    return sum(rate >= CALL_SITE * sum(lines.values()) for rate in lines.values())
+def _lines(parts: Sequence[Part], callee: str) -> dict[str, float]:
+    """Usage by file:line, of the lines that lead to ``callee``, or of all if that is empty."""
+    lines = rates(parts, lambda owner: owner.location if callee in ("", owner.callee) else "")
+    return {location: rate for location, rate in lines.items() if location}
+
+
+def _call_sites(parts: Sequence[Part], callee: str) -> list[int]:
+    lines = _lines(parts, callee)
+    least = CALL_SITE * sum(lines.values())
+    return sorted(int(location.rpartition(":")[2]) for location, rate in lines.items() if rate >= least)
 
 
 def _sentence(kind: str, share: Share, base: float, new: float, callee: str) -> str:
@@ -237,8 +245,8 @@ def _sentence(kind: str, share: Share, base: float, new: float, callee: str) -> 
     if callee:
         text += f", most of it in {_shown(callee)}"
         before, now = _call_sites(share.base, callee), _call_sites(share.new, callee)
-        if 0 < before < now:
-            text += f", which it reaches from {now} lines instead of {before}"
+        if 0 < len(before) < len(now):
+            text += f", which it reaches from lines {all_of(list(map(str, now)))} (before: {many(len(before), 'line')})"
     return f"{text}."
 
 
