@@ -1,0 +1,135 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Runs in the formats of other tools: Go benchmark text, OpenMetrics and CSV. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import re
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.node.csv_cells import cell
+from ansible_collections.warren.load.plugins.module_utils.units import convert
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import prepare, write
+
+from .records import Record, measures_of, record
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+    from pathlib import Path
+
+    from .measures import Measure
+
+_ESCAPES = str.maketrans({"\\": "\\\\", '"': '\\"'})  # of OpenMetrics; a record's texts have no line breaks
+# Our unit, the factor from there to the format's unit, and its name.
+_GO_UNITS = (("s", 1e9, "ns/op"), ("B", 1.0, "B"), ("1/s", 1.0, "ops/s"))
+_BASE_UNITS = (("s", 1.0, "seconds"), ("B", 1.0, "bytes"), ("1/s", 1.0, "per_second"), ("%", 0.01, "ratio"))
+
+
+def write_exports(folder: Path, documents: Sequence[Mapping[str, t.Any]]) -> list[Path]:
+    """Write the exports of runs that are to be compared with each other. Raises ResultsError.
+
+    They all get the group of the first, so benchstat puts them in one table. Its base is the program of the first.
+    """
+    records = [record(document) for document in documents]
+    return write_records(folder, [dataclasses.replace(one, group=records[0].group) for one in records])
+
+
+def write_records(folder: Path, records: Sequence[Record]) -> list[Path]:
+    """Write the exports of any runs. Raises ResultsError."""
+    prepare(folder)
+    for name, lines in FORMATS.items():
+        write(folder / name, "".join(f"{line}\n" for line in lines(records)).encode("utf-8", "replace"))
+    return [folder / name for name in FORMATS]
+
+
+def go_benchmarks(records: Sequence[Record]) -> Iterator[str]:
+    """Lines of golang.org/design/14313-benchmark-format, with one result for each run and measure.
+
+    benchstat starts a table for each value of a configuration key, so the id of a run is only a comment.
+    """
+    measures = measures_of(records)
+    names = _distinct({one: "".join(word.capitalize() for word in _words(one.id)) or "Unnamed" for one in measures})
+    units = {one: _go_unit(one) for one in measures}
+    directions = collections.defaultdict(set)
+    for measure, (_factor, unit) in units.items():
+        directions[unit].add("higher" if measure.higher_is_better else "lower")
+    yield from (f"Unit {unit} better={better.pop()}" for unit, better in directions.items() if len(better) == 1)
+    for run in records:
+        yield from ("", f"# run {run.id}, started {run.started.isoformat()}")
+        keys = {"scenario": run.scenario, "scale": run.scale, "group": run.group, "program": str(run.program)}
+        yield from (f"{key}: {value}".rstrip() for key, value in keys.items())
+        for measure, value in run.readings.items():
+            factor, unit = units[measure]
+            yield f"Benchmark{names[measure]} 1 {value * factor:.15g} {unit}"
+
+
+def open_metrics(records: Sequence[Record]) -> Iterator[str]:
+    """Lines of OpenMetrics 1.0: a gauge for each measure, with a point at the start of each run."""
+    series: dict[str, dict[int, Record]] = collections.defaultdict(dict)
+    for run in sorted(records, key=lambda one: one.started):
+        labels = {"scenario": run.scenario, "scale": run.scale, "group": run.group, "program": run.program.name}
+        labels |= {"version": run.program.version, "sha256": run.program.sha256}
+        points = series[",".join(f'{name}="{value.translate(_ESCAPES)}"' for name, value in labels.items())]
+        millisecond = round(run.started.timestamp() * 1000)
+        if points:  # a series has one point for each time, also of runs that started in the same second
+            millisecond = max(millisecond, next(reversed(points)) + 1)
+        points[millisecond] = run
+    measures = measures_of(records)
+    units = {one: _unit(one, _BASE_UNITS) or (1.0, "_".join(_words(one.unit)).strip("1")) for one in measures}
+    stems = _distinct({one: "_".join(["warren_load", *_words(one.id)]) for one in measures})
+    for measure in measures:
+        factor, unit = units[measure]
+        name = f"{stems[measure]}_{unit}" if unit else stems[measure]
+        yield f"# TYPE {name} gauge"
+        if unit:
+            yield f"# UNIT {name} {unit}"
+        yield f"# HELP {name} {measure.label.translate(_ESCAPES)}"
+        for text, points in series.items():
+            for millisecond, run in points.items():
+                if measure in run.readings:
+                    yield f"{name}{{{text}}} {run.readings[measure] * factor:.15g} {millisecond / 1000:.3f}"
+    yield "# EOF"
+
+
+def table(records: Sequence[Record]) -> Iterator[str]:
+    """Lines of CSV: a row for each run, and a column for each measure."""
+    measures = measures_of(records)
+    header = ["run", "started", "scenario", "scale", "group", "verdict", "program", "version", "sha256"]
+    yield ",".join(map(cell, [*header, *(f"{one.id} ({one.unit})" for one in measures)]))
+    for run in records:
+        texts = [run.id, run.started.isoformat(), run.scenario, run.scale, run.group, run.verdict, *run.program]
+        values = (f"{run.readings[one]:.15g}" if one in run.readings else "" for one in measures)
+        yield ",".join([*map(cell, texts), *values])
+
+
+FORMATS = {"benchmarks.txt": go_benchmarks, "openmetrics.txt": open_metrics, "runs.csv": table}
+
+
+def _words(text: str) -> list[str]:
+    return re.findall(r"[a-z0-9]+", text.lower().replace("/", " per "))
+
+
+def _distinct(names: dict[Measure, str]) -> dict[Measure, str]:
+    """The names, with a number after each that is taken: ids such as a-b and a_b have the same words."""
+    found: dict[Measure, str] = {}
+    for measure, name in names.items():
+        numbered = (f"{name}_{number}" if number > 1 else name for number in range(1, len(names) + 1))
+        found[measure] = next(one for one in numbered if one not in found.values())
+    return found
+
+
+def _unit(measure: Measure, units: Sequence[tuple[str, float, str]]) -> tuple[float, str] | None:
+    for ours, factor, name in units:
+        if converted := convert(factor, measure.unit, ours):
+            return converted, name
+    return None
+
+
+def _go_unit(measure: Measure) -> tuple[float, str]:
+    own = "-".join(_words(measure.unit)).strip("1") or "count"
+    factor, unit = _unit(measure, _GO_UNITS) or (1.0, "%" if measure.unit == "%" else own)
+    return factor, "B/op" if unit == "B" and "-per-call" in measure.id else unit

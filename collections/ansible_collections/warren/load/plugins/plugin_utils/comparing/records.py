@@ -1,0 +1,95 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What a history and the exports keep of a run, with every text masked and in one line. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import datetime
+import functools
+import hashlib
+import json
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import moment, plain
+
+from .conditions import conditions
+from .measures import Measure, readings
+
+
+class Program(t.NamedTuple):
+    """The tested program. What a run does not record is empty."""
+
+    name: str
+    version: str
+    sha256: str
+
+    def __str__(self) -> str:
+        named = " ".join(filter(None, (self.name, self.version))) or "unknown program"
+        return f"{named} ({self.sha256[:12]})" if self.sha256 else named
+
+    @property
+    def identity(self) -> str:
+        """Equal for the same program, also if its file was renamed."""
+        return self.sha256 or str(self)
+
+
+@dataclasses.dataclass(frozen=True)
+class Record:
+    """A run. Like runs have the same ``group``, a digest of their conditions."""
+
+    id: str
+    started: datetime.datetime
+    scenario: str
+    scale: str
+    verdict: str
+    program: Program
+    group: str
+    conditions: dict[str, str]
+    readings: dict[Measure, float]
+
+
+def record(document: t.Mapping[str, t.Any]) -> Record:
+    """The record of a results document, which need not be masked. Raises what document.whole() catches."""
+    run, program = document["run"], document["environment"].get("program")
+    if not isinstance(program, dict):
+        program = {"name": program}
+    found = {_text(name): _text(value, name) for name, value in conditions(document).items()}
+    return Record(
+        id=_text(run["id"]),
+        started=_started(run),
+        scenario=_text(run.get("scenario") or "load"),
+        scale=_text(run.get("scale")),
+        verdict=_text(document["judgement"].get("verdict")),
+        program=Program(*(_text(program.get(name), name) for name in Program._fields)),
+        group=hashlib.sha256(json.dumps(found, sort_keys=True).encode()).hexdigest()[:8],
+        conditions=found,
+        readings={
+            dataclasses.replace(one, id=_text(one.id), label=_text(one.label), unit=_text(one.unit)): value
+            for one, value in readings(document).items()
+        },
+    )
+
+
+def measures_of(records: t.Iterable[Record]) -> list[Measure]:
+    """The measures that any of the runs has, in the order of their first appearance."""
+    return list(dict.fromkeys(measure for one in records for measure in one.readings))
+
+
+def _started(run: t.Mapping[str, t.Any]) -> datetime.datetime:
+    found = moment(run.get("started")) or moment(str(run["id"])[:15].replace("-", "T"))
+    if found is None:
+        raise ValueError("the run has no start time")
+    return found.astimezone(datetime.UTC)
+
+
+def _text(value: object, key: str = "") -> str:
+    return "" if value is None else _masked(str(value), "sha256" if key.startswith("content of ") else key)
+
+
+@functools.lru_cache(maxsize=4096)
+def _masked(text: str, key: str) -> str:
+    return str(plain(untrusted.line(text), key))

@@ -1,0 +1,42 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Many runs, made from the stored run of a release."""
+
+from __future__ import annotations
+
+import datetime
+import json
+import typing as t
+from pathlib import Path
+
+RELEASED = Path(__file__).parents[1] / "unit/compat/released"
+FIRST = datetime.datetime(2026, 11, 1, 2, tzinfo=datetime.UTC)
+HOSTILE = '</script><img src=x onerror=alert(1)>{{7*7}}%{x}\\"\x1b[31m\nBenchmarkForged 1 1 ns/op\u2028# EOF'
+
+
+def run(number: int, p50: float = 2.0, version: str = "v1.6.0", **fields: t.Any) -> dict[str, t.Any]:
+    """The results of the run on day ``number``, with an API latency ``p50`` in ms and other ``fields`` of ``run``."""
+    document: dict[str, t.Any] = json.loads((RELEASED / "7f81323/results/results.json").read_bytes())
+    started = FIRST + datetime.timedelta(days=number)
+    document["run"] |= {"id": f"{started:%Y%m%d-%H%M%S}-{number:04x}", "started": started.isoformat(), **fields}
+    digest = version.encode().hex()[::-1].ljust(64, "0")[:64]
+    document["environment"]["program"] = {"name": "warren", "simulator": False, "version": version, "sha256": digest}
+    document["measurements"]["latency"]["response_time"]["p50"] = {"value": p50, "unit": "ms"}
+    return document
+
+
+def objective(document: dict[str, t.Any], name: str, value: float, unit: str, **fields: str) -> dict[str, t.Any]:
+    """The document, with the judgement of a user's own objective."""
+    entry = {"id": name, "label": name, "value": value, "unit": unit, "direction": "below", **fields}
+    document["judgement"]["objectives"].append(entry)
+    return document
+
+
+def store(home: Path, *documents: dict[str, t.Any]) -> None:
+    """Write each document into a folder of its own below ``home``."""
+    for document in documents:
+        folder = home / document["run"]["id"]
+        folder.mkdir(parents=True)
+        (folder / "results.json").write_text(json.dumps(document, indent=1), encoding="utf-8")
