@@ -12,7 +12,7 @@ from __future__ import annotations
 import itertools
 import statistics
 import typing as t
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.engine.answers import Answers
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
@@ -35,15 +35,15 @@ class Unknown(Exception):
     """A figure that cannot be known; str() says why, in half a sentence."""
 
 
-def measured(steps: Iterable[Data], managers: Sequence[Data], expected: int, offsets: Offsets) -> dict[str, t.Any]:
-    """Both figures, pooled over the measurements of ``steps``; empty if there are no steps.
+def measured(steps: Sequence[Data], managers: Sequence[Data], expected: int, offsets: Offsets) -> dict[str, t.Any]:
+    """Both figures, pooled over the measurements of ``steps``; empty if none of them has ``answers``.
 
     ``managers``: the samplers' rows, of ``expected`` managers. ``offsets``: as timeline.offsets() gives them.
     The value of a figure that cannot be known is None, and ``unknown`` has the reason under its name.
     """
-    recorded = [step.get("answers") for step in steps]
-    if not recorded:
+    if not any("answers" in step for step in steps):  # no calls, those of a killed step, or an older release
         return {}
+    recorded = [step.get("answers") for step in steps]
     found: dict[str, t.Any] = {}
     unknown = {}
     for name, (counter, words, unit, factor) in FIGURES.items():
