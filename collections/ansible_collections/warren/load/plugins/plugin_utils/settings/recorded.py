@@ -14,6 +14,7 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, is_secret
 from ansible_collections.warren.load.plugins.module_utils.untrusted import address
 from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
 
 from . import cluster_lookup
 from .declarations import PREFIX, SETTINGS, SHORT_NAMES
@@ -33,10 +34,11 @@ def of_run(variables: Data, templar: t.Any, loader: t.Any, cluster: Data) -> dic
     scenario = cluster_lookup.scenario(variables, templar, loader)
     public = public_variables(templar, loader, variables, scenario.settings)
     paths = {name: cluster[name] for name in PATHS if cluster[name]}
-    if not templar.template(variables.get("load_scenario", True)):
-        paths["scenario_file"] = scenario.path
-    found = changed(public, _vaulted(variables), paths)
-    digests = digests_of({name: paths[name] for name in DIGESTED if name in paths})
+    from_file = not templar.template(variables.get("load_scenario", files.DEFAULT))
+    read = paths | ({"scenario_file": scenario.path} if from_file else {})
+    built_in = public.get("scenario_file") in files.built_in_names()  # its name says more than its path
+    found = changed(public, _vaulted(variables), paths if built_in else read)
+    digests = digests_of({name: read[name] for name in DIGESTED if name in read})
 
     def own(host: str) -> dict[str, t.Any]:
         raw, template = ansible_compat.raw_host_vars(variables["hostvars"], host)
