@@ -9,6 +9,9 @@ major_changes:
     before can fail. ``warren_load_probe_services=0`` disables the probes.
   - A run exits with code 2 if an objective that applies to it gets no evidence.
   - The terminal shows a summary. ``-v``, ``report.txt`` and ``report.html`` have the detail. The charts need the Python package plotly on the controller.
+minor_changes:
+  - Results have the managers' CPU time and allocated bytes per call in ``measurements.cost``.
+  - Results have the settings that differ from their defaults in ``run.settings``, and digests of the files that shape the load in ``run.digests``.
 deprecated_features:
   - latency, throughput - ``arrivals=uniform`` is deprecated. Use ``constant``.
   - throughput - ``planned_calls`` is deprecated. Use ``seconds``.

@@ -117,6 +117,8 @@ def test_a_run_that_fails_leaves_the_cluster_that_was_there(up: Sandbox) -> None
     assert "drawing it failed" not in (latest / "report.html").read_text(encoding="utf-8")
     assert results["run"]["command"]["playbooks"] == ["playbooks/load-small.yml"]
     assert results["run"]["command"]["settings"]["profile"] is True
+    assert results["run"]["settings"]["profile"] is True
+    assert sorted(results["run"]["digests"]) == ["objectives_file", "services_file"]
     program = results["environment"]["program"]
     assert program["simulator"]
     assert len(program["sha256"]) == 64

@@ -27,7 +27,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import containers, process_table, standalone, supervision
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import metrics_page, sampler, sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters, metrics_page, sampler, sampling
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Sampler, Target
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 
@@ -650,3 +650,22 @@ def test_the_beat_does_not_drift(tmp_path, monkeypatch, watch):
     monkeypatch.setattr(time, "sleep", lambda seconds: now.__setitem__(0, now[0] + seconds))
     watching.run(8.0)
     assert beats == pytest.approx([0, 1, 5, 6, 7])
+
+
+def test_the_cpu_clock_is_that_of_the_process():
+    before = time.process_time()
+    assert before <= process_table.cpu_clock(os.getpid()) <= time.process_time()
+    assert process_table.cpu_clock(1 << 23) is None  # no pid is that large
+
+
+def test_a_manager_has_its_counters_for_every_page(tmp_path, program, watch, monkeypatch):
+    pages = (f"warren_up 1\n{sampling.ALLOCATED} {size}\n" for size in ("1e+09", "1e+09", "1.000000001e+09"))
+    monkeypatch.setattr(metrics_page, "get", lambda *_args, **_more: next(pages))
+    watching = watch(tmp_path / "s", Target("m", pid_file=program(), metrics_url="http://manager.test/metrics"))
+    for now in (100.0, 105.0, 110.0):
+        watching.tick(now, pages=True)
+    rows = [{"name": "m", "kind": "manager"}]
+    sampler._add_counters(rows, series(tmp_path / "s"), str(tmp_path / "s/metrics.csv"))
+    (allocated,), (cpu,) = (counters.decode(rows[0]["counters"][name]) for name in ("allocated", "cpu"))
+    assert [size for _when, size in allocated] == [1e9, 1e9, 1e9 + 1]
+    assert cpu[-1][1] == pytest.approx(process_table.cpu_clock(watching.watches[0].pid), abs=0.005)
