@@ -71,8 +71,7 @@ measurements:
     time waited. Its C(create_rate) is the rate that sequential creates would reach at the probes' create times. Its
     C(scheduler_period) is estimated from the placement timestamps, and has a null value if they show no period.
     C(replies) says how many replies were checked and how many were wrong, with examples. A call with a wrong reply
-    counts as failed. C(answers) counts the answered calls in equal slices of the time from C(start) to C(end), for the
-    cost per call.
+    counts as failed. C(answers) records when calls were answered, for the cost per call.
   returned: always
   type: dict
   sample:

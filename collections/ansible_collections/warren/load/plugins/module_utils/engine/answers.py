@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
+import bisect
 import itertools
+import math
 import typing as t
 
 if t.TYPE_CHECKING:
@@ -13,22 +15,30 @@ if t.TYPE_CHECKING:
 
     from .calls import Recording
 
-SLICES = 250  # of equal length; only the two at the ends of a period are interpolated
+# Answers whose moments are kept. They are evenly spaced by count, not by time, so that interpolating between two
+# misplaces few answers even where a stalled server sends many at once.
+MARKS = 300
 
 
 def answers(recording: Recording) -> dict[str, t.Any] | None:
-    """``{start, end, counts}``: the answers in each slice of the time in which calls were sent. None without calls.
+    """``{start, end, count, gaps}`` of the time in which calls were sent, in Unix s. None without calls.
 
-    The times are in Unix s. ``counts`` is one text, which costs Ansible far less than a list of numbers.
+    ``count`` calls were answered in that time. ``gaps`` has the ms from each mark to the next, as one text, which
+    costs Ansible far less than a list of numbers.
     """
     seconds = max(recording.sent, default=0.0)
     if seconds <= 0:
         return None
-    counts = [0] * SLICES
-    for done, failure in zip(recording.done, recording.outcome, strict=True):
-        if not failure and 0 <= done < seconds:
-            counts[min(SLICES - 1, int(done / seconds * SLICES))] += 1
-    return {"start": recording.origin, "end": recording.origin + seconds, "counts": " ".join(map(str, counts))}
+    ends = zip(recording.done, recording.outcome, strict=True)
+    done = sorted(moment for moment, failure in ends if not failure and moment <= seconds)
+    marks = [0, *(round(1e3 * done[rank - 1]) for rank in _ranks(len(done), min(MARKS, len(done))))]
+    gaps = " ".join(str(later - mark) for mark, later in itertools.pairwise(marks))
+    return {"start": recording.origin, "end": recording.origin + seconds, "count": len(done), "gaps": gaps}
+
+
+def _ranks(count: int, marks: int) -> list[int]:
+    """How many answers there have been at each mark."""
+    return [math.ceil(count * mark / marks) for mark in range(1, marks + 1)]
 
 
 class Answers:
@@ -36,16 +46,17 @@ class Answers:
 
     def __init__(self, recorded: Mapping[str, t.Any]) -> None:
         self.start, self.end = float(recorded["start"]), float(recorded["end"])
-        self._totals = [0, *itertools.accumulate(int(word) for word in str(recorded["counts"]).split())]
-        if not self.start < self.end or len(self._totals) < 2:
-            raise ValueError("no time is covered")
+        gaps = [int(word) for word in str(recorded["gaps"]).split()]
+        self._moments = [self.start + mark / 1e3 for mark in itertools.accumulate(gaps, initial=0)]
+        self._totals = [0, *_ranks(int(recorded["count"]), len(gaps))]
 
     def between(self, first: float, last: float) -> float:
         """The calls that were answered between two moments, in Unix s."""
         return self._until(last) - self._until(first)
 
     def _until(self, moment: float) -> float:
-        slices = len(self._totals) - 1
-        place = slices * min(1.0, max(0.0, (moment - self.start) / (self.end - self.start)))
-        whole = min(slices - 1, int(place))
-        return self._totals[whole] + (place - whole) * (self._totals[whole + 1] - self._totals[whole])
+        after = bisect.bisect(self._moments, moment)
+        if after in (0, len(self._moments)):
+            return self._totals[-1] if after else 0
+        (begin, end), (least, most) = self._moments[after - 1 : after + 1], self._totals[after - 1 : after + 1]
+        return least + (most - least) * (moment - begin) / (end - begin)

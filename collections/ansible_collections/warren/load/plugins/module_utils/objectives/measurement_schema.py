@@ -202,7 +202,7 @@ _LATENCY = Fields(
         "reply_bytes": Leaf("B"),
         "started": Leaf(),
         "ended": Leaf(),
-        "answers": Fields(dict.fromkeys(("start", "end", "counts"), Leaf())),
+        "answers": Fields(dict.fromkeys(("start", "end", "count", "gaps"), Leaf())),
         "unsent": Leaf("calls"),
         "withheld": Leaf("calls"),
         "rate_planned": Leaf("1/s"),

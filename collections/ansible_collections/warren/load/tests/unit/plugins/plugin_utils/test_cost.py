@@ -61,6 +61,17 @@ def test_the_error_is_far_below_one_percent() -> None:
     assert (found["cpu_per_call"]["unit"], found["allocated_per_call"]["unit"], found["unknown"]) == ("ms", "KB", {})
 
 
+def test_a_burst_of_answers_is_placed_in_time() -> None:
+    """A server stalls for 0.5 s, and then answers all at once."""
+    recording = Recording()
+    for index in range(3000):
+        sent = index / 200
+        recording.add(index, sent, sent, 5.53 if 5.0 < sent < 5.53 else sent + 0.002)
+    found = Answers(answers(recording) or {})
+    for last in (5.52, 5.54):
+        assert found.between(0, last) == pytest.approx(sum(done <= last for done in recording.done), abs=10)
+
+
 def test_managers_add_up_each_on_its_own_clock() -> None:
     calls, done = step()
     rows = [manager(done), manager(done, 0.5, ahead=8.0) | {"host": "far"}]
