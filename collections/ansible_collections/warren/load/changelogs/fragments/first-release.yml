@@ -12,6 +12,7 @@ major_changes:
 minor_changes:
   - Results have the managers' CPU time and allocated bytes per call in ``measurements.cost``.
   - Results have the settings that differ from their defaults in ``run.settings``, and digests of the files that shape the load in ``run.digests``.
+  - "``history.yml`` charts like runs over time, finds change points, and exports the runs as Go benchmark text, OpenMetrics and CSV."
 deprecated_features:
   - latency, throughput - ``arrivals=uniform`` is deprecated. Use ``constant``.
   - throughput - ``planned_calls`` is deprecated. Use ``seconds``.

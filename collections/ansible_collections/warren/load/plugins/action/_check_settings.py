@@ -28,7 +28,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variab
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import EMPTY, Public
 
 Variables = Mapping[str, t.Any]
-READ_ONLY = ("report", "compare", "profile-view")  # they measure nothing, so no mistake is fatal
+READ_ONLY = ("report", "compare", "history", "profile-view")  # they measure nothing, so no mistake is fatal
 
 
 class ActionModule(_fail.ActionModule):

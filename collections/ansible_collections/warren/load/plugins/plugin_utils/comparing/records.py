@@ -19,6 +19,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.document impor
 from .conditions import conditions
 from .measures import Measure, readings
 
+_ABSURD = 1e30  # no measurement is that large, and changing its unit could overflow
+
 
 class Program(t.NamedTuple):
     """The tested program. What a run does not record is empty."""
@@ -58,6 +60,9 @@ def record(document: t.Mapping[str, t.Any]) -> Record:
     if not isinstance(program, dict):
         program = {"name": program}
     found = {_text(name): _text(value, name) for name, value in conditions(document).items()}
+    values = readings(document)
+    if not all(1 / _ABSURD < value < _ABSURD for value in values.values()):
+        raise ValueError("a measurement is out of range")
     return Record(
         id=_text(run["id"]),
         started=_started(run),
@@ -69,7 +74,7 @@ def record(document: t.Mapping[str, t.Any]) -> Record:
         conditions=found,
         readings={
             dataclasses.replace(one, id=_text(one.id), label=_text(one.label), unit=_text(one.unit)): value
-            for one, value in readings(document).items()
+            for one, value in values.items()
         },
     )
 

@@ -28,6 +28,7 @@ TO_COME = in_sections("Size of the load") | {"binary", "worker_kind", "dialect",
 # The settings that each playbook reads, by its variable settings_playbook.
 USED: dict[str, Collection[str]] = {
     "run": ALL - HOST_CREATION - {"orphans"},
+    **dict.fromkeys(("ab", "repeat"), ALL - HOST_CREATION - {"orphans"}),
     "cluster-up": CLUSTER | {"image_archive", "fault_target", "memory_profile_rate"},
     "cluster-down": CLUSTER | {"image_archive", "fault_target"},
     "cluster-status": CLUSTER - {"wipe"},
@@ -39,6 +40,7 @@ USED: dict[str, Collection[str]] = {
     "hosts-list": HOSTS | {"all_regions"},
     "report": {"results_dir"},
     "compare": {"results_dir"},
+    "history": {"results_dir"},
     "profile-view": (),
 }
 # Each host reads these for itself. The generator reads all others.

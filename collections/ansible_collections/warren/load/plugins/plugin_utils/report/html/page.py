@@ -44,10 +44,9 @@ def render(document: dict[str, t.Any], folder: Path) -> bytes:
     # Chart text also comes from sample files, which an older release may have stored unmasked.
     masked = functools.cache(Secrets().out_of)
     found = charts.charts(document, folder)
-    plotly = plotly_js.bundle() if found else None
-    script = _read("charts.js") + _read("loader.js")
-    figures = _mapped({chart.id: chart.figure for chart in found}, masked) if plotly else {}
-    page = _template().render(
+    return with_charts(
+        _TEMPLATES / "page.html.j2",
+        _mapped({chart.id: chart.figure for chart in found}, masked),
         report=report,
         headline=_headline(report),
         charts=[
@@ -57,6 +56,15 @@ def render(document: dict[str, t.Any], folder: Path) -> bytes:
             }
             for chart in found
         ],
+    )
+
+
+def with_charts(template: Path, figures: dict[str, t.Any], **values: t.Any) -> bytes:
+    """A page whose template gets ``values``, the style sheet, and the scripts that draw Plotly ``figures``."""
+    plotly = plotly_js.bundle() if figures else None
+    script = _read("charts.js") + _read("loader.js")
+    page = _template(template).render(
+        **values,
         plotly=plotly,
         policy=_policy([script, plotly.source] if plotly else []),
         style=Markup(_read("page.css")),
@@ -97,13 +105,13 @@ def _read(name: str) -> str:
 
 
 @functools.cache
-def _template() -> jinja2.Template:
+def _template(path: Path) -> jinja2.Template:
     environment = jinja2.Environment(
-        loader=jinja2.FileSystemLoader(_TEMPLATES),
+        loader=jinja2.FileSystemLoader([path.parent, _TEMPLATES]),
         autoescape=True,
         undefined=jinja2.StrictUndefined,
         finalize=lambda value: value if isinstance(value, Markup) else clean(value),
         trim_blocks=True,
         lstrip_blocks=True,
     )
-    return environment.get_template("page.html.j2")
+    return environment.get_template(path.name)

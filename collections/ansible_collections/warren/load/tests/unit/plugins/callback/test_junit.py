@@ -121,6 +121,7 @@ NO_PHASE = {
     "evidence",
     "fault",
     "footprint",
+    "history",
     "host_info",
     "lima_vms",
     "login",

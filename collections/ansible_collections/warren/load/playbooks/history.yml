@@ -1,0 +1,23 @@
+---
+# Shows like runs over time with their change points, and exports them. Needs no cluster.
+- name: Check the inventory
+  ansible.builtin.import_playbook: _inventory.yml
+  vars: {settings_needs_hosts: false}
+
+- name: Show the runs over time
+  hosts: localhost
+  strategy: ansible.builtin.linear
+  connection: local
+  gather_facts: false
+  tags: [history]
+  vars:
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
+    ansible_become: false
+  tasks:
+    - name: Check the settings
+      warren.load._check_settings: {playbook: history}
+
+    - name: Find the change points and write the page and the exports
+      warren.load.history:
+        results_dir: "{{ warren_load_results_dir | default(omit, true) }}"
+      changed_when: false

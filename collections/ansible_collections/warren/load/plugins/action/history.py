@@ -1,0 +1,73 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Show like runs over time. Documented in plugins/modules/history.py."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
+from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.exports import write_records
+from ansible_collections.warren.load.plugins.plugin_utils.history import wording
+from ansible_collections.warren.load.plugins.plugin_utils.history.folder import read_runs
+from ansible_collections.warren.load.plugins.plugin_utils.history.groups import Change, groups
+from ansible_collections.warren.load.plugins.plugin_utils.history.page import render
+from ansible_collections.warren.load.plugins.plugin_utils.history.summary import summary
+from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
+from ansible_collections.warren.load.plugins.plugin_utils.report.wording import shown
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError, run_folder, write
+from ansible_collections.warren.load.plugins.plugin_utils.results.places import results_home
+
+
+class ActionModule(ControllerAction):
+    spec = documented_spec(__name__)
+
+    def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+        """Read, search, print, write."""
+        home = run_folder(options["results_dir"] or results_home(), "")
+        runs = read_runs(home)
+        if not runs.records:
+            reasons = [wording.left_out(runs)] * bool(runs.unfinished) + [text[:-1] for text in runs.skipped]
+            raise ResultsError(
+                f"There is no usable run in {home}{f' ({some(reasons, 3)})' if reasons else ''}: run a load test "
+                "first, or set warren_load_results_dir to a folder of runs."
+            )
+        found = groups(runs.records)
+        page, files = home / "history/history.html", []
+        try:
+            if not self._task.check_mode:
+                exports = write_records(page.parent, runs.records)
+                write(page, render(runs, found, page.parent))
+                files = [page, *exports]
+        finally:  # a folder that is read-only still has a history
+            show(summary(runs, found, shown(page) if files else ""))
+        return {
+            "changed": bool(files),
+            "runs": len(runs.records),
+            "groups": [{"id": one.id, "runs": len(one.runs), "conditions": one.runs[0].conditions} for one in found],
+            "changes": [_returned(change) for group in found for change in group.changes],
+            "unfinished": runs.unfinished,
+            "unusable": runs.skipped,
+            "files": [str(path) for path in files],
+        }
+
+
+def _returned(change: Change) -> dict[str, t.Any]:
+    return {
+        "group": change.run.group,
+        "measurement": change.measure.id,
+        "run": change.run.id,
+        "earliest": change.possible[0].id,
+        "latest": change.possible[-1].id,
+        "before": change.before,
+        "after": change.after,
+        "unit": change.measure.unit,
+        "percent": round(change.percent, 1),
+        "worse": change.worse,
+        "program_before": change.previous.program._asdict(),
+        "program": change.run.program._asdict(),
+    }

@@ -1,0 +1,74 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The chart of one measure over the runs of a group. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import statistics
+import typing as t
+
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts_base import BLUE, GRAY, GREEN, RED, label
+
+from .groups import new_programs
+from .wording import day
+
+if t.TYPE_CHECKING:
+    from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import Measure
+
+    from .groups import Group
+
+_TICKS = 4
+_MOST_PROGRAMS = 20  # with more, their lines would cover the chart
+_WIDE = 20  # the ratio of the largest value to the smallest from which on the axis is logarithmic
+
+
+def hover_texts(group: Group) -> list[str]:
+    """What the pointer shows of each run."""
+    return [f"{label(run.id)}, {label(run.verdict)}<br>{label(run.program, 80)}" for run in group.runs]
+
+
+def figure(group: Group, measure: Measure, texts: list[str]) -> dict[str, t.Any]:
+    """Plotly JSON. Runs are evenly spaced: on a time axis, those of one afternoon would cover each other."""
+    runs = group.runs
+    values = {x: run.readings[measure] for x, run in enumerate(runs) if measure in run.readings}
+    places = {run.id: x for x, run in enumerate(runs)}
+    changes = [change for change in reversed(group.changes) if change.measure == measure]
+    edges = [-0.5, *(places[change.run.id] - 0.5 for change in changes), len(runs) - 0.5]
+    levels = [changes[0].before, *(one.after for one in changes)] if changes else [statistics.median(values.values())]
+    programs = sorted(new_programs(runs))
+    shapes = [_upright(x - 0.5, GRAY, 1, "dot") for x in programs] if len(programs) <= _MOST_PROGRAMS else []
+    for change, x in zip(changes, edges[1:], strict=False):
+        color = RED if change.worse else GREEN
+        first, last = (places[change.possible[end].id] - 0.5 for end in (0, -1))
+        area = {"type": "rect", "x0": first, "x1": last, "fillcolor": color, "opacity": 0.12}
+        shapes += [_upright(x, color, 0, "solid") | area, _upright(x, color, 2, "solid")]
+    dots = {
+        "mode": "markers",
+        "x": list(values),
+        "y": [float(f"{value:.5g}") for value in values.values()],
+        "text": [texts[x] for x in values],
+        "marker": {"color": BLUE, "size": 6 if len(runs) <= 100 else 3},
+        "hovertemplate": f"<b>%{{y}} {label(measure.unit)}</b><br>%{{text}}<extra></extra>",
+    }
+    medians = {"mode": "lines", "x": edges, "y": [*levels, levels[-1]], "hoverinfo": "skip"}
+    medians["line"] = {"color": GRAY, "width": 2, "shape": "hv"}
+    ticks = sorted({int((len(runs) - 1) * (tick + 0.5) / _TICKS + 0.5) for tick in range(_TICKS)})
+    xaxis = {"range": [edges[0], edges[-1]], "tickvals": ticks, "ticktext": [day(runs[x]) for x in ticks]}
+    wide = max(values.values()) > _WIDE * min(values.values())
+    yaxis = {"fixedrange": True}
+    return {
+        "data": [dots, medians],
+        "layout": {
+            "height": 220,
+            "shapes": shapes,
+            "xaxis": xaxis | {"showgrid": False, "zeroline": False},
+            "yaxis": yaxis | ({"type": "log"} if wide else {"rangemode": "tozero"}),
+        },
+    }
+
+
+def _upright(x: float, color: str, width: int, dash: str) -> dict[str, t.Any]:
+    line = {"color": color, "width": width, "dash": dash}
+    return {"type": "line", "x0": x, "x1": x, "yref": "paper", "y0": 0, "y1": 1, "layer": "below", "line": line}

@@ -1,0 +1,105 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Read every run of a results folder. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import re
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, record
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError, load, whole
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator
+    from pathlib import Path
+
+_RUN_ID = re.compile(r"\d{8}-\d{6}-[0-9a-f]{4}")
+_SIDES = ("base", "new")  # the folders of an A/B test
+
+
+@dataclasses.dataclass
+class Runs:
+    """``records`` are oldest first, and ``folders`` has the folder of each by its id.
+
+    ``unfinished`` names the runs that errored, were killed or are still going. ``skipped`` has a sentence for each
+    file that could not be used.
+    """
+
+    records: list[Record] = dataclasses.field(default_factory=list)
+    folders: dict[str, Path] = dataclasses.field(default_factory=dict)
+    unfinished: list[str] = dataclasses.field(default_factory=list)
+    skipped: list[str] = dataclasses.field(default_factory=list)
+
+
+def read_runs(home: Path) -> Runs:
+    """The runs in ``home``. Raises ResultsError if it cannot be listed."""
+    found = Runs()
+    try:
+        folders = list(_run_folders(home, found))
+    except OSError as error:
+        raise ResultsError(
+            f"The results folder {home} cannot be read ({error.strerror}): run a load test first, or set "
+            "warren_load_results_dir to a folder of runs."
+        ) from error
+    for folder in folders:
+        try:
+            _read(folder, found)
+        except ResultsError as error:
+            found.skipped.append(str(error).rpartition(": ")[0])  # without the remedy, which is for naming one run
+        except RecursionError:
+            found.skipped.append(f"{folder / 'results.json'} is nested too deeply")
+    found.records.sort(key=lambda one: (one.started, one.id))
+    masked = Secrets().out_of
+    found.skipped = [masked(untrusted.line(text.replace(f"{home}{os.sep}", ""))) + "." for text in found.skipped]
+    return found
+
+
+def _folders(home: Path) -> list[Path]:
+    with os.scandir(home) as entries:
+        return sorted(home / entry.name for entry in entries if entry.is_dir(follow_symlinks=False))
+
+
+def _run_folders(home: Path, found: Runs) -> Iterator[Path]:
+    """Those of a series count too; those of an A/B test only if ``home`` is its folder, as it has unreleased code."""
+    for folder in _folders(home):
+        if not (folder.name.startswith("repeat-") or folder.name in _SIDES) or os.path.lexists(folder / "results.json"):
+            yield folder
+            continue
+        try:
+            yield from _folders(folder)
+        except OSError as error:
+            found.skipped.append(f"{folder} cannot be read ({error.strerror})")
+
+
+def _read(folder: Path, found: Runs) -> None:
+    path = folder / "results.json"
+    if not os.path.lexists(path) and os.access(folder, os.X_OK):
+        if _RUN_ID.fullmatch(folder.name):
+            found.unfinished.append(folder.name)
+        return
+    if os.path.lexists(path) and not os.path.isfile(path):  # reading a pipe would never end
+        raise ResultsError(f"{path} is not a file: remove it.")
+    document = load(path, masked=False)
+    with whole(path):
+        one = record(document)
+        if _broke_off(document):
+            found.unfinished.append(one.id)
+        elif one.id in found.folders:
+            found.skipped.append(f"{path} is the same run as {found.folders[one.id]}")
+        else:
+            found.records.append(one)
+            found.folders[one.id] = folder
+
+
+def _broke_off(document: dict[str, t.Any]) -> bool:
+    """The verdict alone does not tell: it is "fail" if an objective failed before a step did."""
+    run = document["run"]
+    failed = any(phase["status"] == "failed" for phase in run.get("phases") or ())
+    return failed or bool(run.get("incomplete")) or document["judgement"]["verdict"] == "error"

@@ -1,0 +1,55 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Render history.html: one file that opens offline. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import os
+import typing as t
+import urllib.parse
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.units import quantity
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, measures_of
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import with_charts
+
+from . import charts, wording
+
+if t.TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from .folder import Runs
+    from .groups import Group
+
+MOST_CHARTED = 8  # groups; a browser takes about a second for the charts of each
+LISTED = 50  # runs in the table of a group
+
+
+def render(runs: Runs, groups: Sequence[Group], folder: Path) -> bytes:
+    """The page, with links to the runs' own reports as seen from ``folder``."""
+
+    def link(run: Record) -> str:
+        report = runs.folders[run.id] / "report.html"
+        return urllib.parse.quote(os.fsencode(os.path.relpath(report, folder))) if os.path.isfile(report) else ""
+
+    ranked = sorted(groups, key=lambda one: (not one.changes, not one.searched))
+    charted = {group.id for group in [one for one in ranked if len(one.runs) > 1][:MOST_CHARTED]}
+    figures, sections = {}, []
+    for group in ranked:
+        measures = measures_of(group.runs)
+        texts = charts.hover_texts(group)
+        drawn = {f"{group.id}-{index}": one for index, one in enumerate(measures) if group.id in charted}
+        figures |= {name: charts.figure(group, measure, texts) for name, measure in drawn.items()}
+        sections.append({"group": group, "measures": measures, "charts": drawn, "listed": group.runs[::-1][:LISTED]})
+    return with_charts(
+        Path(__file__).with_name("history.html.j2"),
+        figures,
+        runs=runs,
+        groups=groups,
+        sections=sections,
+        wording=wording,
+        link=link,
+        quantity=quantity,
+    )

@@ -1,0 +1,87 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The phrases that the summary and the page of a history share. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.units import many, quantity
+
+if t.TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record
+
+    from .folder import Runs
+    from .groups import Change, Group
+
+
+def day(run: Record) -> str:
+    """The date of a run, in UTC."""
+    return run.started.date().isoformat()
+
+
+def overview(runs: Runs, groups: Sequence[Group]) -> str:
+    """``40 runs in 2 groups of like runs, 1 change point.``"""
+    changes = sum(len(group.changes) for group in groups)
+    found = f", {many(changes, 'change point') if changes else 'no change point'}"
+    searched = any(group.searched for group in groups)
+    return f"{many(len(runs.records), 'run')} in {many(len(groups), 'group')} of like runs{found * searched}."
+
+
+def left_out(runs: Runs) -> str:
+    """``2 runs that errored, were killed or have not ended``"""
+    verbs = "was killed or has" if len(runs.unfinished) == 1 else "were killed or have"
+    return f"{many(len(runs.unfinished), 'run')} that errored, {verbs} not ended"
+
+
+def title(group: Group) -> str:
+    """``load, small: 40 runs, 2026-11-01 to 2026-12-10``"""
+    first, last = group.runs[0], group.runs[-1]
+    days = " to ".join(dict.fromkeys((day(first), day(last))))
+    return f"{', '.join(filter(None, (first.scenario, first.scale)))}: {many(len(group.runs), 'run')}, {days}"
+
+
+def outcome(group: Group) -> str:
+    """What there is to say of a group without a change."""
+    return "No change point." if group.searched else f"Finding a change point takes {group.needed} like runs."
+
+
+def differences(group: Group, groups: Sequence[Group]) -> list[str]:
+    """What sets a group apart from the newest one of its scenario and scale; nothing for that one."""
+    own = group.runs[0]
+    newest = next(
+        one.runs[0] for one in groups if (one.runs[0].scenario, one.runs[0].scale) == (own.scenario, own.scale)
+    )
+    return [
+        f"{name}: {own.conditions.get(name, 'not set') or 'none'}"
+        for name in own.conditions | newest.conditions
+        if own.conditions.get(name) != newest.conditions.get(name)
+    ]
+
+
+def programs(change: Change) -> str:
+    """The programs before and after a change."""
+    before, after = change.previous.program, change.run.program
+    return f"unchanged, {after}" if before.identity == after.identity else f"{before} → {after}"
+
+
+def levels(change: Change) -> str:
+    """``2.01 ms → 2.99 ms``"""
+    return " → ".join(quantity(value, change.measure.unit) for value in (change.before, change.after))
+
+
+def size(change: Change) -> str:
+    """``+49 %, worse``"""
+    return f"{change.percent:+.0f} %, {'worse' if change.worse else 'better'}"
+
+
+def leeway(change: Change) -> str:
+    """``up to 1 run earlier or 2 runs later``; empty if the place of the change is certain."""
+    earlier = next(index for index, run in enumerate(change.possible) if run is change.run)
+    sides = {"earlier": earlier, "later": len(change.possible) - 1 - earlier}
+    told = " or ".join(f"{many(count, 'run')} {side}" for side, count in sides.items() if count)
+    return told and f"up to {told}"

@@ -1,0 +1,191 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The action history, on folders of runs."""
+
+from __future__ import annotations
+
+import json
+import os
+import random
+import shutil
+from unittest.mock import Mock
+
+import pytest
+
+from ansible_collections.warren.load.plugins.action import history
+from ansible_collections.warren.load.plugins.plugin_utils.report.html import plotly_js
+from ansible_collections.warren.load.tests.support.stored_runs import HOSTILE, RELEASED, objective, run, store
+
+
+def act(home, *, check=False):
+    task = Mock(args={"results_dir": str(home)}, check_mode=check, async_val=0, no_log=False)
+    return history.ActionModule(task, Mock(), Mock(), Mock(), Mock(), Mock()).run(task_vars={})
+
+
+def printed(shown):
+    return " ".join(shown[0][0].split())
+
+
+def page(home):
+    return (home / "history/history.html").read_text(encoding="utf-8")
+
+
+def regression(version="v1.7.0"):
+    pick = random.Random(1)
+    return [run(n, pick.gauss(2 if n < 10 else 3, 0.1), "v1.6.0" if n < 10 else version) for n in range(20)]
+
+
+@pytest.fixture(autouse=True)
+def small_plotly(monkeypatch):
+    monkeypatch.setattr(plotly_js, "bundle", lambda: plotly_js.Bundle("", "plotly.js", ""))
+
+
+def test_a_change_names_its_run_and_both_programs(shown, tmp_path):
+    store(tmp_path, *regression())
+    result = act(tmp_path)
+    (change,) = result["changes"]
+    assert (change["measurement"], change["run"], change["worse"]) == ("api-latency-p50", "20261111-020000-000a", True)
+    assert (change["program_before"]["version"], change["program"]["version"]) == ("v1.6.0", "v1.7.0")
+    assert change["percent"] == pytest.approx(50, abs=8)
+    for text in (printed(shown), page(tmp_path)):
+        assert "warren v1.6.0 (03e263e21367) → warren v1.7.0 (03e273e21367)" in text
+    assert sorted(result["files"]) == sorted(map(str, (tmp_path / "history").iterdir()))
+    assert act(tmp_path) == result  # its own folder is no run
+
+
+def test_a_change_under_one_program_says_so(shown, tmp_path):
+    store(tmp_path, *regression("v1.6.0"))
+    act(tmp_path)
+    assert "Program: unchanged, warren v1.6.0" in printed(shown)
+
+
+def test_a_measure_that_some_runs_lack_and_that_is_better_when_higher(shown, tmp_path):
+    runs = [run(n) for n in range(40)]
+    for n in range(0, 40, 2):
+        objective(runs[n], "rate", 100 if n < 20 else 150, "1/s", direction="above")
+    store(tmp_path, *runs)
+    (change,) = act(tmp_path)["changes"]
+    assert (change["measurement"], change["run"], change["worse"]) == ("rate", runs[20]["run"]["id"], False)
+
+
+def test_unlike_runs_are_not_compared(shown, tmp_path):
+    store(tmp_path, *(run(n) for n in range(20)), *(run(n, 9.0, services=500) for n in range(20, 25)))
+    result = act(tmp_path)
+    assert (result["changes"], [group["runs"] for group in result["groups"]]) == ([], [5, 20])
+    assert "With number of services: 3 No change point." in printed(shown)
+    assert "Finding a change point takes" in printed(shown)
+
+
+def test_the_runs_of_both_releases_are_read(shown, tmp_path):
+    for release in ("2c78807", "7f81323"):
+        shutil.copytree(RELEASED / release / "results", tmp_path / release)
+    result = act(tmp_path)
+    assert (result["runs"], result["unusable"], result["unfinished"]) == (2, [], [])
+    assert (tmp_path / "history/benchmarks.txt").read_text(encoding="utf-8").count("BenchmarkApiLatencyP50 ") == 2
+
+
+def test_series_count_but_links_and_ab_tests_do_not(shown, tmp_path):
+    store(tmp_path, run(0))
+    store(tmp_path / "repeat-1", run(1), run(2))
+    store(tmp_path / "ab-1/base", run(3))
+    store(tmp_path / "ab-1/new", run(4))
+    (tmp_path / "latest").symlink_to(run(0)["run"]["id"])
+    (tmp_path / "latest-repeat").symlink_to("repeat-1")
+    (tmp_path / "repeat-1/latest").symlink_to(run(2)["run"]["id"])
+    result = act(tmp_path)
+    assert (result["runs"], result["unusable"]) == (3, [])
+    assert act(tmp_path / "ab-1")["runs"] == 2
+
+
+def test_runs_that_broke_off_are_counted_and_failed_ones_are_kept(shown, tmp_path):
+    failed, errored, both = run(0), run(1), run(2, phases=[{"name": "latency", "status": "failed"}])
+    for document, verdict in ((failed, "fail"), (errored, "error"), (both, "fail")):
+        document["judgement"]["verdict"] = verdict
+    store(tmp_path, failed, errored, both, run(3, incomplete="it was killed in create"))
+    (tmp_path / run(4)["run"]["id"]).mkdir()
+    result = act(tmp_path)
+    assert (result["runs"], result["unfinished"]) == (1, [run(n)["run"]["id"] for n in range(1, 5)])
+    assert "Left out: 4 runs that errored, were killed or have not ended." in printed(shown)
+
+
+@pytest.mark.parametrize(
+    ("content", "told"),
+    [
+        ('{"schema": 1, "ru', "is not JSON"),
+        ("", "is not JSON"),
+        ("[1]", "is not a results document"),
+        ('{"schema": 7}', "has schema 7"),
+        ('{"schema": 1}', "lacks run"),
+        (json.dumps(run(1, marks=5)), "is damaged"),
+        (json.dumps(run(1, 1e308)), "is damaged (ValueError: a measurement is out of range)"),
+        (json.dumps(run(1, id="x", started=None)), "is damaged (ValueError: the run has no start time)"),
+        (json.dumps(run(0)), "is the same run as 20261101-020000-0000"),
+        (None, "is not a file"),
+    ],
+    ids=range(10),
+)
+def test_a_file_that_cannot_be_used_is_named(shown, tmp_path, content, told):
+    store(tmp_path, run(0))
+    (tmp_path / "other").mkdir()
+    if content is None:
+        os.mkfifo(tmp_path / "other/results.json")
+    else:
+        (tmp_path / "other/results.json").write_text(content, encoding="utf-8")
+    result = act(tmp_path)
+    assert (result["runs"], len(result["unusable"])) == (1, 1)
+    for text in (result["unusable"][0], printed(shown), page(tmp_path)):
+        assert f"other/results.json {told}" in text
+
+
+def test_text_of_results_stays_text_and_secrets_are_masked(shown, tmp_path):
+    runs = regression(f"{HOSTILE} token=hunter2secret")
+    for document in runs:
+        document["run"] |= {"scenario": HOSTILE, "image": "https://me:hunter2secret@registry.invalid/pause"}
+    store(tmp_path, *runs)
+    result = act(tmp_path)
+    assert len(result["changes"]) == 1
+    assert "<img" not in page(tmp_path)
+    for text in (shown[0][0], page(tmp_path), json.dumps(result, ensure_ascii=False)):
+        assert "onerror" in text
+        assert not [bad for bad in ("hunter2", "\x1b", "\u2028") if bad in text]
+
+
+def test_many_groups_keep_the_summary_short_and_the_page_whole(shown, tmp_path):
+    store(tmp_path, *regression(), *(run(20 + n, services=10 + n // 2) for n in range(24)))
+    act(tmp_path)
+    assert "Not shown: 8 more groups." in printed(shown)
+    assert "API latency p50" in printed(shown)
+    assert page(tmp_path).count('<section id="group-') == 13
+    assert page(tmp_path).count('<div class="charts">') == 8
+
+
+def test_without_plotly_the_page_has_the_tables(shown, tmp_path, monkeypatch):
+    monkeypatch.setattr(plotly_js, "bundle", lambda: None)
+    store(tmp_path, *regression())
+    act(tmp_path)
+    assert "pip install plotly" in page(tmp_path)
+    assert "<details open><summary>Runs" in page(tmp_path)
+    assert "<script" not in page(tmp_path)
+
+
+def test_check_mode_writes_nothing(shown, tmp_path):
+    store(tmp_path, run(0))
+    assert act(tmp_path, check=True)["files"] == []
+    assert not (tmp_path / "history").exists()
+    assert printed(shown).startswith("History: 1 run in 1 group of like runs.")
+
+
+def test_a_folder_that_cannot_be_written_still_gets_its_summary(shown, tmp_path):
+    store(tmp_path, run(0))
+    (tmp_path / "history").touch()
+    assert "history cannot be made" in act(tmp_path)["msg"]
+    assert "History: 1 run" in printed(shown)
+
+
+def test_a_folder_without_runs_gets_a_sentence(tmp_path):
+    assert "cannot be read (No such file or directory): run a load test first" in act(tmp_path / "none")["msg"]
+    assert act(tmp_path)["msg"].startswith(f"There is no usable run in {tmp_path}: run a load test first, or set")
+    store(tmp_path, run(0, incomplete="killed"))
+    assert "(1 run that errored, was killed or has not ended)" in act(tmp_path)["msg"]

@@ -1,0 +1,3 @@
+---
+- name: Show the runs over time
+  ansible.builtin.import_playbook: warren.load.history
