@@ -52,8 +52,8 @@ def figure(group: Group, measure: Measure, texts: list[str]) -> dict[str, t.Any]
         "marker": {"color": BLUE, "size": 6 if len(runs) <= 100 else 3},
         "hovertemplate": f"<b>%{{y}} {label(measure.unit)}</b><br>%{{text}}<extra></extra>",
     }
-    medians = {"mode": "lines", "x": edges, "y": [*levels, levels[-1]], "hoverinfo": "skip"}
-    medians["line"] = {"color": GRAY, "width": 2, "shape": "hv"}
+    steps = {"color": GRAY, "width": 2, "shape": "hv"}
+    medians = {"mode": "lines", "x": edges, "y": [*levels, levels[-1]], "line": steps, "hoverinfo": "skip"}
     ticks = sorted({int((len(runs) - 1) * (tick + 0.5) / _TICKS + 0.5) for tick in range(_TICKS)})
     xaxis = {"range": [edges[0], edges[-1]], "tickvals": ticks, "ticktext": [day(runs[x]) for x in ticks]}
     wide = max(values.values()) > _WIDE * min(values.values())

@@ -23,7 +23,7 @@ if t.TYPE_CHECKING:
     from .folder import Runs
     from .groups import Group
 
-MOST_CHARTED = 8  # groups; a browser takes about a second for the charts of each
+MOST_CHARTED = 8  # groups, to bound the time that a browser takes
 LISTED = 50  # runs in the table of a group
 
 
@@ -36,7 +36,8 @@ def render(runs: Runs, groups: Sequence[Group], folder: Path) -> bytes:
 
     ranked = sorted(groups, key=lambda one: (not one.changes, not one.searched))
     charted = {group.id for group in [one for one in ranked if len(one.runs) > 1][:MOST_CHARTED]}
-    figures, sections = {}, []
+    figures: dict[str, t.Any] = {}
+    sections = []
     for group in ranked:
         measures = measures_of(group.runs)
         texts = charts.hover_texts(group)

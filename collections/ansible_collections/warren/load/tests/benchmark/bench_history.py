@@ -1,0 +1,119 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""How often a history finds a step, how often it invents one, and how long history.yml takes for 1000 runs.
+
+A simulated history has 40 runs and 12 independent measurements, which is more than a load test has. A step of 10 % in
+one of them is found in at least 90 % of the histories if it is in the middle half. At most 5 % of the flat histories
+have a change point in any measurement, whatever the noise. The playbook takes at most 10 s.
+
+`python -m ansible_collections.warren.load.tests.benchmark.bench_history`; exit code 1 if one figure is missed.
+"""
+
+from __future__ import annotations
+
+import argparse
+import dataclasses
+import json
+import math
+import os
+import random
+import statistics
+import sys
+import tempfile
+from collections.abc import Callable
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import CATALOG
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import record
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup
+from ansible_collections.warren.load.plugins.plugin_utils.history.groups import Change, groups
+from ansible_collections.warren.load.tests.benchmark import playbooks
+from ansible_collections.warren.load.tests.support import stored_runs
+
+Noise = Callable[[random.Random], float]
+MEASURES = list(CATALOG)[:12]
+NEAR = 5  # runs between a step and the change point that counts as finding it
+NOISES: dict[str, Noise] = {
+    "normal, 5 %": lambda pick: pick.gauss(1, 0.05),
+    "one run in 20 up to 3 times as slow": lambda pick: (
+        pick.gauss(1, 0.05) * (pick.uniform(1.3, 3) if pick.random() < 0.05 else 1)
+    ),
+    "skewed": lambda pick: math.exp(pick.expovariate(10)),
+    "two modes": lambda pick: pick.gauss(1, 0.03) * (1.5 if pick.random() < 0.25 else 1),
+}
+NORMAL = NOISES["normal, 5 %"]
+TEMPLATE = record(stored_runs.run(0))
+
+
+def changes(pick: random.Random, noise: Noise, runs: int, step: int | None = None) -> list[Change]:
+    """The changes of a simulated history of one program, whose first measure rises by 10 % at run ``step``."""
+    records = []
+    for number in range(runs):
+        readings = {measure: noise(pick) for measure in MEASURES}
+        readings[MEASURES[0]] *= 1.1 if step is not None and number >= step else 1
+        records.append(dataclasses.replace(TEMPLATE, id=str(number), readings=readings))
+    return groups(records)[0].changes
+
+
+def found(pick: random.Random, steps: range, trials: int) -> float:
+    """The percentage of histories in which the step is found."""
+    hits = 0
+    for trial in range(trials):
+        step = steps[trial % len(steps)]
+        near = (one for one in changes(pick, NORMAL, 40, step) if abs(int(one.run.id) - step) <= NEAR)
+        hits += any(one.measure == MEASURES[0] and one.worse for one in near)
+    return 100 * hits / trials
+
+
+def write_runs(home: Path, count: int, source: Path | None) -> int:
+    """Store runs with noise, a new program every 100 runs, and a step in all measures every 300. Returns their size."""
+    pick = random.Random(1)
+    for number in range(count):
+        document = stored_runs.run(number, version=f"v1.{number // 100}.0")
+        if source:
+            real = json.loads(source.read_bytes())
+            real["run"] |= {name: document["run"][name] for name in ("id", "started")}
+            real["environment"]["program"] = document["environment"]["program"]
+            document = real
+        for path in (path for paths in CATALOG.values() for path in paths):
+            if isinstance(entry := lookup(document["measurements"], path), dict) and entry.get("value"):
+                entry["value"] *= NORMAL(pick) * 1.2 ** (number // 300)
+        document["findings"] *= 1 if source else 16  # as large as a run of this version
+        stored_runs.store(home, document)
+    return (home / document["run"]["id"] / "results.json").stat().st_size
+
+
+def main() -> int:
+    """Print the figures."""
+    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0] if __doc__ else None)
+    parser.add_argument("--trials", type=int, default=1000, help="histories for each rate; 0 only times the playbook")
+    parser.add_argument("--run", type=Path, help="the results.json to make the 1000 runs of")
+    options = parser.parse_args()
+    print(playbooks.machine())
+    missed, pick, trials = False, random.Random(1), options.trials
+    if trials:
+        rate = found(pick, range(10, 31), trials)
+        print(f"step after 10 to 30 of 40 runs: found in {rate:.1f} %, at least 90 %")
+        missed |= rate < 90
+        for step in (20, 30, 35):
+            print(f"step after {step} of 40 runs: found in {found(pick, range(step, step + 1), trials):.1f} %")
+        for runs, count in ((40, trials), (200, math.ceil(trials / 2))):
+            for name, noise in NOISES.items():
+                rate = 100 * sum(bool(changes(pick, noise, runs)) for _ in range(count)) / count
+                print(f"{count} flat histories of {runs} runs, {name}: a change point in {rate:.1f} %, at most 5 %")
+                missed |= rate > 5
+    with tempfile.TemporaryDirectory() as name:
+        size = write_runs(Path(name, "results"), 1000, options.run)
+        timed = [playbooks.run(Path(name), "history") for _ in range(3)]
+        seconds, page = statistics.median(one[0] for one in timed), Path(name, "results/history/history.html")
+        print(next(line for line in timed[0][1].splitlines() if line.startswith("History: 1000 runs")))
+        cpu = (os.times().children_user + os.times().children_system) / len(timed)
+        print(f"history.yml, runs of {size / 1e3:.0f} kB: {seconds:.1f} s ({cpu:.1f} s of CPU), at most 10 s")
+        print(f"history.html: {page.stat().st_size / 1e6:.1f} MB")
+    return int(missed or seconds > 10)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
