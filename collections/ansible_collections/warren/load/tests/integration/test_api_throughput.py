@@ -35,9 +35,7 @@ def test_throughput_is_reported_and_its_planned_part_is_judged(sandbox: Sandbox)
     assert [measured[part]["ok"] for part in ("ab", "parallel", "planned")] == [1000, 1000, planned["calls"]]
     assert planned["calls"] == pytest.approx(planned["rate_planned"] * planned["window"]["seconds"], abs=1)
     assert results["measurements"]["latency"] == measured["planned"]
-    cost = results["measurements"]["cost"]
-    assert cost["cpu_per_call"]["value"] > 0
-    assert cost["allocated_per_call"]["value"] is None  # the simulator has no such counter
+    assert 0 < planned["answers"]["count"] <= planned["ok"]
     assert [row["method"] for row in measured["planned"]["methods"]] == ["ListServices", "UpdateService"]
     assert results["measurements"]["cleanup"]["containers_left"] == 0
     phases = {phase["name"]: phase["status"] for phase in results["run"]["phases"]}

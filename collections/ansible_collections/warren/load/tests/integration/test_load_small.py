@@ -85,7 +85,8 @@ def test_a_run_that_fails_leaves_the_cluster_that_was_there(up: Sandbox) -> None
     objectives = up.folder / "objectives.yml"
     objectives.write_text(COUNTS.read_text(encoding="utf-8") + IMPOSSIBLE, encoding="utf-8")
     own = {"warren_load_objectives_file": str(objectives), "services_file": str(kinds)}
-    run = up.play("load-small", **FEW | own, profile=True)
+    longer = {"warren_load_latency_seconds": 4, "warren_load_latency_calls": 400}  # for the cost per call
+    run = up.play("load-small", **FEW | own | longer, profile=True)
     assert run.rc == 2
     assert "warren.load verdict: fail" in run.stdout
     assert up.processes() == running
@@ -117,6 +118,8 @@ def test_a_run_that_fails_leaves_the_cluster_that_was_there(up: Sandbox) -> None
     assert "drawing it failed" not in (latest / "report.html").read_text(encoding="utf-8")
     assert results["run"]["command"]["playbooks"] == ["playbooks/load-small.yml"]
     assert results["run"]["command"]["settings"]["profile"] is True
+    assert results["measurements"]["cost"]["cpu_per_call"]["value"] > 0
+    assert results["measurements"]["cost"]["allocated_per_call"]["value"] is None  # the simulator has no such counter
     assert results["run"]["settings"]["profile"] is True
     assert sorted(results["run"]["digests"]) == ["objectives_file", "services_file"]
     program = results["environment"]["program"]
