@@ -1,5 +1,5 @@
 ---
-# Puts two runs side by side: -e base=<run id> -e new=<run id>, latest, previous or paths. Needs no cluster.
+# -e base=… -e new=…: run ids, latest, previous, paths or folders of runs, separated by commas. Needs no cluster.
 - name: Check the inventory
   ansible.builtin.import_playbook: _inventory.yml
   vars: {settings_needs_hosts: false}
@@ -19,7 +19,14 @@
 
     - name: Show two runs side by side
       warren.load.compare:
-        base: "{{ base | default('previous', true) }}"
-        new: "{{ new | default('latest', true) }}"
+        base: "{{ [base | default('previous', true)] | flatten | join(',') }}"
+        new: "{{ [new | default('latest', true)] | flatten | join(',') }}"
+        threshold: "{{ threshold | default(omit) }}"
         results_dir: "{{ warren_load_results_dir | default(omit, true) }}"
+      register: compare_made
       changed_when: false
+
+    - name: Check the verdict on two sets of runs
+      ansible.builtin.fail:
+        msg: "{{ compare_made.verdict }}: {{ compare_made.summary }}"
+      when: not compare_made.green | default(true)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Put two runs side by side. Documented in plugins/modules/compare.py."""
+"""Compare two runs, or two sets of runs. Documented in plugins/modules/compare.py."""
 
 from __future__ import annotations
 
@@ -11,18 +11,23 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.comparing import formats, two_sets
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import threshold_of
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import find_set, read_set
 from ansible_collections.warren.load.plugins.plugin_utils.report.comparison import compare, markdown, screen_lines
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import shown
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
 from ansible_collections.warren.load.plugins.plugin_utils.results.document import (
     ResultsError,
-    find_run,
     load,
     run_id,
     whole,
     write,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.places import results_home
+
+if t.TYPE_CHECKING:
+    from pathlib import Path
 
 
 class ActionModule(ControllerAction):
@@ -31,7 +36,32 @@ class ActionModule(ControllerAction):
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Read both, compare, write, print."""
         home = options["results_dir"] or results_home()
-        paths = [find_run(home, options[name]) for name in ("base", "new")]
+        base, new = (find_set(home, options[name]) for name in ("base", "new"))
+        if len(base) == len(new) == 1:
+            return self._two_runs([*base, *new])
+        return self._two_sets(base, new, threshold_of(options["threshold"]))
+
+    def _two_sets(self, base: list[Path], new: list[Path], threshold: float) -> dict[str, t.Any]:
+        if both := [path for path in base if path in new]:
+            raise ResultsError(f"Run {both[0].parent.name} is in base and in new: name it on one side only.")
+        folder = new[-1].parent / f"compare-{base[0].parent.name}"
+        with whole(base[0].parent.parent, new[0].parent.parent):
+            sheet = two_sets.sheet(read_set(base), read_set(new), threshold)
+            show(formats.screen_lines(sheet, None if self._task.check_mode else folder))
+            if not self._task.check_mode:
+                formats.write_all(sheet, folder)
+        return {
+            "changed": not self._task.check_mode,
+            "comparable": not sheet.data["differences"],
+            "differences": sheet.data["differences"],
+            "path": str(folder / "report.md"),
+            "verdict": sheet.verdict,
+            "green": sheet.green,
+            "summary": sheet.sentence,
+            "changes": sheet.data["changes"],
+        }
+
+    def _two_runs(self, paths: list[Path]) -> dict[str, t.Any]:
         if paths[0] == paths[1]:
             raise ResultsError(f"base and new are the same run, {paths[0].parent.name}: name two with base and new.")
         documents = [load(path) for path in paths]

@@ -221,6 +221,11 @@ class CallbackModule(CallbackBase):
         if constants.DEFAULT_STDOUT_CALLBACK.rpartition(".")[2] == "default" and (line := masked_verdict(result)):
             sys.stdout.write(f"{line}\n")
         action, phase = _action_of(result)
+        if action == "_series" and "cases" in data:
+            self._green, self._properties["verdict"] = data["green"], str(data["verdict"])
+            for case in data["cases"]:
+                self._put(Case(**case), write=False)
+            self._write()
         if phase is None:
             return
         if action == "judge" and "judgements" not in data:
@@ -383,12 +388,12 @@ def _without_verdict() -> str:
 
 
 def _has_plan(blocks: t.Iterable[t.Any]) -> bool:
-    """Whether a task that plans a load test is among these tasks and blocks."""
+    """Whether a task that plans a load test, or runs several, is among these tasks and blocks."""
     for entry in blocks:
         if hasattr(entry, "block"):
             if _has_plan((*entry.block, *entry.rescue, *entry.always)):
                 return True
-        elif getattr(entry, "action", "") == "warren.load.plan":
+        elif getattr(entry, "action", "") in ("warren.load.plan", "warren.load._series"):
             return True
     return False
 

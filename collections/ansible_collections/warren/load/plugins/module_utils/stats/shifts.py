@@ -44,7 +44,7 @@ def welch(base: Sequence[float], new: Sequence[float], least_spread: float = 0.0
     """
     sides = (base, new)
     parts = [max(statistics.variance(side), least_spread**2) / len(side) for side in sides]
-    spread = sum(part**2 / (len(side) - 1) for part, side in zip(parts, sides))
+    spread = sum(part**2 / (len(side) - 1) for part, side in zip(parts, sides, strict=True))
     freedom = sum(parts) ** 2 / spread if spread else len(base) + len(new) - 2
     return Shift(statistics.fmean(new) - statistics.fmean(base), math.sqrt(sum(parts)), freedom)
 

@@ -17,11 +17,14 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
 
 from .declarations import PREFIX, SETTINGS, SHORT_NAMES
+from .public_variables import SERIES_ARGUMENTS
 from .values import EMPTY, closest
 
 ARGUMENTS = {
     "report": ("run",),
-    "compare": ("base", "new"),
+    "compare": ("base", "new", "threshold"),
+    "ab": SERIES_ARGUMENTS,
+    "repeat": ("runs", "playbook"),
     "profile-view": ("file", "view", "function", "base", "diff_base", "sample_type", "rows"),
 }
 

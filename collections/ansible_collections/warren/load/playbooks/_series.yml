@@ -1,0 +1,92 @@
+---
+# Private. Several runs of one load test, each in an ansible-playbook of its own.
+- name: Begin the series
+  hosts: localhost
+  strategy: ansible.builtin.linear
+  connection: local
+  gather_facts: false
+  tags: [always]
+  tasks:
+    - name: Publish the verdict error until there is another
+      ansible.builtin.set_stats:
+        aggregate: false
+        data:
+          warren_load: {verdict: error, green: false, results: ""}
+
+    - name: Write a pending JUnit report
+      warren.load._begin_junit:
+        results_dir: "{{ warren_load_results_dir | default(omit, true) }}"
+      register: load_junit
+
+    - name: Check the options
+      block:
+        - name: Check the options of the series
+          warren.load._series:
+            <<: &options
+              kind: "{{ load_series }}"
+              base_binary: "{{ base_binary | default(omit) }}"
+              new_binary: "{{ new_binary | default(omit) }}"
+              base_sha256: "{{ base_binary_sha256 | default(omit) }}"
+              new_sha256: "{{ new_binary_sha256 | default(omit) }}"
+              playbook: "{{ playbook | default(omit) }}"
+              runs: "{{ runs | default(omit) }}"
+              threshold: "{{ threshold | default(omit) }}"
+            check_only: true
+      rescue: &refuse
+        - name: Record why the series was refused
+          warren.load._fail:
+
+- name: Check the settings
+  ansible.builtin.import_playbook: settings.yml
+  vars:
+    settings_playbook: "{{ load_series }}"
+
+- name: Look for a running cluster
+  hosts: "{{ groups['managers'] | default([]) }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tags: [always]
+  vars:
+    series_cluster: "{{ lookup('warren.load.cluster') }}"
+  tasks:
+    - name: Find the manager of this host
+      warren.load.process:
+        name: "{{ inventory_hostname }}"
+        state: queried
+        pid_file: "{{ series_cluster.node_dir }}/pid.json"
+      register: series_manager
+      check_mode: false
+      when: series_cluster.ours and not series_cluster.sandbox
+
+- name: Run the series
+  hosts: generators[0]
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tags: [always]
+  tasks:
+    - name: Run and report
+      block:
+        - name: Run the load tests
+          warren.load._series:
+            <<: *options
+            running: >-
+              {{ groups['managers'] | default([]) | map('extract', hostvars) | selectattr('series_manager.running', 'defined')
+                 | map(attribute='series_manager') | selectattr('running') | list }}
+          register: series_made
+          changed_when: false
+      rescue: *refuse
+
+    - name: Publish the verdict
+      ansible.builtin.set_stats:
+        aggregate: false
+        data:
+          warren_load:
+            verdict: "{{ series_made.verdict }}"
+            green: "{{ series_made.green }}"
+            results: "{{ series_made.path }}"
+      when: not ansible_check_mode
+
+    - name: Check the verdict
+      ansible.builtin.fail:
+        msg: "{{ series_made.verdict }}: {{ series_made.summary }}"
+      when: not series_made.green

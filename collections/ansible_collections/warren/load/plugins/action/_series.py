@@ -1,0 +1,151 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Run a load test several times, and report on all runs. Documented in plugins/modules/_series.py."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import fcntl
+import functools
+import json
+import os
+import typing as t
+from pathlib import Path
+
+from ansible import constants, context
+
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, many
+from ansible_collections.warren.load.plugins.plugin_utils.actions.ansible_compat import load_extra_vars
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
+from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.comparing import formats, gate, one_set, two_sets
+from ansible_collections.warren.load.plugins.plugin_utils.report import command, junit
+from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
+from ansible_collections.warren.load.plugins.plugin_utils.report.wording import shown
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError, plain, whole, write
+from ansible_collections.warren.load.plugins.plugin_utils.series import launch, request, supervisor
+from ansible_collections.warren.load.plugins.plugin_utils.series.display import SeriesDisplay
+from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Driver, Progress
+from ansible_collections.warren.load.plugins.plugin_utils.series.record import SIDES, Series
+from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from ansible_collections.warren.load.plugins.plugin_utils.comparing.sheet import Sheet
+
+
+class ActionModule(ControllerAction):
+    spec = documented_spec(__name__)
+
+    def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+        if supervisor.MISSING:
+            raise ResultsError(supervisor.MISSING)
+        kind, typed = options["kind"], dict(load_extra_vars(self._loader))
+        if kind == "ab" and (
+            wrong := min(typed.keys() & {"warren_load_binary", "warren_load_binary_sha256"}, default="")
+        ):
+            sides = all_of([wrong.replace("warren_load", side) for side in SIDES[kind]])
+            raise ResultsError(f"{wrong} has no effect here: give {sides} instead.")
+        runs, threshold = request.runs_of(options["runs"]), gate.threshold_of(options["threshold"])
+        programs = {
+            side: request.Program(f"{side}_binary", options[f"{side}_binary"] or "", options[f"{side}_sha256"])
+            for side in filter(None, SIDES[kind])
+        }
+        identity = {program.option: program.identity() for program in programs.values()}
+        arguments = launch.inherited(context.CLIARGS)
+        if options["check_only"]:
+            return {"changed": False}
+
+        cluster = cluster_lookup.derive(task_vars, self._templar, self._loader)
+        running = [*cluster["running"], *options["running"]]
+        request.check_cluster(kind, cluster, running)
+        playbook, variables = request.load_test(options["playbook"] or "", cluster)
+        identity |= {"playbook": playbook, "the inventory": list(task_vars["ansible_inventory_sources"])}
+        identity |= plain(command.settings(typed))
+        series = _series(kind, cluster, runs, identity)
+        display = SeriesDisplay(kind)
+        display.say(_plan(series, variables.get("warren_load_scenario_file") or cluster["scenario_file"] or playbook))
+        if self._task.check_mode:
+            return {"changed": False, "green": True}
+
+        variables |= dict.fromkeys(typed.keys() & {"resume", "warren_load_resume"}, "")
+        job: dict[str, t.Any] = {"own_cluster": kind == "ab" or (cluster["sandbox"] and not running)}
+        job["collections"] = constants.COLLECTIONS_PATHS
+        series.save()
+        with _only_one(series, display) as lock, contextlib.closing(display):
+            # A killed run leaves its nodes behind, and a new run would take them over.
+            left_over = any(node.get("labels", {}).get("run") == "yes" for node in running)
+
+            def play(own: dict[str, t.Any], log: Path, progress: Progress) -> int:
+                nonlocal left_over
+                given = [*arguments, f"--extra-vars={json.dumps(variables | own)}"]
+                for name in [supervisor.CLEANUP] * left_over + [playbook]:
+                    one = job | {"playbook": name, "arguments": given, "log": str(log)}
+                    code = launch.run(one, functools.partial(display.heard, progress), [lock])
+                left_over = False
+                return code
+
+            stopped = Driver(series, programs, play, display.say).run()
+        with whole(series.folder):
+            return _report(series, _sheet(series, threshold, stopped))
+
+
+def _series(kind: str, cluster: dict[str, t.Any], runs: int | None, identity: dict[str, t.Any]) -> Series:
+    home = Path(cluster["results_dir"])
+    identity.pop("warren_load_results_dir", None)
+    if not cluster["resume"]:
+        return Series.new(home, kind, runs or request.RUNS[kind], cluster["seed"], identity)
+    series = Series.find(home, kind, cluster["resume"])
+    names = {*identity, *series.identity}
+    if differing := sorted(name for name in names if str(identity.get(name)) != str(series.identity.get(name))):
+        raise ResultsError(
+            f"{series.folder.name} ran with other values of {all_of(differing)}: repeat its command, or leave out "
+            "resume."
+        )
+    series.runs = runs or series.runs
+    return series
+
+
+def _plan(series: Series, load: str) -> str:
+    each = " of each program, in random order" if series.kind == "ab" else ""
+    done = f", {len(series.attempts)} done" if series.attempts else ""
+    resume = f"If it is interrupted, add -e resume={series.folder.name}"
+    return f"{load.removeprefix('warren.load.')}: {many(series.runs, 'run')}{each}{done}. {resume}"
+
+
+@contextlib.contextmanager
+def _only_one(series: Series, display: SeriesDisplay) -> Iterator[int]:
+    """The lock of the series. The supervisor of an interrupted run holds it until it has cleaned up."""
+    lock = os.open(series.folder, os.O_RDONLY)
+    try:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            display.say(f"waiting: {shown(series.folder)} is still running or cleaning up")
+            fcntl.flock(lock, fcntl.LOCK_EX)
+        series.attempts = Series.find(series.folder.parent, series.kind, str(series.folder)).attempts
+        yield lock
+    finally:
+        os.close(lock)
+
+
+def _sheet(series: Series, threshold: float, stopped: str) -> Sheet:
+    if series.kind == "repeat":
+        return one_set.sheet(series.results(""), error=stopped)
+    sheet = two_sets.sheet(series.results("base"), series.results("new"), threshold, error=stopped, same_settings=True)
+    if sheet.verdict == "not enough runs":
+        sheet.notes.append(f"To add runs, repeat the command with -e resume={series.folder.name} and a higher -e runs.")
+    return sheet
+
+
+def _report(series: Series, sheet: Sheet) -> dict[str, t.Any]:
+    show(formats.screen_lines(sheet, series.folder))
+    formats.write_all(sheet, series.folder)
+    if not (junit.MISSING or junit.callback_writes()):
+        write(series.folder.parent / "junit.xml", formats.junit_xml(sheet))
+    found = {"verdict": sheet.verdict, "green": sheet.green, "summary": sheet.sentence, "path": str(series.folder)}
+    return {"changed": True, **found, "cases": [dataclasses.asdict(case) for case in sheet.cases]}

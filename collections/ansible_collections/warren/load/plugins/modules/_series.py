@@ -1,0 +1,97 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Documentation of the action plugin of the same name."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _series
+short_description: Repeat a load test and report on all runs
+version_added: 0.1.0
+author: warren.load contributors (@warren-load)
+description:
+  - Private to the playbooks C(ab) and C(repeat).
+  - Starts each run through ansible-runner, with the inventory and variables of the current command line.
+extends_documentation_fragment:
+  - warren.load.attributes
+  - warren.load.attributes.controller
+attributes:
+  check_mode:
+    description: Prints the plan and starts no run.
+    support: full
+options:
+  kind:
+    description: V(ab) alternates two programs, and V(repeat) runs one.
+    type: str
+    choices: [ab, repeat]
+    required: true
+  base_binary:
+    description: The baseline program, given like C(warren_load_binary).
+    type: str
+  new_binary:
+    description: The program to compare with it.
+    type: str
+  base_sha256:
+    description: The checksum of O(base_binary), given like C(warren_load_binary_sha256).
+    type: raw
+  new_sha256:
+    description: The checksum of O(new_binary).
+    type: raw
+  playbook:
+    description: The load test to run, as the name of a playbook of this collection or a path.
+    type: str
+  runs:
+    description: Number of runs of each program.
+    type: raw
+  threshold:
+    description: Percentage by which a measurement must be worse to fail the comparison.
+    type: raw
+  running:
+    description: Results of M(warren.load.process) for the nodes that run on hosts.
+    type: list
+    elements: dict
+    default: []
+  check_only:
+    description: Only check the other options.
+    type: bool
+    default: false
+"""
+
+EXAMPLES = r"""
+- name: Run the load test five times
+  warren.load._series:
+    kind: repeat
+    runs: 5
+"""
+
+RETURN = r"""
+green:
+  description: Whether the series passes.
+  returned: unless O(check_only) is set
+  type: bool
+  sample: false
+verdict:
+  description: The verdict on all runs.
+  returned: after the runs
+  type: str
+  sample: slower
+summary:
+  description: The reason for the verdict.
+  returned: after the runs
+  type: str
+  sample: "API latency p50 +49 %: beyond the threshold of 5 %."
+path:
+  description: The folder with the runs and the reports.
+  returned: after the runs
+  type: str
+  sample: /home/me/warren/results/ab-20261124-120102-77c0
+cases:
+  description: The test cases, for the callback P(warren.load.junit#callback).
+  returned: after the runs
+  type: list
+  elements: dict
+  sample: [{classname: warren.load.gate, name: The new program passes, state: failure}]
+"""

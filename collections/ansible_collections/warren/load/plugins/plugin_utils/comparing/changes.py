@@ -1,0 +1,106 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""How each measurement changed from one set of runs to another. PRIVATE to the collection.
+
+The run is the unit of evidence, and tests are on logarithms, so a change is a ratio. docs/compare.md has the method.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import math
+import statistics
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.stats.shifts import Shift, student_reach, welch
+
+if t.TYPE_CHECKING:
+    from collections.abc import Collection, Mapping, Sequence
+
+    from .measures import Measure
+
+SLOWER, FASTER, NO_CHANGE, UNKNOWN = "slower", "faster", "no change", "not enough runs"
+FALSE_ALARMS = 0.04  # for all measurements together
+PRIMARY_SHARE = 0.75  # of that
+LEAST_SPREAD = 0.002  # between runs: rounded values can be equal by chance
+FEWEST = 2  # runs a side
+MOST = 200  # runs a side that are worth suggesting
+
+
+@dataclasses.dataclass(frozen=True)
+class Change:
+    """``percent``, ``low`` and ``high`` are the change of the value. All intervals of a comparison hold together."""
+
+    measure: Measure
+    base: Sequence[float]
+    new: Sequence[float]
+    verdict: str
+    percent: float | None = None
+    low: float | None = None
+    high: float | None = None
+    more_runs: int | None = None  # a side; None if that is unknown or beyond MOST
+
+    @property
+    def loss(self) -> float:
+        """How many percent worse the new value is."""
+        return (self.percent or 0.0) * (-1 if self.measure.higher_is_better else 1)
+
+    @property
+    def bound(self) -> float:
+        """The largest change, in percent, that the runs do not rule out."""
+        return math.inf if self.low is None or self.high is None else max(-self.low, self.high)
+
+
+def changes(
+    base: Mapping[Measure, Sequence[float]], new: Mapping[Measure, Sequence[float]], threshold: float
+) -> list[Change]:
+    """A change for each measure of either side. ``threshold`` is in percent."""
+    measures = list({**base, **new})
+    testable = [one for one in measures if min(len(base.get(one, ())), len(new.get(one, ()))) >= FEWEST]
+    alphas = _alphas(testable)
+    return [
+        _tested(one, base[one], new[one], alphas[one], threshold)
+        if one in alphas
+        else Change(one, base.get(one, ()), new.get(one, ()), UNKNOWN)
+        for one in measures
+    ]
+
+
+def _alphas(measures: Collection[Measure]) -> dict[Measure, float]:
+    """Bonferroni's correction, weighted towards the primary measures."""
+    primary = sum(one.primary for one in measures)
+    others = len(measures) - primary
+    share = PRIMARY_SHARE if primary and others else float(bool(primary))
+    return {one: FALSE_ALARMS * (share / primary if one.primary else (1 - share) / others) for one in measures}
+
+
+def _tested(measure: Measure, base: Sequence[float], new: Sequence[float], alpha: float, threshold: float) -> Change:
+    logs = [[math.log(value) for value in side] for side in (base, new)]
+    shift = welch(logs[0], logs[1], LEAST_SPREAD)
+    low, high = shift.interval(alpha)
+    change = Change(measure, base, new, UNKNOWN, percent(shift.estimate), percent(low), percent(high))
+    if low > 0 or high < 0:
+        return dataclasses.replace(change, verdict=SLOWER if change.loss > 0 else FASTER)
+    if change.bound <= 2 * threshold:
+        return dataclasses.replace(change, verdict=NO_CHANGE)
+    return dataclasses.replace(change, more_runs=_more_runs(shift, logs, alpha, threshold))
+
+
+def _more_runs(shift: Shift, logs: Sequence[Sequence[float]], alpha: float, threshold: float) -> int | None:
+    """The runs to add to each side until the present estimate would be decided, with a margin."""
+    size = abs(shift.estimate)
+    wanted = 0.8 * max(size, math.log1p(threshold / 50) - size)
+    variance = sum(max(statistics.variance(side), LEAST_SPREAD**2) for side in logs)
+    have = min(map(len, logs))
+    normal = statistics.NormalDist().inv_cdf(1 - alpha / 2)
+    for runs in range(max(have + 1, math.ceil(variance * (normal / wanted) ** 2)), MOST + 1):
+        if student_reach(alpha, 2 * runs - 2) * math.sqrt(variance / runs) <= wanted:
+            return runs - have
+    return None
+
+
+def percent(log_ratio: float) -> float:
+    """A change in percent. The interval of two runs can be wider than a float."""
+    return 100 * math.expm1(min(log_ratio, 100))

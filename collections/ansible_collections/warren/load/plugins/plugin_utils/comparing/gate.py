@@ -1,0 +1,131 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The verdict on two sets of runs. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import math
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.stats.shifts import fisher
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, number
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError
+
+from .changes import FASTER, NO_CHANGE, SLOWER, UNKNOWN, Change, changes
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from .sets import RunSet
+
+BROKEN, ERROR = "fails", "error"
+THRESHOLD = 5.0  # percent
+_BEYOND_CHANCE = 0.05  # three runs of three against none
+
+
+@dataclasses.dataclass(frozen=True)
+class Gate:
+    """``failures`` has a sentence for each way in which only the new side fails."""
+
+    verdict: str
+    green: bool
+    sentence: str
+    threshold: float
+    changes: list[Change]
+    failures: list[str]
+
+
+def threshold_of(given: t.Any) -> float:
+    """In percent, from ``5`` or ``5%``."""
+    if given in (None, ""):
+        return THRESHOLD
+    try:
+        value = float(str(given).strip().removesuffix("%"))
+    except ValueError:
+        value = math.nan
+    if not 0.5 <= value <= 1000:  # 0.05 is more likely meant as 5 %
+        raise ResultsError(f"threshold is {str(given)[:40]!r}: give a percentage from 0.5 to 1000, such as 5 for 5 %.")
+    return value
+
+
+def decide(base: RunSet, new: RunSet, threshold: float, error: str = "") -> Gate:
+    """``error`` says why the runs allow no verdict, if so."""
+    found = changes(base.values(), new.values(), threshold)
+    failures = list(_failures(base, new))
+    if error:
+        verdict, green, sentence = ERROR, False, error
+    elif failures:
+        verdict, green, sentence = BROKEN, False, " ".join(failures[:3])
+    else:
+        verdict, green, sentence = conclude(found, threshold)
+    return Gate(verdict, green, sentence, threshold, found, failures)
+
+
+def fails(change: Change, threshold: float) -> bool:
+    """Whether a measurement is worse by more than chance, and by the threshold or more."""
+    return change.verdict == SLOWER and change.loss >= threshold
+
+
+def conclude(found: Sequence[Change], threshold: float) -> tuple[str, bool, str]:
+    """The verdict, whether it passes, and a sentence."""
+    limit = f"the threshold of {number(threshold)} %"
+    if failing := [one for one in found if fails(one, threshold)]:
+        return SLOWER, False, f"{_listed(failing)}: beyond {limit}."
+    deciding = [one for one in found if one.measure.primary] or found
+    unknown = [one for one in deciding if one.verdict == UNKNOWN]
+    open_text = _undecided(unknown) if unknown else ""
+    if len(unknown) == len(deciding) or any(one.loss > 2 * threshold for one in unknown):
+        return UNKNOWN, False, open_text or "The runs have no measurement to compare."
+    if slower := [one for one in found if one.verdict == SLOWER]:
+        return SLOWER, True, f"{_listed(slower)}: within {limit}. {open_text}".strip()
+    if faster := [one for one in found if one.verdict == FASTER]:
+        return FASTER, True, f"{_listed(faster)}. {open_text}".strip()
+    bounds = all_of([f"{bound_text(one)} in {one.measure.label}" for one in deciding if one.verdict == NO_CHANGE])
+    return UNKNOWN if unknown else NO_CHANGE, True, f"No change beyond {bounds}. {open_text}".strip()
+
+
+def percent_text(value: float) -> str:
+    """``+4.2``, ``-35``; an interval's end may be vast."""
+    return "+999+" if value > 999 else f"{value:+.{int(abs(value) < 9.95)}f}"
+
+
+def bound_text(change: Change) -> str:
+    """``±4.2 %``."""
+    return f"±{percent_text(change.bound)[1:]} %"
+
+
+def _listed(found: Sequence[Change]) -> str:
+    return ", ".join(f"{one.measure.label} {percent_text(one.percent or 0)} %" for one in found)
+
+
+def _undecided(unknown: Sequence[Change]) -> str:
+    more = [one.more_runs for one in unknown if one.more_runs]
+    needed = f": about {max(more)} more a side would tell" if more else ""
+    return f"Not enough runs for {all_of([one.measure.label for one in unknown])}{needed}."
+
+
+def _failures(base: RunSet, new: RunSet) -> Iterator[str]:
+    """A program that answers wrongly or dies can look fast. One such run counts if no base run does the same."""
+    if new.errors and fisher(len(base.errors), base.attempts, len(new.errors), new.attempts) <= _BEYOND_CHANCE:
+        ended = f"{len(new.errors)} of {many(new.attempts, 'new run')} ended with an error"
+        yield f"{ended}, and {len(base.errors)} of the base."
+    before, after = failed_objectives(base), failed_objectives(new)
+    for (label, exact), count in after.items() if base.documents else ():
+        earlier = before[label, exact]
+        chance = fisher(earlier, len(base.documents), count, len(new.documents))
+        if chance <= _BEYOND_CHANCE / len({*before, *after}) or (exact and not earlier):
+            yield f"{label} failed in {count} of {many(len(new.documents), 'new run')}, and in {earlier} of the base."
+
+
+def failed_objectives(runs: RunSet) -> collections.Counter[tuple[str, bool]]:
+    """In how many runs each objective failed, by its label and whether it demands an exact value."""
+    return collections.Counter(
+        (str(entry["label"]), entry["direction"] == "equal")
+        for document in runs.documents
+        for entry in document["judgement"]["objectives"]
+        if entry["verdict"] == "fail"
+    )

@@ -1,0 +1,83 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The report on repeated runs: each measurement with its run-to-run interval. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import collections
+import math
+import statistics
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.stats.shifts import mean
+from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils.report.junit import Case, objective_case
+
+from .sheet import Line, Sheet, described, load_fact, remarks, unlike
+from .two_sets import GATE
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from .measures import Measure
+    from .sets import RunSet
+
+METHOD = "Values are geometric means of the runs, with a 95 % interval. Spread is the standard deviation between runs."
+_WORST_FIRST = ("error", "fail", "invalid", "inconclusive", "not judged", "pass")
+
+
+def sheet(runs: RunSet, *, error: str = "") -> Sheet:
+    """The verdict is the worst of the runs."""
+    judgements = [document["judgement"] for document in runs.documents]
+    verdicts = [one["verdict"] for one in judgements] + ["error"] * bool(runs.errors or error or not judgements)
+    verdict = min(verdicts, key=_WORST_FIRST.index)
+    passed = sum(bool(one["green"]) for one in judgements)
+    green = verdict != "error" and passed == runs.attempts
+    sentence = error or f"{passed} of {many(runs.attempts, 'run')} passed."
+    values = runs.values()
+    rows = [_row(measure, found) for measure, found in values.items()]
+    state = "passed" if green else "error" if verdict == "error" else "failure"
+    return Sheet(
+        title="Warren Load Test, Repeated",
+        verdict=verdict,
+        green=green,
+        sentence=sentence,
+        facts=[("Runs", described(runs)), *load_fact(runs.documents)],
+        heads=("", "Value", "95 % interval", "Spread", "Range"),
+        lines=[Line(_cells(row), "", {"run": row["values"]}) for row in rows],
+        method=METHOD,
+        notes=[*unlike(runs.documents), *remarks({"": runs})],
+        cases=[*_objective_cases(runs), Case(GATE, "Every run passes", state, kind=verdict, message=sentence)],
+        data={"measurements": rows},
+        runs={"run": runs},
+    )
+
+
+def _row(measure: Measure, values: Sequence[float]) -> dict[str, t.Any]:
+    row = {"id": measure.id, "label": measure.label, "unit": measure.unit, "value": statistics.geometric_mean(values)}
+    low = high = spread = None
+    if len(values) > 1:
+        low, high = map(math.exp, mean([math.log(value) for value in values]).interval(0.05))
+        spread = 100 * statistics.stdev(values) / statistics.fmean(values)
+    return {**row, "low": low, "high": high, "spread_percent": spread, "values": list(values)}
+
+
+def _cells(row: dict[str, t.Any]) -> tuple[str, ...]:
+    value = quantity(row["value"], row["unit"])
+    if row["low"] is None:
+        return row["label"], value, "", "", "one run"
+    ends = ((row["low"], row["high"]), (min(row["values"]), max(row["values"])))
+    interval, extremes = (f"{number(low)} to {number(high)}" for low, high in ends)
+    return row["label"], value, interval, f"{row['spread_percent']:.1f} %", extremes
+
+
+def _objective_cases(runs: RunSet) -> Iterator[Case]:
+    """Each objective's case from its worst run, under the name that it has in a single run."""
+    entries = collections.defaultdict(list)
+    for document in runs.documents:
+        for entry in document["judgement"]["objectives"]:
+            entries[entry["id"]].append(entry)
+    for found in entries.values():
+        yield objective_case(min(found, key=lambda entry: _WORST_FIRST.index(entry["verdict"])))

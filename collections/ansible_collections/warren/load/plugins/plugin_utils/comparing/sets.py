@@ -1,0 +1,78 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Sets of runs, as the user names them. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import typing as t
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import (
+    find_run,
+    load,
+    run_folder,
+    runs_in,
+    whole,
+)
+
+from .measures import Measure, readings
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterable
+
+Document = dict[str, t.Any]
+
+
+@dataclasses.dataclass
+class RunSet:
+    """Runs that reached a verdict, with their folders; ``errors`` has a sentence for each that did not."""
+
+    documents: list[Document] = dataclasses.field(default_factory=list)
+    folders: list[Path] = dataclasses.field(default_factory=list)
+    errors: list[str] = dataclasses.field(default_factory=list)
+
+    @property
+    def attempts(self) -> int:
+        return len(self.documents) + len(self.errors)
+
+    def values(self) -> dict[Measure, list[float]]:
+        """Each measure's value in every run that has one."""
+        found: dict[Measure, list[float]] = {}
+        for document in self.documents:
+            for measure, value in readings(document).items():
+                found.setdefault(measure, []).append(value)
+        return found
+
+
+def find_set(results_dir: str, wanted: str) -> list[Path]:
+    """The results.json of each run that ``wanted`` names: runs and folders of runs, separated by commas."""
+    exists = os.path.exists(os.path.expanduser(wanted))  # a path may hold a comma
+    names = [wanted] if exists else [name.strip() for name in wanted.split(",") if name.strip()]
+    return list(dict.fromkeys(path for name in names or [wanted] for path in _runs(results_dir, name)))
+
+
+def _runs(results_dir: str, name: str) -> list[Path]:
+    for folder in (run_folder(results_dir, name), Path(os.path.abspath(os.path.expanduser(name)))):
+        if (folder / "results.json").is_file():
+            break
+        if runs := runs_in(folder):
+            return [(folder / run / "results.json").resolve() for run in runs]
+    return [find_run(results_dir, name)]
+
+
+def read_set(paths: Iterable[Path]) -> RunSet:
+    """Raises ResultsError for a file that is damaged."""
+    found = RunSet()
+    for path in paths:
+        document = load(path)
+        with whole(path):
+            if document["judgement"]["verdict"] == "error":
+                found.errors.append(f"{document['run']['id']}: {document['judgement']['summary']}")
+            else:
+                found.documents.append(document)
+                found.folders.append(path.parent)
+    return found

@@ -1,0 +1,59 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Show the progress of a series. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import re
+import time
+import typing as t
+
+from ansible.utils.display import Display
+
+from ansible_collections.warren.load.plugins.module_utils.units import clock
+from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import NAME, Board, Row
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import playbook_pid
+from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clean
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASES
+
+if t.TYPE_CHECKING:
+    from .driver import Progress
+
+QUIET = 60  # seconds after which a log gets a line from the run in progress
+_STEP = re.compile(rf"(?:{'|'.join([*PHASES, 'cleanup'])})\S* +\S.*")
+
+
+class SeriesDisplay:
+    """A live row on a terminal. A log gets a line for each run, and one a minute in between."""
+
+    def __init__(self, name: str) -> None:
+        self._name, self._display = name, Display()
+        self._said = time.monotonic()
+        self._step = ""
+
+    def say(self, text: str) -> None:
+        self._said, self._step = time.monotonic(), ""
+        self._display.display(f"{self._name:<{NAME}} {clean(text)}")
+
+    def heard(self, progress: Progress, line: str) -> None:
+        """Take a line of the run's output. Raises Ended if this ansible-playbook was killed."""
+        playbook_pid()
+        if _STEP.fullmatch(line):
+            self._step = " ".join(clean(line).split())
+        if line and self._display.verbosity:
+            self._display.display(clean(line))
+        now = time.monotonic()
+        text = f"{progress.name()}: {self._step or 'starting'}"
+        if Board.active:
+            percent = 100 * (progress.number - 1) // progress.total
+            left = progress.left() or f"{clock(now - progress.begun)} so far"
+            self._display.display(Row(self._name, text, percent, left).encode(), screen_only=True)
+        elif now - self._said > QUIET:
+            self._said = now
+            self._display.display(f"{self._name:<{NAME}} " + ", ".join(filter(None, (text, progress.left()))))
+
+    def close(self) -> None:
+        if Board.active:
+            self._display.display(Row(self._name).encode(), screen_only=True)

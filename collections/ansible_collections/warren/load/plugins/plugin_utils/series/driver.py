@@ -1,0 +1,114 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Make the runs that a series still lacks. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import statistics
+import time
+import typing as t
+import xml.etree.ElementTree as ET
+
+from ansible_collections.warren.load.plugins.module_utils.units import clock
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import read_set
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError, prepare, runs_in
+
+from .record import Attempt, Series
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+    from pathlib import Path
+
+    from .request import Program
+
+IN_A_ROW = 3  # errors of one side that stop the series; one less if it has no good run yet
+
+
+class Progress(t.NamedTuple):
+    """Run ``number`` of ``total`` began at ``begun`` on the monotonic clock. ``each``: seconds a run, if known."""
+
+    number: int
+    total: int
+    side: str
+    begun: float
+    each: float | None
+
+    def name(self) -> str:
+        return f"run {self.number} of {self.total}" + (f" ({self.side})" if self.side else "")
+
+    def left(self) -> str:
+        """``12:30 left``, or nothing during the first run."""
+        if self.each is None:
+            return ""
+        seconds = self.each * (self.total - self.number) + max(0.0, self.each - (time.monotonic() - self.begun))
+        return f"{clock(seconds)} left"
+
+
+@dataclasses.dataclass
+class Driver:
+    """``play`` runs the load test with further variables and a log, and returns its exit code."""
+
+    series: Series
+    programs: Mapping[str, Program]
+    play: Callable[[dict[str, t.Any], Path, Progress], int]
+    say: Callable[[str], None]
+
+    def run(self) -> str:
+        """Returns why the series stopped early; empty if it did not. A run that fails is never repeated."""
+        series, order = self.series, self.series.order()
+        failed = dict.fromkeys(order, 0)
+        for side in order[len(series.attempts) :]:
+            program = self.programs.get(side)
+            if program and program.identity() != series.identity[program.option]:
+                return f"{program.option} changed during the comparison: put the first build back and resume."
+            times = [one.seconds for one in series.attempts if not one.error]
+            each = statistics.median(times) if times else None
+            attempt = self._one(Progress(len(series.attempts) + 1, len(order), side, time.monotonic(), each))
+            series.attempts.append(attempt)
+            series.save()
+            failed[side] = failed[side] + 1 if attempt.error else 0
+            worked = any(one.side == side and not one.error for one in series.attempts)
+            if failed[side] >= IN_A_ROW - (not worked):
+                runs = f"{side} runs".strip()
+                return f"Stopped after {failed[side]} {runs} in a row ended with an error: {attempt.error}"
+        return ""
+
+    def _one(self, progress: Progress) -> Attempt:
+        side, folder = progress.side, self.series.folder / progress.side
+        log = self.series.folder / "logs" / (f"{progress.number:02d}-{side}".rstrip("-") + ".log")
+        prepare(log.parent)
+        variables = {"warren_load_results_dir": str(folder), "warren_load_seed": self.series.next_seed()}
+        variables |= self.programs[side].variables() if side in self.programs else {}
+        before = runs_in(folder)
+        code = self.play(variables | {"load_series": True}, log, progress)
+        seconds = time.monotonic() - progress.begun
+        run = next((name for name in runs_in(folder) if name not in before), "")
+        verdict, error = _outcome(folder, run, code, folder / "junit.xml")
+        left = progress._replace(each=progress.each or seconds).left() if progress.number < progress.total else ""
+        ended = f"error: {error} See {log}" if error else verdict
+        self.say(f"{progress.name()}: {ended}" + (f", {left}" if left and not error else ""))
+        return Attempt(side, run, error, round(seconds, 1))
+
+
+def _outcome(folder: Path, run: str, code: int, junit: Path) -> tuple[str, str]:
+    """The verdict of a run, or why it has none."""
+    if not run:
+        return "", _refusal(junit) or f"ansible-playbook ended with exit code {code} and no results."
+    try:
+        found = read_set([folder / run / "results.json"])
+    except ResultsError as error:
+        return "", str(error)
+    return ("", found.errors[0]) if found.errors else (found.documents[0]["judgement"]["verdict"], "")
+
+
+def _refusal(junit: Path) -> str:
+    """The reason that a run without results leaves in its JUnit report."""
+    with contextlib.suppress(OSError, ET.ParseError):
+        for node in ET.parse(junit).iter():
+            if node.tag in ("error", "failure") and node.get("type") != "interrupted":
+                return node.get("message", "")
+    return ""

@@ -1,0 +1,94 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Start one playbook of a series with the options of this ansible-playbook. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import json
+import os
+import select
+import subprocess
+import sys
+import typing as t
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError
+from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
+
+from . import supervisor
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Mapping, Sequence
+
+# Key in Ansible's parsed command line, and the option that gave it.
+_OPTIONS = {
+    "inventory": "--inventory",
+    "extra_vars": "--extra-vars",
+    "subset": "--limit",
+    "vault_ids": "--vault-id",
+    "vault_password_files": "--vault-password-file",
+    "connection_password_file": "--connection-password-file",
+    "become_password_file": "--become-password-file",
+    "private_key_file": "--private-key",
+    "remote_user": "--user",
+    "connection": "--connection",
+    "timeout": "--timeout",
+    "forks": "--forks",
+    "module_path": "--module-path",
+    "become_method": "--become-method",
+    "become_user": "--become-user",
+    **{f"{name}_extra_args": f"--{name}-extra-args" for name in ("ssh", "scp", "sftp")},
+    "ssh_common_args": "--ssh-common-args",
+}
+_PROMPTS = {
+    "ask_vault_pass": "--vault-password-file",
+    "ask_pass": "--connection-password-file",
+    "become_ask_pass": "--become-password-file",
+}
+
+
+def inherited(options: Mapping[str, t.Any]) -> list[str]:
+    """The arguments that give a run the same hosts, logins and variables. Raises ResultsError for a prompt."""
+    prompts = [instead for key, instead in _PROMPTS.items() if options.get(key)]
+    prompts += ["--vault-id NAME@FILE" for one in options.get("vault_ids") or () if one.rpartition("@")[2] == "prompt"]
+    if prompts:
+        raise ResultsError(f"Each run is a new ansible-playbook, which cannot ask for a password: use {prompts[0]}.")
+    arguments = ["--become"] if options.get("become") else []
+    for key, option in _OPTIONS.items():
+        given = options.get(key)
+        values = given if isinstance(given, (list, tuple)) else [given]
+        arguments += [f"{option}={value}" for value in values if value not in (None, "")]
+    return arguments + ["--verbose"] * int(options.get("verbosity") or 0)
+
+
+def run(job: Mapping[str, t.Any], heard: Callable[[str], None], held: Sequence[int] = ()) -> int:
+    """Run a job of the supervisor and return its exit code.
+
+    ``heard`` gets each line of output, and an empty one each second. If it raises, the supervisor stops the run and
+    cleans up in the background. Until then it keeps the descriptors ``held`` open.
+    """
+    collections = [str(Path(COLLECTION).parents[2]), *job["collections"]]
+    process = subprocess.Popen(  # pylint: disable=consider-using-with
+        [sys.executable, "-P", supervisor.__file__],
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": os.pathsep.join(dict.fromkeys(collections))},
+        pass_fds=held,
+        start_new_session=True,
+    )
+    with t.cast("t.IO[bytes]", process.stdin) as lease, t.cast("t.IO[bytes]", process.stdout) as output:
+        lease.write(json.dumps(job).encode() + b"\n")
+        lease.flush()
+        rest = b""
+        while True:
+            if select.select([output], [], [], 1)[0]:
+                if not (chunk := os.read(output.fileno(), 65536)):
+                    return process.wait()
+                *lines, rest = (rest + chunk).split(b"\n")
+                for line in lines:
+                    heard(line.decode("utf-8", "replace"))
+            else:
+                heard("")

@@ -1,0 +1,118 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A series of runs on disk: its order, and what has run so far. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import datetime
+import os
+import random
+import secrets
+import typing as t
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, read_set
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import (
+    ResultsError,
+    encode,
+    prepare,
+    whole,
+    write,
+)
+
+SCHEMA = 1
+FILE = "series.json"
+SIDES = {"ab": ("base", "new"), "repeat": ("",)}
+
+
+@dataclasses.dataclass(frozen=True)
+class Attempt:
+    """A run that has ended. ``run`` is its id if it has results, and ``error`` says why it has no verdict."""
+
+    side: str
+    run: str
+    error: str
+    seconds: float
+
+
+@dataclasses.dataclass
+class Series:
+    """``identity`` holds all that must be the same to resume."""
+
+    folder: Path
+    kind: str
+    runs: int
+    seed: int
+    identity: dict[str, t.Any]
+    attempts: list[Attempt] = dataclasses.field(default_factory=list)
+
+    @classmethod
+    def new(cls, home: Path, kind: str, runs: int, seed: int | None, identity: dict[str, t.Any]) -> Series:
+        name = f"{kind}-{datetime.datetime.now(datetime.UTC):%Y%m%d-%H%M%S}-{secrets.token_hex(2)}"
+        return cls(home / name, kind, runs, secrets.randbelow(2**30) if seed is None else seed, identity)
+
+    @classmethod
+    def find(cls, home: Path, kind: str, name: str) -> Series:
+        """By its id, its path, or ``latest``. Raises ResultsError."""
+        places = [home / f"latest-{kind}"] if name == "latest" else [home / name, Path(name).expanduser()]
+        path = next((place / FILE for place in places if (place / FILE).is_file()), None)
+        if path is None:
+            there = ", ".join(sorted((one.parent.name for one in home.glob(f"{kind}-*/{FILE}")), reverse=True)[:3])
+            remedy = f"name one of {there}" if there else "leave it out"
+            raise ResultsError(f"resume is {name!r}, but {home} has no such series of {kind}.yml: {remedy}.")
+        try:
+            content = untrusted.read_file(path)
+        except OSError as error:
+            raise ResultsError(f"{path} cannot be read ({error.strerror}): leave out resume.") from error
+        with whole(path):
+            saved = untrusted.load_json(content)
+            if (saved["schema"], saved["kind"]) != (SCHEMA, kind):
+                raise ResultsError(f"{path} is from another playbook or a later release: resume it with that one.")
+            attempts = [Attempt(**one) for one in saved["attempts"]]
+            numbers = int(saved["runs"]), int(saved["seed"])
+            return cls(path.parent.resolve(), kind, *numbers, dict(saved["identity"]), attempts)
+
+    def save(self) -> None:
+        """Write the record, and point ``latest-KIND`` at the folder."""
+        prepare(self.folder)
+        fields = {name: value for name, value in dataclasses.asdict(self).items() if name != "folder"}
+        write(self.folder / FILE, encode({"schema": SCHEMA, **fields}))
+        link, part = (self.folder.with_name(name) for name in (f"latest-{self.kind}", f".latest.{os.getpid()}"))
+        with contextlib.suppress(OSError):  # a file system without links
+            if link.is_symlink() or not link.exists():
+                part.symlink_to(self.folder.name)
+                part.replace(link)
+
+    def order(self) -> list[str]:
+        """The side of each run. Blocks of ABBA or BAAB cancel a steady drift, and more runs only extend the list."""
+        sides = SIDES[self.kind]
+        chance = random.Random(self.seed)
+        order: list[str] = []
+        while len(order) < self.runs * len(sides):
+            pair = chance.sample(sides, len(sides))
+            order += [*pair, *reversed(pair)]
+        return order[: self.runs * len(sides)]
+
+    def next_seed(self) -> int:
+        """The seed of the next run. The two runs of a pair get the same call times."""
+        return self.seed + len(self.attempts) // len(SIDES[self.kind])
+
+    def results(self, side: str) -> RunSet:
+        """The runs of one side. One whose files are gone or damaged counts as an error."""
+        found = RunSet()
+        for number, attempt in enumerate(self.attempts, 1):
+            if attempt.side != side:
+                continue
+            try:
+                if attempt.error:
+                    raise ResultsError(attempt.error)
+                one = read_set([self.folder / side / attempt.run / "results.json"])
+            except ResultsError as error:
+                one = RunSet(errors=[f"run {number}: {error}"])
+            found = RunSet(found.documents + one.documents, found.folders + one.folders, found.errors + one.errors)
+        return found

@@ -1,0 +1,97 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""What the user asks of ab.yml or repeat.yml, checked before the first run. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import typing as t
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import FEWEST
+from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError
+from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import built_in_names
+
+if t.TYPE_CHECKING:
+    from collections.abc import Mapping
+
+RUNS = {"ab": 10, "repeat": 5}
+MOST_RUNS = 1000
+QUICK, QUICK_SERVICES = "quick", 50  # the scenario's rate is too much for longer lists
+SIMULATOR = "simulator"
+
+
+@dataclasses.dataclass(frozen=True)
+class Program:
+    """One side of an A/B comparison."""
+
+    option: str
+    source: str
+    sha256: t.Any = None
+
+    def variables(self) -> dict[str, t.Any]:
+        return {"warren_load_binary": self.source} | ({"warren_load_binary_sha256": self.sha256} if self.sha256 else {})
+
+    def identity(self) -> str:
+        """The checksums of its files. Raises ResultsError if there is none."""
+        if not self.source:
+            raise ResultsError(f"{self.option} is missing: give -e base_binary=PATH -e new_binary=PATH.")
+        if self.source == SIMULATOR:
+            return SIMULATOR
+        try:
+            found = program_sources.find(self.source, self.sha256, Path(os.devnull), open, only_look=True)
+        except (program_sources.SourceError, OSError) as error:
+            raise ResultsError(str(error).replace("warren_load_binary", self.option)) from error
+        return ",".join(file["sha256"] for file in found.values())
+
+
+def runs_of(given: t.Any) -> int | None:
+    """None if not given."""
+    if given in (None, ""):
+        return None
+    text = str(given).strip()
+    if not (text.isascii() and text.isdigit() and FEWEST <= int(text) <= MOST_RUNS):
+        raise ResultsError(f"runs is {untrusted.lines(text)[:40]!r}: give a whole number from {FEWEST} to {MOST_RUNS}.")
+    return int(text)
+
+
+def load_test(playbook: str, cluster: Mapping[str, t.Any]) -> tuple[str, dict[str, str]]:
+    """The playbook of each run, and the variables that it needs."""
+    if not playbook:
+        scenario = cluster["scenario_file"] or (QUICK if cluster["services"] <= QUICK_SERVICES else "load")
+        return "warren.load.scenario", {} if cluster["scenario_file"] else {"warren_load_scenario_file": scenario}
+    path = Path(playbook).expanduser()
+    if path.is_file():
+        return str(path.resolve()), {}
+    known = sorted(
+        one.stem.replace("_", "-")
+        for one in Path(COLLECTION, "playbooks").glob("*.yml")
+        if one.stem.replace("_", "-") in (*built_in_names(), "scenario") or one.stem.startswith("load_")
+    )
+    name = playbook.removeprefix("warren.load.").removesuffix(".yml").replace("_", "-")
+    if name not in known:
+        raise ResultsError(f"playbook is {playbook!r}: give the path of a load test, or one of {some(known, 20)}.")
+    return f"warren.load.{name.replace('-', '_')}", {}
+
+
+def check_cluster(kind: str, cluster: Mapping[str, t.Any], running: list[Mapping[str, t.Any]]) -> None:
+    """Raises ResultsError unless the runs can be independent. ``running``: the nodes that are up, with their labels."""
+    if cluster["keep"]:
+        raise ResultsError("keep would leave the services of each run to the next: leave it out.")
+    if kind == "ab" and not cluster["ours"]:
+        raise ResultsError(
+            "ab.yml starts a new cluster for each run, so it cannot test a running one: leave out "
+            "warren_load_endpoint, or use repeat.yml and compare.yml."
+        )
+    if kind == "ab" and any(node.get("labels", {}).get("run") != "yes" for node in running):
+        raise ResultsError(
+            f"Cluster {cluster['name']} is up, and ab.yml needs a new one for each run: run cluster-down.yml -e "
+            "wipe=true first."
+        )

@@ -1,0 +1,9 @@
+---
+# yaml-language-server: $schema=../../../../docs/scenario.schema.json
+description: A short, dense load test for runs that are repeated and compared.
+# 15 s hold a whole number of Warren's scheduler, heartbeat and metrics periods.
+settings: {latency_seconds: 15, latency_rate: 200}
+steps:
+  - phase: create
+  - phase: await
+  - phase: latency
