@@ -161,8 +161,8 @@ def _strongest(logs: Sequence[float], values: Sequence[float], alpha: float) -> 
 
 
 def _looks(n: int) -> float:
-    """How many independent rank tests the splits of n values are worth. The factor is from simulations."""
-    return 3 * math.log(n)
+    """How many independent rank tests the splits of n values are worth. A rule of thumb, checked by simulation."""
+    return math.log(n) ** 2
 
 
 def _ranks_agree(values: Sequence[float], split: int, alpha: float) -> bool:
