@@ -29,7 +29,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.document impor
 from ansible_collections.warren.load.plugins.plugin_utils.series import launch, request, supervisor
 from ansible_collections.warren.load.plugins.plugin_utils.series.display import SeriesDisplay
 from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Driver, Progress
-from ansible_collections.warren.load.plugins.plugin_utils.series.record import SIDES, Series
+from ansible_collections.warren.load.plugins.plugin_utils.series.record import MOST_RUNS, RUNS, SIDES, Series
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup
 
 if t.TYPE_CHECKING:
@@ -73,9 +73,13 @@ class ActionModule(ControllerAction):
             return {"changed": False, "green": True}
 
         variables |= dict.fromkeys(typed.keys() & {"resume", "warren_load_resume"}, "")
-        job: dict[str, t.Any] = {"own_cluster": kind == "ab" or (cluster["sandbox"] and not running)}
-        job["collections"] = constants.COLLECTIONS_PATHS
-        series.save()
+        disposable = cluster["sandbox"] and not cluster["kept_nodes"]
+        job = {"own_cluster": kind == "ab" or disposable, "collections": constants.COLLECTIONS_PATHS}
+        # Removing Warren's container records would take a third of a quick run.
+        variables["load_discards_cluster"] = disposable and variables.get("warren_load_scenario_file") == request.QUICK
+        if not cluster["resume"]:
+            series.save()
+        display.say(f"to continue after an interruption, add -e resume={series.folder.name}")
         with _only_one(series, display) as lock, contextlib.closing(display):
             # A killed run leaves its nodes behind, and a new run would take them over.
             left_over = any(node.get("labels", {}).get("run") == "yes" for node in running)
@@ -98,7 +102,7 @@ def _series(kind: str, cluster: dict[str, t.Any], runs: int | None, identity: di
     home = Path(cluster["results_dir"])
     identity.pop("warren_load_results_dir", None)
     if not cluster["resume"]:
-        return Series.new(home, kind, runs or request.RUNS[kind], cluster["seed"], identity)
+        return Series.new(home, kind, runs, cluster["seed"], identity)
     series = Series.find(home, kind, cluster["resume"])
     names = {*identity, *series.identity}
     if differing := sorted(name for name in names if str(identity.get(name)) != str(series.identity.get(name))):
@@ -106,15 +110,17 @@ def _series(kind: str, cluster: dict[str, t.Any], runs: int | None, identity: di
             f"{series.folder.name} ran with other values of {all_of(differing)}: repeat its command, or leave out "
             "resume."
         )
-    series.runs = runs or series.runs
+    series.given_runs = runs or series.given_runs
     return series
 
 
 def _plan(series: Series, load: str) -> str:
-    each = " of each program, in random order" if series.kind == "ab" else ""
+    runs = many(series.runs, "run")
+    if series.kind == "ab":
+        runs = runs if series.given_runs else f"as many runs as fit 20 minutes ({RUNS} to {MOST_RUNS})"
+        runs += " of each program, in random order"
     done = f", {len(series.attempts)} done" if series.attempts else ""
-    resume = f"If it is interrupted, add -e resume={series.folder.name}"
-    return f"{load.removeprefix('warren.load.')}: {many(series.runs, 'run')}{each}{done}. {resume}"
+    return f"{load.removeprefix('warren.load.')}: {runs}{done}"
 
 
 @contextlib.contextmanager

@@ -16,8 +16,9 @@ description:
   - Prints the values, changes and verdicts of two runs, and the differences in settings and environment that make them
     incomparable. Also writes this as Markdown to the folder of O(new).
   - With one run on each side, any change may be chance, and there is no verdict.
-  - With several runs on a side, it tests each measurement for a change and returns a verdict. It writes text, Markdown,
-    HTML and JUnit reports to a folder in the last run of O(new). The task does not fail for a red verdict; check RV(green).
+  - With several runs on a side, it tests each measurement for a change and returns a verdict. It writes text,
+    Markdown, HTML and JUnit reports to a folder in the last run of O(new).
+  - The task succeeds whatever the verdict is, so check RV(green).
   - Runs on the controller and needs no cluster.
 extends_documentation_fragment:
   - warren.load.attributes

@@ -21,12 +21,12 @@ from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import
 if t.TYPE_CHECKING:
     from .driver import Progress
 
-QUIET = 60  # seconds after which a log gets a line from the run in progress
+QUIET = 120  # seconds after which a log gets a line from the run in progress
 _STEP = re.compile(rf"(?:{'|'.join([*PHASES, 'cleanup'])})\S* +\S.*")
 
 
 class SeriesDisplay:
-    """A live row on a terminal. A log gets a line for each run, and one a minute in between."""
+    """A live row on a terminal. A log gets a line for each run, and one every two minutes in between."""
 
     def __init__(self, name: str) -> None:
         self._name, self._display = name, Display()
@@ -41,7 +41,7 @@ class SeriesDisplay:
         """Take a line of the run's output. Raises Ended if this ansible-playbook was killed."""
         playbook_pid()
         if _STEP.fullmatch(line):
-            self._step = " ".join(clean(line).split())
+            self._step = re.sub(r", [\d:]+ left$", "", " ".join(clean(line).split()))
         if line and self._display.verbosity:
             self._display.display(clean(line))
         now = time.monotonic()

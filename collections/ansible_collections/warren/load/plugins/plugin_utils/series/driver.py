@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import statistics
 import time
 import typing as t
 import xml.etree.ElementTree as ET
 
 from ansible_collections.warren.load.plugins.module_utils.units import clock
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import read_set
+from ansible_collections.warren.load.plugins.plugin_utils.report.wording import shown
 from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError, prepare, runs_in
 
 from .record import Attempt, Series
@@ -59,17 +59,19 @@ class Driver:
 
     def run(self) -> str:
         """Returns why the series stopped early; empty if it did not. A run that fails is never repeated."""
-        series, order = self.series, self.series.order()
-        failed = dict.fromkeys(order, 0)
-        for side in order[len(series.attempts) :]:
+        series = self.series
+        failed = dict.fromkeys(series.order(), 0)
+        while progress := _next(series):
+            side = progress.side
             program = self.programs.get(side)
             if program and program.identity() != series.identity[program.option]:
                 return f"{program.option} changed during the comparison: put the first build back and resume."
-            times = [one.seconds for one in series.attempts if not one.error]
-            each = statistics.median(times) if times else None
-            attempt = self._one(Progress(len(series.attempts) + 1, len(order), side, time.monotonic(), each))
+            attempt, ended = self._one(progress)
             series.attempts.append(attempt)
             series.save()
+            coming = _next(series)
+            name = progress._replace(total=len(series.order())).name()
+            self.say(", ".join(filter(None, (f"{name}: {ended}", coming and coming.left()))))
             failed[side] = failed[side] + 1 if attempt.error else 0
             worked = any(one.side == side and not one.error for one in series.attempts)
             if failed[side] >= IN_A_ROW - (not worked):
@@ -77,7 +79,7 @@ class Driver:
                 return f"Stopped after {failed[side]} {runs} in a row ended with an error: {attempt.error}"
         return ""
 
-    def _one(self, progress: Progress) -> Attempt:
+    def _one(self, progress: Progress) -> tuple[Attempt, str]:
         side, folder = progress.side, self.series.folder / progress.side
         log = self.series.folder / "logs" / (f"{progress.number:02d}-{side}".rstrip("-") + ".log")
         prepare(log.parent)
@@ -88,10 +90,12 @@ class Driver:
         seconds = time.monotonic() - progress.begun
         run = next((name for name in runs_in(folder) if name not in before), "")
         verdict, error = _outcome(folder, run, code, folder / "junit.xml")
-        left = progress._replace(each=progress.each or seconds).left() if progress.number < progress.total else ""
-        ended = f"error: {error} See {log}" if error else verdict
-        self.say(f"{progress.name()}: {ended}" + (f", {left}" if left and not error else ""))
-        return Attempt(side, run, error, round(seconds, 1))
+        return Attempt(side, run, error, round(seconds, 1)), f"error: {error} See {shown(log)}" if error else verdict
+
+
+def _next(series: Series) -> Progress | None:
+    order, made = series.order(), len(series.attempts)
+    return Progress(made + 1, len(order), order[made], time.monotonic(), series.each) if made < len(order) else None
 
 
 def _outcome(folder: Path, run: str, code: int, junit: Path) -> tuple[str, str]:

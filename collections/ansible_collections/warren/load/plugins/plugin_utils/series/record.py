@@ -12,6 +12,7 @@ import datetime
 import os
 import random
 import secrets
+import statistics
 import typing as t
 from pathlib import Path
 
@@ -28,6 +29,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.document impor
 SCHEMA = 1
 FILE = "series.json"
 SIDES = {"ab": ("base", "new"), "repeat": ("",)}
+RUNS = 5  # of each side, unless the user gives a number
+MOST_RUNS, BUDGET = 12, 19.5 * 60  # ab.yml makes more while they fit this many seconds
 
 
 @dataclasses.dataclass(frozen=True)
@@ -42,17 +45,17 @@ class Attempt:
 
 @dataclasses.dataclass
 class Series:
-    """``identity`` holds all that must be the same to resume."""
+    """``given_runs`` is None for the default. ``identity`` holds all that must be the same to resume."""
 
     folder: Path
     kind: str
-    runs: int
+    given_runs: int | None
     seed: int
     identity: dict[str, t.Any]
     attempts: list[Attempt] = dataclasses.field(default_factory=list)
 
     @classmethod
-    def new(cls, home: Path, kind: str, runs: int, seed: int | None, identity: dict[str, t.Any]) -> Series:
+    def new(cls, home: Path, kind: str, runs: int | None, seed: int | None, identity: dict[str, t.Any]) -> Series:
         name = f"{kind}-{datetime.datetime.now(datetime.UTC):%Y%m%d-%H%M%S}-{secrets.token_hex(2)}"
         return cls(home / name, kind, runs, secrets.randbelow(2**30) if seed is None else seed, identity)
 
@@ -74,7 +77,7 @@ class Series:
             if (saved["schema"], saved["kind"]) != (SCHEMA, kind):
                 raise ResultsError(f"{path} is from another playbook or a later release: resume it with that one.")
             attempts = [Attempt(**one) for one in saved["attempts"]]
-            numbers = int(saved["runs"]), int(saved["seed"])
+            numbers = saved["given_runs"] and int(saved["given_runs"]), int(saved["seed"])
             return cls(path.parent.resolve(), kind, *numbers, dict(saved["identity"]), attempts)
 
     def save(self) -> None:
@@ -87,6 +90,21 @@ class Series:
             if link.is_symlink() or not link.exists():
                 part.symlink_to(self.folder.name)
                 part.replace(link)
+
+    @property
+    def each(self) -> float | None:
+        """The seconds that a run takes; None until one has ended with a verdict."""
+        times = [one.seconds for one in self.attempts if not one.error]
+        return statistics.fmean(times) if times else None
+
+    @property
+    def runs(self) -> int:
+        """Of each side. The default depends only on how long runs take, never on what they measure."""
+        if self.given_runs or self.kind != "ab" or not self.each:
+            return self.given_runs or RUNS
+        made = len(self.attempts)
+        fit = made + max(0, int((BUDGET - sum(one.seconds for one in self.attempts)) / self.each))
+        return max(RUNS, min(MOST_RUNS, fit // 2), (made + 1) // 2)
 
     def order(self) -> list[str]:
         """The side of each run. Blocks of ABBA or BAAB cancel a steady drift, and more runs only extend the list."""

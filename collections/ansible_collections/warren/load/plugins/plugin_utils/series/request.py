@@ -22,7 +22,6 @@ from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import 
 if t.TYPE_CHECKING:
     from collections.abc import Mapping
 
-RUNS = {"ab": 10, "repeat": 5}
 MOST_RUNS = 1000
 QUICK, QUICK_SERVICES = "quick", 50  # the scenario's rate is too much for longer lists
 SIMULATOR = "simulator"
@@ -62,7 +61,7 @@ def runs_of(given: t.Any) -> int | None:
     return int(text)
 
 
-def load_test(playbook: str, cluster: Mapping[str, t.Any]) -> tuple[str, dict[str, str]]:
+def load_test(playbook: str, cluster: Mapping[str, t.Any]) -> tuple[str, dict[str, t.Any]]:
     """The playbook of each run, and the variables that it needs."""
     if not playbook:
         scenario = cluster["scenario_file"] or (QUICK if cluster["services"] <= QUICK_SERVICES else "load")

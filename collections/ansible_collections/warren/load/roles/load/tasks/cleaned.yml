@@ -5,6 +5,8 @@
     - load_planned.plan is defined
     - not ansible_check_mode
     - not load_cluster.keep
+    # ab.yml and repeat.yml set this for a sandbox that ends with the run.
+    - not load_discards_cluster | default(false)
   block:
     - name: Remove what this run created
       ansible.builtin.import_tasks: cleanup.yml
