@@ -12,6 +12,8 @@ major_changes:
 minor_changes:
   - Results have the managers' CPU time and allocated bytes per call in ``measurements.cost``.
   - Results have the settings that differ from their defaults in ``run.settings``, and digests of the files that shape the load in ``run.digests``.
+  - "``ab.yml`` tells whether one build of Warren is slower than another, and with ``profile=true`` in which functions. It needs ansible-runner."
+  - "``repeat.yml`` gives run-to-run intervals. ``compare.yml`` also tests two sets of runs, and names every setting that differs."
   - "``history.yml`` charts like runs over time, finds change points, and exports the runs as Go benchmark text, OpenMetrics and CSV."
 deprecated_features:
   - latency, throughput - ``arrivals=uniform`` is deprecated. Use ``constant``.

@@ -82,7 +82,7 @@ class ActionModule(ControllerAction):
         display.say(f"to continue after an interruption, add -e resume={series.folder.name}")
         with _only_one(series, display) as lock, contextlib.closing(display):
             # A killed run leaves its nodes behind, and a new run would take them over.
-            left_over = any(node.get("labels", {}).get("run") == "yes" for node in running)
+            left_over = {node.get("labels", {}).get("run") for node in running} == {"yes"}
 
             def play(own: dict[str, t.Any], log: Path, progress: Progress) -> int:
                 nonlocal left_over

@@ -60,11 +60,9 @@ EXAMPLES = r"""
 
 - name: Compare two sets of runs
   warren.load.compare:
-    base: repeat-20261123-120102-90ab
-    new: repeat-20261124-120102-15cd
+    base: downloads/main
+    new: downloads/branch
     threshold: 10
-  register: compared
-  failed_when: not compared.green
 """
 
 RETURN = r"""

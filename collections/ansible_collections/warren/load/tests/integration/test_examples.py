@@ -16,6 +16,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from ansible_collections.warren.load.tests.support import stored_runs
 from ansible_collections.warren.load.tests.support.worlds import COLLECTION
 
 ROOT = COLLECTION.parents[3]
@@ -101,6 +102,8 @@ def test_every_example_runs(sandbox, tmp_path):
     measurements = json.loads((first / "results.json").read_text(encoding="utf-8"))["measurements"]
     assert measurements["await"]["running"] == 3 * 3 + 2 * 1
     shutil.copytree(first, tmp_path / "downloads/20261123-120102-4f1a")
+    stored_runs.store(tmp_path / "downloads/main", *map(stored_runs.run, (1, 2)))
+    stored_runs.store(tmp_path / "downloads/branch", *map(stored_runs.run, (3, 4)))
     (first / "profiles").mkdir()  # a run takes none of the simulator
     for name, recorded in (("load-cpu", "cpu"), ("baseline-heap", "heap-before"), ("after-heap", "heap-after")):
         shutil.copy(

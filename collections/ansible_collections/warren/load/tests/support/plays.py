@@ -222,7 +222,7 @@ class Place:
             **variables,
         }
 
-    def start(self, playbook: str = "load-small", **variables: t.Any) -> Play:
+    def start(self, playbook: str = "load-small", /, **variables: t.Any) -> Play:
         """A playbook of the repository, under way."""
         return Play(self, playbook, self.inventory, self.variables | variables)
 
@@ -259,7 +259,7 @@ class Place:
         least = 10 if phase == "latency" else 0
         return bool(status["phase"] == phase and least <= status["done"] < status["total"])
 
-    def run(self, playbook: str = "load-small", **variables: t.Any) -> Play:
+    def run(self, playbook: str = "load-small", /, **variables: t.Any) -> Play:
         """A playbook that must succeed."""
         play = self.start(playbook, **variables)
         assert play.wait() == 0, play.output

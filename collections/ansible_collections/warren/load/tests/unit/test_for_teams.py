@@ -18,7 +18,7 @@ import yaml
 COLLECTION = Path(__file__).resolve().parents[2]
 ROOT = COLLECTION.parents[3]
 WORKFLOWS = sorted((COLLECTION / "docs/workflows").glob("*.yml"))
-LOAD_TESTS = [path for path in WORKFLOWS if path.name != "release.yml"]
+LOAD_TESTS = [path for path in WORKFLOWS if path.name not in ("release.yml", "pull-request.yml")]
 
 
 def read(path: Path) -> Any:
@@ -59,6 +59,15 @@ def test_a_workflow_names_what_there_is_and_always_cleans_up(workflow: Path) -> 
     kept = [step["with"]["path"] for step in always if "upload-artifact" in step.get("uses", "")]
     assert {"results/", "results/2*/profiles/", "results/junit.xml"} <= set(kept)
     assert any("load-small.yml" in step.get("run", "") and "-e profile=true" in step["run"] for step in steps)
+
+
+def test_the_pull_request_workflow_compares_what_it_built() -> None:
+    steps = read(COLLECTION / "docs/workflows/pull-request.yml")["jobs"]["compare"]["steps"]
+    script = "\n".join(step.get("run", "") for step in steps)
+    built = re.findall(r'go build -C (\w+) -o ("[^"]+")', script)
+    assert built == re.findall(r'-e (\w+)_binary=("[^"]+")', script)
+    assert [side for side, _path in built] == ["base", "new"]
+    assert (ROOT / re.search(r"playbooks/\S+", script)[0]).is_file()
 
 
 @pytest.mark.parametrize(

@@ -64,13 +64,20 @@ def _runs(results_dir: str, name: str) -> list[Path]:
     return [find_run(results_dir, name)]
 
 
+def broke_off(document: dict[str, t.Any]) -> bool:
+    """Whether a run did not get through its steps. The verdict is "fail" if an objective failed first."""
+    run = document["run"]
+    failed = any(phase["status"] == "failed" for phase in run.get("phases") or ())
+    return failed or bool(run.get("incomplete")) or document["judgement"]["verdict"] == "error"
+
+
 def read_set(paths: Iterable[Path]) -> RunSet:
     """Raises ResultsError for a file that is damaged."""
     found = RunSet()
     for path in paths:
         document = load(path)
         with whole(path):
-            if document["judgement"]["verdict"] == "error":
+            if broke_off(document):
                 found.errors.append(f"{document['run']['id']}: {document['judgement']['summary']}")
             else:
                 found.documents.append(document)

@@ -24,7 +24,11 @@ if t.TYPE_CHECKING:
     from .sets import RunSet
 
 CHANGES, GATE = "warren.load.changes", "warren.load.gate"
-METHOD = "Values are geometric means of the runs. The intervals all hold together with 95 % confidence."
+METHOD = (
+    "Values are geometric means. Changes in p50 and CPU allow for the host's speed. "
+    "All intervals hold together with 95 % confidence. "
+    "(+N): about N more runs a side would decide."
+)
 APART = "The two sides ran at different times, so a busier machine looks like a slower program. ab.yml alternates them."
 _TIMES = ("ms", "s", "1/s", "1/min")
 
@@ -75,7 +79,7 @@ def verdict_text(change: Change) -> str:
         return change.verdict
     if min(len(change.base), len(change.new)) < FEWEST:
         return UNKNOWN if change.base and change.new else f"only in {'base' if change.base else 'new'} runs"
-    return f"{UNKNOWN}: {f'~{change.more_runs} more' if change.more_runs else f'over {MOST}'}"
+    return f"{UNKNOWN} ({f'+{change.more_runs}' if change.more_runs else f'>{MOST}'})"
 
 
 def _alternate(base: RunSet, new: RunSet) -> bool:

@@ -14,6 +14,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, record
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import broke_off
 from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError, load, whole
 
 if t.TYPE_CHECKING:
@@ -89,17 +90,10 @@ def _read(folder: Path, found: Runs) -> None:
     document = load(path, masked=False)
     with whole(path):
         one = record(document)
-        if _broke_off(document):
+        if broke_off(document):
             found.unfinished.append(one.id)
         elif one.id in found.folders:
             found.skipped.append(f"{path} is the same run as {found.folders[one.id]}")
         else:
             found.records.append(one)
             found.folders[one.id] = folder
-
-
-def _broke_off(document: dict[str, t.Any]) -> bool:
-    """The verdict alone does not tell: it is "fail" if an objective failed before a step did."""
-    run = document["run"]
-    failed = any(phase["status"] == "failed" for phase in run.get("phases") or ())
-    return failed or bool(run.get("incomplete")) or document["judgement"]["verdict"] == "error"

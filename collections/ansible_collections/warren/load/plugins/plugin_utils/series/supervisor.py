@@ -14,6 +14,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import re
 import select
 import shlex
 import sys
@@ -29,28 +30,32 @@ else:
 
 CLEANUP = "warren.load.cleanup"
 _ENDED_BY_ITSELF = (0, 2)  # exit codes of a load test that got to its own cleanup
-_PLAN = "Plan of run "
+_PLAN = re.compile(r"Plan of run ([\w-]+)")
 
 
 def main() -> int:
     job = json.loads(sys.stdin.readline())
-    created = job["own_cluster"]
+    run_id = ""  # known from the plan on, and nothing is created before that
     with open(job["log"], "a", encoding="utf-8", buffering=1) as log:
 
         def relay(line: str) -> None:
-            nonlocal created
-            created = created or line.startswith(_PLAN)
+            nonlocal run_id
+            if not run_id and (plan := _PLAN.match(line)):
+                run_id = plan[1]
             for descriptor in (log.fileno(), sys.stdout.fileno()):
                 with contextlib.suppress(OSError):  # neither a full disk nor a dead controller may stop the cleanup
                     os.write(descriptor, f"{line}\n".encode("utf-8", "replace"))
 
         code = _play(job["playbook"], job, relay, lambda: bool(select.select([sys.stdin], [], [], 0)[0]))
-        if code not in _ENDED_BY_ITSELF and created:
-            _play(CLEANUP, job, relay, lambda: False)
+        if code not in _ENDED_BY_ITSELF and (run_id or job["own_cluster"]):
+            _play(CLEANUP, job | {"arguments": [*job["arguments"], f"-eload_only_run={run_id}"]}, relay, lambda: False)
     return code
 
 
 def _play(playbook: str, job: dict[str, t.Any], relay: t.Callable[[str], None], cancel: t.Callable[[], bool]) -> int:
+    # With confirm, cleanup.yml would also end somebody else's run in progress.
+    arguments = [*job["arguments"], *(["-ewarren_load_confirm=false"] if playbook == CLEANUP else [])]
+
     def on_event(event: dict[str, t.Any]) -> bool:
         for line in event.get("stdout", "").splitlines():
             relay(line)
@@ -61,7 +66,7 @@ def _play(playbook: str, job: dict[str, t.Any], relay: t.Callable[[str], None], 
             private_data_dir=private,
             project_dir=os.getcwd(),
             binary=sys.executable,
-            cmdline=shlex.join(["-P", "-m", "ansible", "playbook", *job["arguments"], playbook]),
+            cmdline=shlex.join(["-P", "-m", "ansible", "playbook", *arguments, playbook]),
             settings={"pexpect_timeout": 0.5},
             quiet=True,
         )

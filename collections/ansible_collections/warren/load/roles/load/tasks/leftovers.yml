@@ -10,10 +10,10 @@
   vars:
     ansible_python_interpreter: "{{ load_cluster.python }}"
     load_live: "{{ load_found.claims | selectattr('goes_on') if not load_cluster.confirm else [] }}"
-    # By name: a run that somebody else begins from now on is none of them.
+    # By name: a run that somebody else begins from now on is none of them. A series of runs removes only its own (load_only_run).
     load_dead: >-
       {{ (load_found.leftovers.keys() | list + load_found.claims | map(attribute='run_id') | list) | unique
-         | difference(load_live | map(attribute='run_id') | list) }}
+         | difference(load_live | map(attribute='run_id') | list) | select('match', load_only_run | default('')) | list }}
   module_defaults:
     group/warren.load.load:
       managers: "{{ load_cluster.connection.managers }}"

@@ -1,0 +1,111 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""ab.yml and repeat.yml, with real runs below them."""
+
+import json
+import os
+import signal
+import xml.etree.ElementTree as ET
+
+import pytest
+
+from ansible_collections.warren.load.tests.support import stored_runs
+from ansible_collections.warren.load.tests.support.plays import ROOT, Place
+from ansible_collections.warren.load.tests.support.worlds import free_ports
+
+SAME = {"base_binary": "simulator", "new_binary": "simulator", "runs": 2}
+
+
+@pytest.fixture
+def place(tmp_path):
+    place = Place(tmp_path, ROOT / "inventories/sandbox", {"warren_load_port_base": free_ports(30)})
+    yield place
+    place.kill_all()
+
+
+def read(place, name):
+    return json.loads((place.results / name).read_text(encoding="utf-8"))
+
+
+def cases(path):
+    return {case.get("name"): [child.tag for child in case] for case in ET.parse(path).iter("testcase")}
+
+
+def strike_in_run(place, play, number, blow):
+    def loads():
+        logs = place.results.glob(f"latest-*/logs/{number:02d}*.log")
+        return any("\ncreate " in log.read_text(encoding="utf-8") for log in logs)
+
+    play.until(loads, f"the load of run {number}")
+    assert play.strike(blow) != 0
+    place.wait_until_gone()
+    assert place.locks() == []
+
+
+def test_a_killed_comparison_cleans_up_and_resumes(place):
+    strike_in_run(place, place.start("ab", **SAME), 2, signal.SIGKILL)
+    (first,) = read(place, "latest-ab/series.json")["attempts"]
+    assert "error" in cases(place.results / "junit.xml")["ab runs to its end"]
+
+    other = place.start("ab", **SAME, resume="latest", services=7)
+    assert other.wait() == 2
+    assert "ran with other values of services" in other.output
+
+    play = place.start("ab", **SAME, resume="latest")
+    code = play.wait()
+    place.wait_until_gone()
+    summary = read(place, "latest-ab/summary.json")
+    assert code == (0 if summary["green"] else 2)
+    assert [len(summary["runs"][side]) for side in ("base", "new")] == [2, 2]
+    assert summary["runs"][first["side"]][0] == first["run"]
+    assert summary["differences"] == []
+    assert summary["changes"][0]["low"] < summary["changes"][0]["high"]
+    assert "run 4 of 4" in play.output
+    assert "WARNING" not in play.output
+    assert cases(place.results / "latest-ab/junit.xml").items() < cases(place.results / "junit.xml").items()
+
+
+def test_sets_of_stored_runs_set_the_exit_code(place):
+    for name, first, p50 in (("main", 0, 2), ("branch", 3, 2.4)):
+        stored_runs.store(place.results / name, *(stored_runs.run(first + day, p50 + day / 100) for day in range(3)))
+    place.variables = {"warren_load_results_dir": str(place.results)}
+    play = place.start("compare", base="main", new="branch")
+    assert play.wait() == 2
+    assert "slower: API latency p50 +20 %" in play.output
+    ids = sorted(path.name for path in (place.results / "main").iterdir())
+    place.run("compare", base=[f"main/{name}" for name in ids], new="branch", threshold="30%")
+
+
+@pytest.mark.long
+def test_repeat_leaves_a_running_cluster_up_and_ab_refuses_it(place):
+    place.run("cluster-up")
+    place.run("load-small", keep=True)
+    nodes = place.left()
+    play = place.start("ab", **SAME)
+    assert play.wait() == 2
+    assert "is up, and ab.yml needs a new one for each run" in play.output
+    assert "error" in cases(place.results / "junit.xml").popitem()[1]
+
+    play = place.start("repeat", runs=2, playbook="load-small")
+    play.until(lambda: any("\ncreate " in log.read_text() for log in place.results.glob("latest-*/logs/02*")), "run 2")
+    play.strike(signal.SIGINT)
+    place.wait_until_left(nodes)
+    place.run("repeat", runs=2, playbook="load-small", resume="latest")
+    assert read(place, "latest-repeat/summary.json")["summary"] == "2 of 2 runs passed."
+    assert "6 services" in " ".join(place.run("cleanup").output.split())  # the kept ones, and no others
+    place.run("cluster-down")
+
+
+@pytest.mark.long
+@pytest.mark.skipif(not os.environ.get("WARREN_BINARY"), reason="WARREN_BINARY does not name a real Warren")
+def test_a_program_that_does_not_start_fails_the_comparison(place, tmp_path):
+    broken = tmp_path / "warren"
+    broken.write_text("#!/bin/sh\necho 'panic: at the start' >&2\nexit 1\n")
+    broken.chmod(0o755)
+    place.variables["warren_load_clock_factor"] = 1
+    play = place.start("ab", base_binary=os.environ["WARREN_BINARY"], new_binary=str(broken), runs=3)
+    assert play.wait() == 2
+    assert "Stopped after 2 new runs in a row" in read(place, "latest-ab/summary.json")["summary"]
+    place.wait_until_gone()

@@ -1,0 +1,159 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The order of a series, its record, and what it does when runs fail."""
+
+import itertools
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError
+from ansible_collections.warren.load.plugins.plugin_utils.series import launch, request
+from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Driver
+from ansible_collections.warren.load.plugins.plugin_utils.series.record import Attempt, Series
+from ansible_collections.warren.load.tests.support import stored_runs
+
+CLUSTER = {"name": "lab", "keep": False, "ours": True, "scenario_file": "", "services": 50}
+
+
+class Bench:
+    """A series whose runs write stored results, but for those whose number is in ``failing``."""
+
+    def __init__(self, home, runs=3, failing=(), interrupt=0):
+        self.programs = {side: request.Program(f"{side}_binary", str(home / side)) for side in ("base", "new")}
+        for side in self.programs:
+            (home / side).write_text(side)
+        identity = {program.option: program.identity() for program in self.programs.values()}
+        self.series = Series.new(home, "ab", runs, 7, identity)
+        self.failing, self.interrupt, self.given, self.said = failing, interrupt, [], []
+
+    def play(self, variables, _log, progress):
+        if progress.number == self.interrupt:
+            self.interrupt = 0
+            raise KeyboardInterrupt
+        self.given.append(variables)
+        folder = self.series.folder / progress.side
+        if progress.number in self.failing or progress.side in self.failing:
+            folder.mkdir(exist_ok=True)
+            (folder / "junit.xml").write_text('<testcase><error type="refused" message="Port in use."/></testcase>')
+            return 2
+        stored_runs.store(folder, stored_runs.run(progress.number))
+        return 0
+
+    def run(self):
+        return Driver(self.series, self.programs, self.play, self.said.append).run()
+
+
+def test_the_order_is_balanced_random_and_only_grows(tmp_path):
+    orders = set()
+    for seed in range(30):
+        order = Series.new(tmp_path, "ab", 8, seed, {}).order()
+        assert all({*order[start : start + 2]} == {"base", "new"} for start in range(0, 16, 2))
+        assert sum(place for place, side in enumerate(order) if side == "new") == sum(range(16)) / 2
+        assert Series.new(tmp_path, "ab", 3, seed, {}).order() == order[:6]
+        orders.add(tuple(order))
+    assert len(orders) > 10
+
+
+@pytest.mark.parametrize(("seconds", "runs"), [(20, 12), (60, 9), (100, 5), (3600, 5)])
+def test_the_default_fits_20_minutes_within_limits(tmp_path, seconds, runs):
+    series = Series.new(tmp_path, "ab", None, 1, {})
+    while len(series.attempts) < len(order := series.order()):
+        series.attempts.append(Attempt(order[len(series.attempts)], "run", "", seconds))
+    assert len(series.attempts) == 2 * runs
+
+
+def test_each_run_gets_its_program_and_each_pair_a_seed(tmp_path):
+    bench = Bench(tmp_path)
+    assert bench.run() == ""
+    assert [one["warren_load_binary"] for one in bench.given] == [str(tmp_path / side) for side in bench.series.order()]
+    assert [one["warren_load_seed"] for one in bench.given] == [7, 7, 8, 8, 9, 9]
+    assert [line.endswith(" left") for line in bench.said] == [True] * 5 + [False]
+
+
+def test_a_failed_run_is_named_and_not_repeated(tmp_path):
+    bench = Bench(tmp_path, failing=[1])
+    assert bench.run() == ""
+    found = bench.series.results(bench.series.order()[0])
+    assert (len(bench.given), len(found.documents), found.errors) == (6, 2, ["run 1: Port in use."])
+
+
+def test_a_program_that_never_works_stops_the_series(tmp_path):
+    bench = Bench(tmp_path, runs=10, failing=["new"])
+    assert bench.run() == "Stopped after 2 new runs in a row ended with an error: Port in use."
+    assert len(bench.given) <= 4
+
+
+def test_resuming_keeps_the_finished_runs_and_notices_a_new_build(tmp_path):
+    bench = Bench(tmp_path, interrupt=4)
+    with pytest.raises(KeyboardInterrupt):
+        bench.run()
+    for name in ("latest", bench.series.folder.name, str(bench.series.folder)):
+        assert Series.find(tmp_path, "ab", name) == bench.series
+    bench.series = Series.find(tmp_path, "ab", "latest")
+    for side in bench.programs:
+        (tmp_path / side).write_text("rebuilt")
+    assert "_binary changed during the comparison" in bench.run()
+    for side in bench.programs:
+        (tmp_path / side).write_text(side)
+    assert bench.run() == ""
+    assert len(bench.given) == 6
+
+
+@pytest.mark.parametrize("content", ["", "[]", '{"schema": 1, "kind": "ab"}', '{"schema": 2, "kind": "ab"}'])
+def test_a_damaged_record_gets_a_sentence(tmp_path, content):
+    (tmp_path / "ab-1").mkdir()
+    (tmp_path / "ab-1/series.json").write_text(content)
+    with pytest.raises(ResultsError, match=r"ab-1/series\.json is "):
+        Series.find(tmp_path, "ab", "ab-1")
+    with pytest.raises(ResultsError, match="name one of ab-1"):
+        Series.find(tmp_path, "ab", "ab-2")
+
+
+@pytest.mark.parametrize("given", [0, 1, -3, "2.5", "ten", "²", True, 10**6])
+def test_a_wrong_number_of_runs(given):
+    with pytest.raises(ResultsError, match=r"^runs is .*from 2 to 1000\.$"):
+        request.runs_of(given)
+
+
+@pytest.mark.parametrize("source", ["", "/no/such/warren", "https://127.0.0.1/warren"])
+def test_a_wrong_program_is_named_by_its_option(source):
+    with pytest.raises(ResultsError, match=r"^new_binary is") as raised:
+        request.Program("new_binary", source).identity()
+    assert "warren_load" not in str(raised.value)
+
+
+def test_which_load_test_runs(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "mine.yml").touch()
+    assert request.load_test("mine.yml", CLUSTER) == (str(tmp_path / "mine.yml"), {})
+    assert request.load_test("", CLUSTER)[1] == {"warren_load_scenario_file": "quick"}
+    assert request.load_test("", CLUSTER | {"services": 200})[1] == {"warren_load_scenario_file": "load"}
+    assert request.load_test("", CLUSTER | {"scenario_file": "mine.yml"}) == ("warren.load.scenario", {})
+    for start, name, end in itertools.product(("", "warren.load."), ("load-medium", "load_medium"), ("", ".yml")):
+        assert request.load_test(start + name + end, CLUSTER) == ("warren.load.load_medium", {})
+    for name in ("ab", "hosts-down", "load-tiny"):
+        with pytest.raises(ResultsError, match="one of api-throughput, "):
+            request.load_test(name, CLUSTER)
+
+
+@pytest.mark.parametrize(
+    ("changes", "running", "words"),
+    [({"keep": True}, [], "keep"), ({"ours": False}, [], "warren_load_endpoint"), ({}, [{"labels": {}}], "is up")],
+)
+def test_ab_needs_a_new_cluster_for_each_run(changes, running, words):
+    request.check_cluster("ab", CLUSTER, [{"labels": {"run": "yes"}}])
+    with pytest.raises(ResultsError, match=words):
+        request.check_cluster("ab", CLUSTER | changes, running)
+
+
+def test_runs_inherit_the_command_line():
+    options = {"inventory": ("a", "b c"), "extra_vars": ("x=1", "@v.yml"), "become": True, "ssh_common_args": "-o A=b"}
+    assert launch.inherited(options | {"subset": None, "tags": ("all",)}) == [
+        *("--become", "--inventory=a", "--inventory=b c", "--extra-vars=x=1", "--extra-vars=@v.yml"),
+        "--ssh-common-args=-o A=b",
+    ]
+    for prompt in ({"ask_vault_pass": True}, {"vault_ids": ["dev@prompt"]}):
+        with pytest.raises(ResultsError, match="cannot ask for a password: use --vault"):
+            launch.inherited(prompt)

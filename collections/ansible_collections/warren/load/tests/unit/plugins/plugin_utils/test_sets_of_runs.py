@@ -1,0 +1,263 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Two sets of runs, and one: verdicts, the gate, and every format."""
+
+import json
+import random
+import xml.etree.ElementTree as ET
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils.comparing import formats, one_set, two_sets
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import changes
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.conditions import differences
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import conclude, threshold_of
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import GAUGE, Measure, readings
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, find_set, read_set
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
+from ansible_collections.warren.load.plugins.plugin_utils.report.columns import width
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError, load
+from ansible_collections.warren.load.tests.support.stored_runs import HOSTILE, RELEASED, objective, run, store
+
+LATENCY = Measure("latency", "Latency", "ms", primary=True)
+RATE = Measure("rate", "Rate", "1/s", higher_is_better=True, primary=True)
+TAIL = Measure("tail", "Tail", "ms")
+STEADY = [1, 1.01, 0.99, 1.005, 0.995]
+NOISY = [1, 1.3, 0.8, 1.1, 0.9]
+
+
+def times(values, factor):
+    return [value * factor for value in values]
+
+
+def sides(factor=1.0, count=5):
+    """Alternating runs of two programs."""
+    base = [run(2 * index, value) for index, value in enumerate(STEADY[:count])]
+    new = [run(2 * index + 1, value * factor, "v1.7.0") for index, value in enumerate(STEADY[:count])]
+    return [RunSet(side, [Path("/runs", one["run"]["id"]) for one in side]) for side in (base, new)]
+
+
+def fail(documents, name):
+    for document in documents:
+        next(entry for entry in document["judgement"]["objectives"] if entry["id"] == name)["verdict"] = "fail"
+
+
+@pytest.mark.parametrize(
+    ("measure", "values", "factor", "threshold", "verdict", "green"),
+    [
+        (LATENCY, STEADY, 1, 5, "no change", True),
+        (LATENCY, STEADY, 1.1, 5, "slower", False),
+        (LATENCY, STEADY, 1.1, 20, "slower", True),
+        (LATENCY, STEADY, 0.9, 5, "faster", True),
+        (RATE, STEADY, 0.9, 5, "slower", False),
+        (RATE, STEADY, 1.1, 5, "faster", True),
+        (TAIL, STEADY, 1.1, 5, "slower", False),
+        (LATENCY, NOISY, 1, 5, "not enough runs", False),
+        (LATENCY, [1], 5, 5, "not enough runs", False),
+    ],
+)
+def test_verdicts(measure, values, factor, threshold, verdict, green):
+    found = changes({measure: values}, {measure: times(values, factor)}, threshold)
+    assert conclude(found, threshold)[:2] == (verdict, green)
+
+
+@pytest.mark.parametrize(
+    ("noisy", "factor", "expected"),
+    [(TAIL, 1.2, ("no change", True)), (RATE, 1, ("not enough runs", True)), (RATE, 0.8, ("not enough runs", False))],
+)
+def test_an_undecided_measurement_beside_a_decided_one(noisy, factor, expected):
+    found = changes({LATENCY: STEADY, noisy: NOISY}, {LATENCY: STEADY, noisy: times(NOISY, factor)}, 5)
+    assert conclude(found, 5)[:2] == expected
+
+
+def test_the_hosts_speed_is_corrected_for_unless_the_program_changes_it():
+    gauged = Measure("latency", "Latency", "ms", gauged=True)
+    host = NOISY[::-1]
+    base = {gauged: [one * two for one, two in zip(NOISY, STEADY, strict=True)], GAUGE: NOISY}
+    (change,) = changes(base, {gauged: times(host, 1.1), GAUGE: host}, 5)
+    assert (change.verdict, round(change.percent)) == ("slower", 10)
+    (change,) = changes(base, {gauged: times(host, 3), GAUGE: times(host, 3)}, 5)
+    assert (change.verdict, round(change.percent)) == ("slower", 200)
+
+
+def test_nothing_to_compare_is_no_pass():
+    assert conclude([], 5)[:2] == ("not enough runs", False)
+
+
+def test_many_measurements_raise_no_more_false_alarms():
+    chance = random.Random(1)
+    measures = [LATENCY, *(Measure(str(number), "", "s") for number in range(9))]
+    alarms = 0
+    for _trial in range(200):
+        base, new = ({one: [chance.lognormvariate(0, 0.01) for _ in range(6)] for one in measures} for _ in "ab")
+        alarms += any(one.verdict in ("slower", "faster") for one in changes(base, new, 5))
+    assert alarms <= 14  # 40 % without the correction
+
+
+def test_the_suggested_runs_mostly_decide():
+    chance = random.Random(2)
+    decided = []
+    for _trial in range(100):
+        base, new = ([chance.lognormvariate(0, 0.08) for _ in range(6)] for _ in "ab")
+        if more := changes({LATENCY: base}, {LATENCY: new}, 5)[0].more_runs:
+            base, new = (side + [chance.lognormvariate(0, 0.08) for _ in range(more)] for side in (base, new))
+            decided.append(changes({LATENCY: base}, {LATENCY: new}, 5)[0].verdict != "not enough runs")
+    assert len(decided) > 80
+    assert sum(decided) > len(decided) / 2
+
+
+@pytest.mark.parametrize(
+    ("name", "in_base", "in_new", "verdict"),
+    [
+        ("failed-creations", 0, 1, "fails"),
+        ("failed-creations", 1, 1, "faster"),
+        ("api-latency-p99", 0, 1, "faster"),
+        ("api-latency-p99", 0, 5, "fails"),
+        ("api-latency-p99", 5, 5, "faster"),
+    ],
+)
+def test_a_faster_program_fails_if_only_it_misses_an_objective(name, in_base, in_new, verdict):
+    base, new = sides(0.5)
+    fail(base.documents[:in_base], name)
+    fail(new.documents[:in_new], name)
+    sheet = two_sets.sheet(base, new, 5)
+    assert (sheet.verdict, sheet.green) == (verdict, verdict == "faster")
+    assert any(note.startswith("Objectives that failed in new runs") for note in sheet.notes)
+
+
+@pytest.mark.parametrize(("errors", "verdict"), [(1, "no change"), (8, "fails")])
+def test_errors_of_the_new_program(errors, verdict):
+    base, new = sides()
+    new.errors = ["the manager died"] * errors
+    sheet = two_sets.sheet(base, new, 5)
+    assert sheet.verdict == verdict
+    assert "the manager died" in " ".join(sheet.notes)
+
+
+def test_unlike_runs_cannot_be_compared_unless_the_program_made_them_so():
+    base, new = sides()
+    new.documents[3]["run"]["dialect"] = "tasks"
+    sheet = two_sets.sheet(base, new, 5)
+    assert (sheet.verdict, sheet.green, sheet.notes[0]) == (
+        "error",
+        False,
+        "Not the same dialect: containers, now tasks.",
+    )
+    assert two_sets.sheet(base, new, 5, same_settings=True).verdict == "no change"
+
+
+def test_runs_from_different_times_are_marked():
+    base, new = sides()
+    assert two_sets.APART not in two_sets.sheet(base, new, 5).notes
+    base.documents, new.documents = base.documents[:2], new.documents[3:]
+    assert two_sets.APART in two_sets.sheet(base, new, 5).notes
+
+
+def test_every_setting_that_differs_is_named_once():
+    before = {"services": 50, "heartbeats": "changes", "binary": "/a", "seed": 1, "objectives_file": "/a.yml"}
+    after = {"services": 60, "defects": ["slow-list=3"], "binary": "/b", "seed": 2, "objectives_file": "/b.yml"}
+    base = run(1, settings=before, digests={"objectives_file": "aa", "scenario_file": "bb"})
+    new = run(2, settings=after, digests={"objectives_file": "aa", "scenario_file": "cc"}, services=60)
+    assert differences(base, new) == [
+        f"Not the same number of services: {base['run']['services']}, now 60.",
+        'Not the same warren_load_defects: the default, now ["slow-list=3"].',
+        "Not the same warren_load_heartbeats: changes, now the default.",
+        "Not the same content of warren_load_scenario_file.",
+    ]
+
+
+def test_own_objectives_and_single_steps_are_compared():
+    document = objective(run(1), "state-size", 3, "MB")
+    objective(document, "api-latency-p50-after", 0.004, "s", label="API latency p50 (after)")
+    objective(document, "scheduler-latency-after", 4, "s", label="Scheduler latency (after)")
+    found = {measure.id: value for measure, value in readings(document).items()}
+    assert (found["state-size"], found["api-latency-p50-after"]) == (3, 4)
+    assert not [name for name in found if name.startswith("scheduler-latency")]
+
+
+def test_naming_sets(tmp_path):
+    documents = [run(number) for number in range(4)]
+    documents[3]["judgement"]["verdict"] = "fail"
+    documents[3]["run"]["phases"][-1]["status"] = "failed"
+    store(tmp_path, *documents[:2])
+    store(tmp_path / "repeat-1,a", *documents[2:])
+    ids = [document["run"]["id"] for document in documents]
+
+    def named(wanted):
+        return [path.parent.name for path in find_set(str(tmp_path), wanted)]
+
+    assert named(f"{ids[1]}, previous,{ids[1]},") == [ids[1], ids[0]]
+    assert named(str(tmp_path / "repeat-1,a")) == ids[2:]
+    found = read_set(find_set(str(tmp_path), str(tmp_path / "repeat-1,a")))
+    assert (len(found.documents), len(found.errors)) == (1, 1)
+    with pytest.raises(ResultsError, match="no results of the run 'other'"):
+        named(f"{ids[0]},other")
+
+
+@pytest.mark.parametrize("given", ["0.05", "-5", "five", "nan", "5 ms", True])
+def test_a_wrong_threshold(given):
+    with pytest.raises(ResultsError, match=r"^threshold is .*such as 5 for 5 %\.$"):
+        threshold_of(given)
+
+
+def test_a_threshold_as_people_write_it():
+    assert [threshold_of(given) for given in (None, "", 10, "7.5", "10%", " 10 % ")] == [5, 5, 10, 7.5, 10, 10]
+
+
+def test_all_formats_say_the_same(tmp_path):
+    sheet = two_sets.sheet(*sides(1.5), 5)
+    formats.write_all(sheet, tmp_path)
+    for name in ("report.txt", "report.md", "report.html", "junit.xml", "summary.json"):
+        assert "API latency p50 +50 %" in (tmp_path / name).read_text(encoding="utf-8").replace("\\", "")
+    red = [case.get("name") for case in ET.parse(tmp_path / "junit.xml").iter("testcase") if case.findall("failure")]
+    assert red == ["api-latency-p50: not worse than the base", "The new program passes"]
+    change = json.loads((tmp_path / "summary.json").read_bytes())["changes"][0]
+    assert change["low"] < change["percent"] == 50 < change["high"]
+    assert (tmp_path / "report.html").read_text(encoding="utf-8").count("<circle") == 10 * len(sheet.lines)
+
+
+@pytest.mark.parametrize("count", [0, 1, 2, 5])
+def test_any_number_of_runs_and_any_text(tmp_path, count):
+    base, new = sides(1000, count)
+    new.errors = [HOSTILE]
+    for document in new.documents:
+        document["environment"]["program"]["version"] = HOSTILE
+        objective(document, "own", 1, "s", label=HOSTILE, verdict="pass", limits={}, sentence=HOSTILE)
+    sheet = two_sets.sheet(base, new, 5)
+    formats.write_all(sheet, tmp_path)
+    assert not sheet.green
+    assert max(map(width, render(formats.screen_lines(sheet, None)).splitlines())) <= 80
+    for name in ("report.html", "report.md"):
+        assert "<img" not in (tmp_path / name).read_text(encoding="utf-8").replace("\\<", "")
+    assert "\x1b" not in (tmp_path / "report.txt").read_text(encoding="utf-8")
+    assert ET.parse(tmp_path / "junit.xml").getroot().get("tests") == str(len(sheet.cases))
+
+
+@pytest.mark.parametrize("release", ["2c78807", "7f81323"])
+def test_runs_of_every_release(tmp_path, release):
+    path = RELEASED / release / "results/results.json"
+    runs = RunSet([load(path)] * 2, [path.parent] * 2)
+    for sheet in (two_sets.sheet(runs, runs, 5), one_set.sheet(runs)):
+        formats.write_all(sheet, tmp_path)
+        assert sheet.green
+        assert sheet.lines[0].cells[0] == "API latency p50"
+
+
+def test_repeated_runs_give_an_interval_and_the_worst_verdict():
+    runs, _new = sides()
+    sheet = one_set.sheet(runs)
+    row = sheet.data["measurements"][0]
+    assert (row["low"], row["value"], row["high"]) == pytest.approx((0.9902, 1, 1.0098), abs=1e-4)
+    assert (sheet.green, sheet.sentence) == (True, "5 of 5 runs passed.")
+    fail(runs.documents[2:3], "api-latency-p99")
+    runs.documents[2]["judgement"] |= {"verdict": "fail", "green": False}
+    sheet = one_set.sheet(runs)
+    assert (sheet.verdict, sheet.green) == ("fail", False)
+    assert [case.name.split(":")[0] for case in sheet.cases if case.state == "failure"] == [
+        "api-latency-p99",
+        "Every run passes",
+    ]
+    assert one_set.sheet(RunSet()).verdict == "error"
