@@ -14,7 +14,9 @@ import math
 import statistics
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.stats.shifts import Shift, student_reach, welch
+from ansible_collections.warren.load.plugins.module_utils.stats.shifts import Shift, adjusted, student_reach, welch
+
+from .measures import GAUGE
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
@@ -26,6 +28,7 @@ FALSE_ALARMS = 0.04  # for all measurements together
 PRIMARY_SHARE = 0.75  # of that
 LEAST_SPREAD = 0.002  # between runs: rounded values can be equal by chance
 FEWEST = 2  # runs a side
+FEWEST_GAUGED = 5  # runs a side from which the host's speed is corrected for
 MOST = 200  # runs a side that are worth suggesting
 
 
@@ -57,15 +60,26 @@ def changes(
     base: Mapping[Measure, Sequence[float]], new: Mapping[Measure, Sequence[float]], threshold: float
 ) -> list[Change]:
     """A change for each measure of either side. ``threshold`` is in percent."""
-    measures = list({**base, **new})
+    measures = [one for one in {**base, **new} if one != GAUGE]
+    gauge = _gauge(base.get(GAUGE, ()), new.get(GAUGE, ()))
     testable = [one for one in measures if min(len(base.get(one, ())), len(new.get(one, ()))) >= FEWEST]
     alphas = _alphas(testable)
     return [
-        _tested(one, base[one], new[one], alphas[one], threshold)
+        _tested(one, base[one], new[one], alphas[one], threshold, gauge)
         if one in alphas
         else Change(one, base.get(one, ()), new.get(one, ()), UNKNOWN)
         for one in measures
     ]
+
+
+def _logs(*sides: Sequence[float]) -> list[list[float]]:
+    return [[math.log(value) for value in side] for side in sides]
+
+
+def _gauge(base: Sequence[float], new: Sequence[float]) -> list[list[float]]:
+    """Empty if the sides differ in it: then the new program delays the generator, and a correction would hide that."""
+    logs = _logs(base, new)
+    return logs if min(len(base), len(new)) >= FEWEST_GAUGED and welch(logs[0], logs[1]).p > 0.01 else []
 
 
 def _alphas(measures: Collection[Measure]) -> dict[Measure, float]:
@@ -76,24 +90,33 @@ def _alphas(measures: Collection[Measure]) -> dict[Measure, float]:
     return {one: FALSE_ALARMS * (share / primary if one.primary else (1 - share) / others) for one in measures}
 
 
-def _tested(measure: Measure, base: Sequence[float], new: Sequence[float], alpha: float, threshold: float) -> Change:
-    logs = [[math.log(value) for value in side] for side in (base, new)]
-    shift = welch(logs[0], logs[1], LEAST_SPREAD)
+def _tested(
+    measure: Measure,
+    base: Sequence[float],
+    new: Sequence[float],
+    alpha: float,
+    threshold: float,
+    gauge: list[list[float]],
+) -> Change:
+    before, after = _logs(base, new)
+    if measure.gauged and list(map(len, gauge)) == [len(base), len(new)]:
+        shift = adjusted(before, after, gauge, LEAST_SPREAD)
+    else:
+        shift = welch(before, after, LEAST_SPREAD)
     low, high = shift.interval(alpha)
     change = Change(measure, base, new, UNKNOWN, percent(shift.estimate), percent(low), percent(high))
     if low > 0 or high < 0:
         return dataclasses.replace(change, verdict=SLOWER if change.loss > 0 else FASTER)
     if change.bound <= 2 * threshold:
         return dataclasses.replace(change, verdict=NO_CHANGE)
-    return dataclasses.replace(change, more_runs=_more_runs(shift, logs, alpha, threshold))
+    return dataclasses.replace(change, more_runs=_more_runs(shift, min(len(base), len(new)), alpha, threshold))
 
 
-def _more_runs(shift: Shift, logs: Sequence[Sequence[float]], alpha: float, threshold: float) -> int | None:
+def _more_runs(shift: Shift, have: int, alpha: float, threshold: float) -> int | None:
     """The runs to add to each side until the present estimate would be decided, with a margin."""
     size = abs(shift.estimate)
     wanted = 0.8 * max(size, math.log1p(threshold / 50) - size)
-    variance = sum(max(statistics.variance(side), LEAST_SPREAD**2) for side in logs)
-    have = min(map(len, logs))
+    variance = shift.error**2 * have
     normal = statistics.NormalDist().inv_cdf(1 - alpha / 2)
     for runs in range(max(have + 1, math.ceil(variance * (normal / wanted) ** 2)), MOST + 1):
         if student_reach(alpha, 2 * runs - 2) * math.sqrt(variance / runs) <= wanted:

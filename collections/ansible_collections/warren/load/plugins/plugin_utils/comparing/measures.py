@@ -22,13 +22,21 @@ if t.TYPE_CHECKING:
 
 @dataclasses.dataclass(frozen=True)
 class Measure:
-    """``id`` names JUnit cases and exported series, so it never changes. ``primary`` ones decide "no change"."""
+    """``id`` names JUnit cases and exported series, so it never changes.
+
+    ``primary`` ones decide "no change". ``gauged`` ones are corrected for the speed of the host, see GAUGE.
+    """
 
     id: str
     label: str = dataclasses.field(compare=False)
     unit: str
     higher_is_better: bool = dataclasses.field(default=False, compare=False)
     primary: bool = dataclasses.field(default=False, compare=False)
+    gauged: bool = dataclasses.field(default=False, compare=False)
+
+
+# The generator does the same work in every run, so its delay shows how fast the host was during the calls.
+GAUGE = Measure("send-lag-p50", "Send lag p50", "ms")
 
 
 def _latency(statistic: str) -> tuple[str, ...]:
@@ -38,9 +46,9 @@ def _latency(statistic: str) -> tuple[str, ...]:
 # The first path with a value counts. The scheduler latency of the first burst of creates is left out: it depends on
 # where in the scheduler's period the burst falls, and so on how long the cluster took to start.
 CATALOG: dict[Measure, tuple[str, ...]] = {
-    Measure("api-latency-p50", "API latency p50", "ms", primary=True): _latency("p50"),
+    Measure("api-latency-p50", "API latency p50", "ms", primary=True, gauged=True): _latency("p50"),
     Measure("api-latency-p99", "API latency p99", "ms"): _latency("p99"),
-    Measure("cpu-per-call", "CPU per call", "ms", primary=True): ("cost.cpu_per_call",),
+    Measure("cpu-per-call", "CPU per call", "ms", primary=True, gauged=True): ("cost.cpu_per_call",),
     Measure("allocated-per-call", "Allocated per call", "KB", primary=True): ("cost.allocated_per_call",),
     Measure("highest-rate", "Highest call rate", "1/s", True, True): ("throughput.highest_rate",),
     Measure("create-p50", "Create p50", "ms"): ("create.service_time.p50",),
@@ -57,6 +65,7 @@ CATALOG: dict[Measure, tuple[str, ...]] = {
     Measure("write-outage", "Write outage", "s"): ("failover.write_outage",),
     Measure("worker-detection", "Loss detected", "s"): ("loss.detection",),
     Measure("replicas-restored", "Replicas restored", "s"): ("loss.restored",),
+    GAUGE: ("latency.send_lag.p50",),
 }
 
 
@@ -82,7 +91,7 @@ def _of_objectives(entries: t.Iterable[Mapping[str, t.Any]]) -> Iterator[tuple[M
         if label.endswith(")") and name.startswith(tuple(f"{one}-" for one in built_in)):  # one step of several
             for measure in CATALOG:
                 if name.startswith(f"{measure.id}-"):
-                    yield dataclasses.replace(measure, id=name, label=label), entry
+                    yield dataclasses.replace(measure, id=name, label=label, gauged=False), entry
         elif all(name != measure.id for measure in CATALOG):
             yield Measure(name, label, str(entry["unit"]), entry["direction"] == "above"), entry
 
