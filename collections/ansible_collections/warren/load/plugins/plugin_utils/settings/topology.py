@@ -188,6 +188,8 @@ class Cluster:
             given, runs = self.public.given(label), self.found.get(label)
             if given is not None and label in ("defects", "repairs"):
                 given = ",".join(self.public.get(label))
+            if label == "binary" and given == "simulator" and not runs:
+                continue
             if given not in (None, "auto") and runs is not None and _same(given) != _same(runs):
                 yield (
                     f"warren_load_{label} is {given!s}, but the sandbox that runs was started with {runs or 'none'!s}: "
