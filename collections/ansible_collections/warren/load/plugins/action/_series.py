@@ -55,7 +55,7 @@ class ActionModule(ControllerAction):
             side: request.Program(f"{side}_binary", options[f"{side}_binary"] or "", options[f"{side}_sha256"])
             for side in filter(None, SIDES[kind])
         }
-        identity = {program.option: program.identity() for program in programs.values()}
+        identity: dict[str, t.Any] = {program.option: program.identity() for program in programs.values()}
         arguments = launch.inherited(context.CLIARGS)
         if options["check_only"]:
             return {"changed": False}
@@ -81,18 +81,18 @@ class ActionModule(ControllerAction):
             series.save()
         display.say(f"to continue after an interruption, add -e resume={series.folder.name}")
         with _only_one(series, display) as lock, contextlib.closing(display):
-            # A killed run leaves its nodes behind, and a new run would take them over.
-            left_over = {node.get("labels", {}).get("run") for node in running} == {"yes"}
+
+            def start(name: str, own: dict[str, t.Any], log: Path, heard: t.Callable[[str], None]) -> int:
+                given = [*arguments, f"--extra-vars={json.dumps(variables | own)}"]
+                return launch.run(job | {"playbook": name, "arguments": given, "log": str(log)}, heard, [lock])
 
             def play(own: dict[str, t.Any], log: Path, progress: Progress) -> int:
-                nonlocal left_over
-                given = [*arguments, f"--extra-vars={json.dumps(variables | own)}"]
-                for name in [supervisor.CLEANUP] * left_over + [playbook]:
-                    one = job | {"playbook": name, "arguments": given, "log": str(log)}
-                    code = launch.run(one, functools.partial(display.heard, progress), [lock])
-                left_over = False
-                return code
+                return start(playbook, own, log, functools.partial(display.heard, progress))
 
+            if {node.get("labels", {}).get("run") for node in running} == {"yes"}:  # a new run would take them over
+                display.say("removing the nodes that a killed run left")
+                base = programs["base"].variables() if programs else {}
+                start(supervisor.CLEANUP, base, series.folder / "cleanup.log", lambda _line: None)
             stopped = Driver(series, programs, play, display.say).run()
         with whole(series.folder):
             return _report(series, _sheet(series, threshold, stopped))
