@@ -90,7 +90,7 @@ def conclude(found: Sequence[Change], threshold: float) -> tuple[str, bool, str]
 
 def percent_text(value: float) -> str:
     """``+4.2``, ``-35``; an interval's end may be vast."""
-    return "+999+" if value > 999 else f"{value:+.{int(abs(value) < 9.95)}f}"
+    return ">999" if value > 999 else f"{value:+.{int(abs(value) < 9.95)}f}"
 
 
 def bound_text(change: Change) -> str:

@@ -25,7 +25,7 @@ if t.TYPE_CHECKING:
 
 CHANGES, GATE = "warren.load.changes", "warren.load.gate"
 METHOD = (
-    "Values are geometric means. Changes in p50 and CPU allow for the host's speed. "
+    "Values are geometric means. Changes in API p50 and CPU allow for the host's speed. "
     "All intervals hold together with 95 % confidence. "
     "(+N): about N more runs a side would decide."
 )
