@@ -63,7 +63,8 @@ def screen_lines(sheet: Sheet, folder: Path | None) -> list[Line]:
     lines: list[Line] = [rule, [(f"  {sheet.title}", "title")], rule]
     for name, text in sheet.facts:
         lines += wrapped(text, f"{name + ':':<6}")
-    lines += [[], *_table(sheet), *wrapped(sheet.method, "", style="dim")]
+    if sheet.lines:
+        lines += [[], *_table(sheet), *wrapped(sheet.method, "", style="dim")]
     for title, texts in ((FUNCTIONS, sheet.functions), ("Notes", sheet.notes)):
         if texts:
             lines += [[], [(f"{title}:", "")], *(line for text in texts for line in wrapped(text, "  - "))]
@@ -77,7 +78,7 @@ def screen_lines(sheet: Sheet, folder: Path | None) -> list[Line]:
 def _table(sheet: Sheet) -> Iterator[Line]:
     rows = [(sheet.heads, "dim"), *((tuple(map(clean, line.cells)), line.style) for line in sheet.lines)]
     wide = [max(map(width, column)) for column in zip(*(cells for cells, _style in rows), strict=True)]
-    for (label, *middle, last), style in rows if sheet.lines else ():
+    for (label, *middle, last), style in rows:
         figures = "".join(f" {pad(text, size, right=True)}" for text, size in zip(middle, wide[1:-1], strict=True))
         start = f"{pad(label, min(wide[0], 24))}{figures} "
         if width(start + last) > WIDTH:

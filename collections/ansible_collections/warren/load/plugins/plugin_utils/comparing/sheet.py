@@ -88,7 +88,7 @@ def remarks(sides: Mapping[str, RunSet]) -> Iterator[str]:
     for side, runs in sides.items():
         kind = f"{side} run".strip()
         if runs.errors:
-            reasons = some(runs.errors, 2, "; ").rstrip(".")
+            reasons = some([error.rstrip(".") for error in runs.errors], 2, "; ")
             yield f"Left out {many(len(runs.errors), kind)} that ended with an error: {reasons}."
         if failed := [f"{label} ({count})" for (label, _exact), count in failed_objectives(runs).most_common()]:
             yield f"Objectives that failed in {kind}s, and how often: {some(failed)}."

@@ -29,6 +29,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.document impor
 SCHEMA = 1
 FILE = "series.json"
 SIDES = {"ab": ("base", "new"), "repeat": ("",)}
+SEEDS = 10**9  # warren_load_seed must be below this
 RUNS = 5  # of each side, unless the user gives a number
 MOST_RUNS, BUDGET = 12, 19.5 * 60  # ab.yml makes more while they fit this many seconds
 
@@ -57,7 +58,7 @@ class Series:
     @classmethod
     def new(cls, home: Path, kind: str, runs: int | None, seed: int | None, identity: dict[str, t.Any]) -> Series:
         name = f"{kind}-{datetime.datetime.now(datetime.UTC):%Y%m%d-%H%M%S}-{secrets.token_hex(2)}"
-        return cls(home / name, kind, runs, secrets.randbelow(2**30) if seed is None else seed, identity)
+        return cls(home / name, kind, runs, secrets.randbelow(SEEDS) if seed is None else seed, identity)
 
     @classmethod
     def find(cls, home: Path, kind: str, name: str) -> Series:
@@ -118,7 +119,7 @@ class Series:
 
     def next_seed(self) -> int:
         """The seed of the next run. The two runs of a pair get the same call times."""
-        return self.seed + len(self.attempts) // len(SIDES[self.kind])
+        return (self.seed + len(self.attempts) // len(SIDES[self.kind])) % SEEDS
 
     def results(self, side: str) -> RunSet:
         """The runs of one side. One whose files are gone or damaged counts as an error."""

@@ -12,6 +12,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.document impor
 from ansible_collections.warren.load.plugins.plugin_utils.series import launch, request
 from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Driver
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import Attempt, Series
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS
 from ansible_collections.warren.load.tests.support import stored_runs
 
 CLUSTER = {"name": "lab", "keep": False, "ours": True, "scenario_file": "", "services": 50}
@@ -70,6 +71,13 @@ def test_each_run_gets_its_program_and_each_pair_a_seed(tmp_path):
     assert [one["warren_load_binary"] for one in bench.given] == [str(tmp_path / side) for side in bench.series.order()]
     assert [one["warren_load_seed"] for one in bench.given] == [7, 7, 8, 8, 9, 9]
     assert [line.endswith(" left") for line in bench.said] == [True] * 5 + [False]
+
+
+def test_every_seed_is_a_valid_setting(tmp_path):
+    bench = Bench(tmp_path)
+    bench.series.seed = 10**9 - 1
+    bench.run()
+    assert {SETTINGS["seed"].parse(one["warren_load_seed"]) for one in bench.given} == {10**9 - 1, 0, 1}
 
 
 def test_a_failed_run_is_named_and_not_repeated(tmp_path):
