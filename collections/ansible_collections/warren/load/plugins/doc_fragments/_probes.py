@@ -18,8 +18,8 @@ options:
         V(0), and in check mode, nothing is created.
       - A probe is named C(wl-RUN_ID-probe-0001) and so on, has one replica, and is deleted once it is placed. Run
         M(warren.load.cleanup) afterwards, because Warren can keep the container of a deleted service.
-      - If fewer than 20 were created, up to two more follow the calls, the last one right after a placement, when the
-        wait for the scheduler is longest. The module waits up to 35 s for a placement.
+      - If fewer than 20 were created, up to two more are created after the calls. The last is created right after a
+        placement, to measure the longest wait for the scheduler. The module waits up to 35 s for a placement.
     type: int
     default: 0
   probe_image:

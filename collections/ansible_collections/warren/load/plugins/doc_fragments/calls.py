@@ -37,7 +37,7 @@ options:
     type: int
   window:
     description:
-      - Minimum seconds of scheduled calls that cover the server's periodic work at least four times.
+      - The minimum length of the measurement in seconds, long enough for four cycles of the server's periodic work.
       - The p99 of a shorter measurement can fail an objective, but not pass it.
     type: float
     default: 60.0
@@ -75,14 +75,14 @@ options:
     description: The name of the manager to ask. By default the leader.
     type: str
   shares_host_with:
-    description: What else runs on the generator's host, for the audit.
+    description: What else runs on the generator's host, for the check of the generator's delay.
     type: list
     elements: str
     default: []
   watch_containers:
     description:
       - Whether to poll the run's container records during the measurement, at most every 5 s.
-      - Changes are written to the journal, and C(records) in the audit has the cost of polling.
+      - Changes are written to the journal, and C(records) in the returned C(audit) has the cost of polling.
     type: bool
     default: false
 """

@@ -15,7 +15,7 @@ requirements:
 options:
   managers:
     description:
-      - The managers of the cluster. One is enough where only an address is known.
+      - The managers of the cluster. A single entry is enough if you know only one address.
     type: list
     elements: dict
     required: true
@@ -31,7 +31,7 @@ options:
       raft_address:
         description:
           - Where its Raft listens, as C(HOST:PORT).
-          - Followers name the leader by this address, so it is needed where there is more than one manager.
+          - Followers identify the leader by this address, so it is required if there is more than one manager.
         type: str
   dialect:
     description:
@@ -62,7 +62,7 @@ options:
     description: The key (PEM) of O(client_cert_file).
     type: path
   pin_file:
-    description: Where certificates that were trusted on first use are remembered.
+    description: The file that stores certificates that were trusted on first use.
     type: path
   follow_unlisted:
     description: Whether to follow a leader that is not among O(managers).

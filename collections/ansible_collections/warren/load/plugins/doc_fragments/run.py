@@ -24,13 +24,13 @@ options:
     type: path
     required: true
   deadline:
-    description: Timeout of the phase in seconds. It then returns its partial results.
+    description: Timeout of the phase in seconds. On timeout the module returns its partial results.
     type: float
     default: 300.0
   step:
     description:
-      - The name of this call in the journal, and of its file of samples. By default the name of the phase.
-      - Give each call of the same module its own name, or its samples replace those of the call before.
+      - The name of this step in the journal, and of its file of samples. By default the name of the phase.
+      - Give each task that uses the same module its own name, or its samples replace those of the previous one.
     type: str
   run_dir:
     description:

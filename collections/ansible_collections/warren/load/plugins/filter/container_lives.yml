@@ -39,7 +39,7 @@ DOCUMENTATION:
       type: str
       default: ""
     workers:
-      description: The hosts that were to be watched.
+      description: The hosts that should have been watched.
       type: list
       elements: str
       default: []
@@ -52,16 +52,16 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - C(running), the number of containers minus those missing at the worst moment. A service counts from when it ran
-        until it is deleted, except from a fault until the recovery.
+      - C(running), the expected number of containers, minus the most that were missing at one time. A service is
+        checked from when it first ran until it is deleted, except between a fault and the recovery.
       - If a host was not watched throughout, Warren's records fill the gap, and the counts have C(coverage) and C(complete=false).
-      - C(died), those that ended before their service was deleted, except those that a fault of the run ended;
+      - C(died), the containers that ended before their service was deleted, except those that a fault of the run ended;
         C(deaths), a row for each host and exit code.
-      - C(unnoticed), those that Warren still reported as running more than 10 s after they had ended.
+      - C(unnoticed), the containers that Warren still reported as running more than 10 s after they had ended.
       - C(left_running) and C(left_stopped), the containers that Warren left on the hosts; C(left), those that remain
         after the cleanup.
-      - C(silent), when containerd did not answer, and on how many hosts (C(silent_hosts)).
-      - C(cold) and C(warm), the hosts with containers that did not have the image before the load, and those that did.
+      - C(silent), the periods in which containerd did not answer; C(silent_hosts), the number of such hosts.
+      - C(cold), the hosts that ran containers and lacked the image before the load; C(warm), those that had it.
       - C(create_to_process), seconds from the create of a service to the start of a container's process, by the
         generator's clock.
       - C(deaths) also has how many deaths Warren recorded and how many containers it replaced, each with the delay.

@@ -49,7 +49,7 @@ RETURN:
         hit. C(wrong_target) is 1 if the fault was meant for the leader but hit another manager.
       - C(loss) is present with O(recovery). It has how many workers went C(down), the C(detection) time until the first
         did (the target, if a worker was hit), and the time until they were C(all_down). It also has how many containers
-        were C(replaced), the C(replacement) time until all of these had a record, the time until all replicas were
+        were C(replaced), the C(replacement) time until all replacements had a record, the time until all replicas were
         C(restored), and how many are C(missing) at the end. C(undetected) counts workers that were silent for 45 s and
         never marked down.
     type: dict

@@ -9,12 +9,14 @@ DOCUMENTATION:
       first round and after each, into C(measurements.leaks) of the results.
   options:
     _input:
-      description: The measurements of M(warren.load.settle), one dictionary a round.
+      description: The measurements of M(warren.load.settle), one dictionary for each round.
       type: list
       elements: dict
       required: true
     footprints:
-      description: For each moment the C(results) of a loop of M(warren.load.footprint) over hosts. The first is before the first round.
+      description: >-
+        A list of snapshots, each the C(results) of a loop of M(warren.load.footprint) over hosts. The first is taken
+        before the first round.
       type: list
       elements: list
       required: true
@@ -37,10 +39,10 @@ RETURN:
         running.
       - C(held), a row for each process and resource (C(what)), with C(before), C(after), C(points) and C(per_service).
         That is the slope over the rounds with its 95 % interval, which needs two rounds. With four or more the first is
-        ignored, because caches fill in it. C(grew) marks a leak, which is growth that continues to the end and is
-        significant given the number of processes.
-      - C(heap), C(goroutines), C(open_files), C(database) and C(containers), the growth of the process that grew most,
-        with an upper bound that covers all processes. C(low) is above 0 only if C(held) has a leak. Null if there is no
+        ignored, because caches fill during it. C(grew) marks a leak, which is growth that continues to the end and is
+        significant after correcting for the number of processes.
+      - C(heap), C(goroutines), C(open_files), C(database) and C(containers), each the largest growth of any process.
+        Its upper bound holds for all processes. C(low) is above 0 only if C(held) has a leak. Null if there is no
         interval, as after one round.
       - C(goroutine_stacks), as given.
       - C(unavailable), one message for each value that is not available.

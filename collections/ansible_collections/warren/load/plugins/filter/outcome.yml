@@ -39,7 +39,7 @@ RETURN:
     description:
       - C(measurements), with one key for each phase. The scheduled calls of a throughput test also serve as its latency
         measurement.
-      - C(audit), the generator's audit of itself.
+      - C(audit), the generator's check of its own delay.
       - C(phases), for each C(name), C(status), C(duration) in s and C(error).
       - C(problems), messages about non-fatal problems.
     type: dict

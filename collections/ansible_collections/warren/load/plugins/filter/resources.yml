@@ -32,10 +32,11 @@ RETURN:
     description:
       - C(managers), C(workers) and C(others), with a row for each process as M(warren.load.sampler) documents it;
         C(sampler), the cost of sampling on each host; C(unavailable), messages about missing data.
-      - C(manager_rss_max) and C(worker_rss_max), the peak of the run in MB. C(coverage) says what was seen, C(complete) whether
-        that is everything.
-      - C(container_memory), the peaks of what real workers' containers took with their shims, in MB; null without any.
-      - C(ended), how many processes ended or were started again; C(log_errors) and C(log_warnings), lines in all logs.
-      - C(memory_growth), of the manager or worker that grew most while the load was steady, in MB/min; C(open_files_growth) and
-        C(goroutines_growth), the same in numbers a minute.
+      - C(manager_rss_max) and C(worker_rss_max), the peak resident memory of the run in MB. C(coverage) says what was
+        sampled, and C(complete) whether that covers the whole run and every process.
+      - C(container_memory), the peak memory of real workers' containers and their shims, in MB; null if none ran.
+      - C(ended), how many processes exited or were restarted; C(log_errors) and C(log_warnings), the number of such
+        lines in all logs.
+      - C(memory_growth), the fastest growth of any manager or worker under steady load, in MB/min; C(open_files_growth)
+        and C(goroutines_growth), the same as counts per minute.
     type: dict

@@ -13,7 +13,7 @@ description:
   - Lists the hosts that P(warren.load.netns#module) created, in the groups C(managers) and C(workers), with their
     address (C(ansible_host), C(warren_load_node_address)) and how Ansible enters them.
   - The group C(generators) is this machine, which reaches the hosts over one interface.
-  - Its file ends in C(netns.yml) or C(netns.yaml).
+  - The file's name must end in C(netns.yml) or C(netns.yaml).
 extends_documentation_fragment:
   - ansible.builtin.constructed
 options:
@@ -32,7 +32,7 @@ options:
       - name: WARREN_LOAD_NETNS_NAME
   directory:
     description:
-      - Where networks of hosts are recorded.
+      - The folder with the records of the networks and their hosts.
       - Every host gets it as C(warren_load_netns_directory).
     type: path
     default: /var/lib/warren-load-netns

@@ -18,7 +18,7 @@ options:
     description: None.
     required: false
   machines:
-    description: What the cloud's info module returned. With it the result says what is missing.
+    description: The result of the cloud's info module. If it is given, the result lists the missing hosts.
     type: list
     elements: dict
   pricing:
@@ -61,7 +61,7 @@ RETURN = r"""
 _raw:
   description: >-
     A dictionary whose keys include C(name), C(place), C(owner), C(counts), C(types), C(tags), and C(errors), a message
-    for each invalid setting or missing library; with O(machines) also C(there) (one row for each existing host),
+    for each invalid setting or missing library. With O(machines) it also has C(there) (one row for each existing host),
     C(plan) and C(table), and with O(refused) C(sentence).
   type: list
   elements: dict

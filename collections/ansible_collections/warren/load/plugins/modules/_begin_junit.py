@@ -9,7 +9,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _begin_junit
-short_description: Write a junit.xml that is red until the run replaces it
+short_description: Write a junit.xml that reports an error until the run replaces it
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
@@ -24,7 +24,7 @@ attributes:
     support: full
 options:
   results_dir:
-    description: The folder of all results.
+    description: The top-level results folder.
     type: path
 """
 

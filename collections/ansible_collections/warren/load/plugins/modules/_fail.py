@@ -24,7 +24,7 @@ attributes:
     support: full
 options:
   msg:
-    description: The reason. In a C(rescue) section it defaults to the message of the failed task.
+    description: The error message. In a C(rescue) section it defaults to the message of the failed task.
     type: str
 """
 

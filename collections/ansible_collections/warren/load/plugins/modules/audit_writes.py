@@ -15,8 +15,7 @@ author: warren.load contributors (@warren-load)
 description:
   - Compares the creates in the run's journal with the services that the leader lists. Run it before the cleanup.
   - An acknowledged create must exist exactly once, and a refused one must not exist. Anything else is a violation.
-    Creates with an unknown outcome are counted separately. So are their duplicates, because they may have been sent
-    again.
+    Creates with an unknown outcome are counted separately, and so are their duplicates, which a retry may have caused.
   - Waits until unanswered writes can no longer take effect, then reads from a leader that has acknowledged a later
     write.
 extends_documentation_fragment:
@@ -46,10 +45,10 @@ measurements:
   description: >-
     The result of the audit. C(broken) is the sum of C(lost) (acknowledged, but its id is missing), C(doubled) (exists
     more than once), C(resurrected) (refused, but exists) and C(unasked) (exists, but was never sent). C(examples) names
-    the first of each. C(ambiguous) creates are C(ambiguous_present) or C(ambiguous_absent), and neither is a violation.
-    C(resent_doubled) counts duplicates that may come from a retry after an unknown outcome, so they cannot be blamed on
-    Warren. If the journal has damaged lines, C(unreadable) counts them and C(broken) is an object with C(value) and
-    C(complete=false).
+    the first of each. C(ambiguous) counts creates with an unknown outcome, split into C(ambiguous_present) and
+    C(ambiguous_absent); neither is a violation. C(resent_doubled) counts duplicates that may come from a retry after an
+    unknown outcome, so they cannot be blamed on Warren. If the journal has damaged lines, C(unreadable) counts them and
+    C(broken) is an object with C(value) and C(complete=false).
   returned: always
   type: dict
   sample:
@@ -68,7 +67,7 @@ measurements:
     broken: 0
     examples: {}
 audit:
-  description: Empty. This phase does not audit the generator; see M(warren.load.latency).
+  description: Empty. This phase does not check the generator's delay; see M(warren.load.latency).
   returned: always
   type: dict
   sample: {}

@@ -17,13 +17,13 @@ description:
   - Scheduling latency is the difference between the leader's timestamps of a service and of its containers. It does not
     depend on the generator's clock.
   - The time from create to running starts when the create was sent, and ends with the first poll that sees the
-    container running. That may be a poll of M(warren.load.create), which passes what it saw through the journal.
+    container running. Polls by M(warren.load.create) count too; this module reads them from the journal.
   - C(create_to_running_resolution) is the median resolution of those times in seconds, and
-    C(create_to_running_resolution_max) the worst. Nothing polls while Ansible starts this module, so containers that
-    start then have a worse one.
+    C(create_to_running_resolution_max) the worst. Nothing polls while Ansible starts this module, so the resolution is
+    worse for containers that start then.
   - Each poll reads every container record of the cluster, so polls are spaced to take at most 5 % of the time. Their
     cost is reported.
-  - A container that never appears counts in both times with the time waited so far, so the percentiles are lower
+  - A container that never appears enters both latencies with the time waited so far, so the percentiles are lower
     bounds.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -55,8 +55,9 @@ options:
     default: 1
   probes:
     description:
-      - With any value but V(0), two probe services are created once all containers run, the second one right after
-        the first is placed, when the wait for the scheduler is longest. See O(warren.load.latency#module:probes).
+      - With any value but V(0), two probe services are created once all containers run. The second is created right
+        after the first is placed, to measure the longest wait for the scheduler. See
+        O(warren.load.latency#module:probes).
     type: int
     default: 0
   probe_image:
@@ -84,11 +85,11 @@ measurements:
   description: >-
     The measurements. C(records) counts the run's container records, including replaced ones. C(unscheduled) and
     C(not_running) count expected containers that were not placed or did not run, and C(missing) gives the reasons, if
-    known. C(ticks) is a time series of the containers requested, placed on a node (Warren creates a record with its
-    node) and seen running, C(t) seconds after the first create. C(scheduler) has the ticks of Warren's scheduler,
-    inferred from the records that they created. C(poll_time) is the total time of all polls in seconds, C(poll_share)
-    the same as a percentage of the phase, and C(poll_cpu_estimate) their estimated cost to the managers in CPU seconds.
-    C(probes) is as in M(warren.load.latency).
+    known. C(ticks) is a time series of how many containers were requested, placed on a node (Warren creates a record
+    with its node) and seen running; C(t) is in seconds after the first create. C(scheduler) lists the passes (ticks) of
+    Warren's scheduler, inferred from the creation times of the container records. C(poll_time) is the total time of all
+    polls in seconds, C(poll_share) the same as a percentage of the phase, and C(poll_cpu_estimate) their estimated cost
+    to the managers in CPU seconds. C(probes) is as in M(warren.load.latency).
   returned: always
   type: dict
   sample:
@@ -124,12 +125,12 @@ measurements:
     poll_bytes: 291000
     poll_cpu_estimate: 0.01
 job:
-  description: The value to pass as O(job) to the next task. If it is returned, nothing else is.
-  returned: with O(ask_after), as long as nothing runs
+  description: The value to pass as O(job) to the next task. No other value is returned with it.
+  returned: with O(ask_after), if no container runs yet
   type: str
   sample: /root/.ansible_async/j123.456
 audit:
-  description: Empty. This phase does not audit the generator; see M(warren.load.latency).
+  description: Empty. This phase does not check the generator's delay; see M(warren.load.latency).
   returned: always
   type: dict
   sample: {}

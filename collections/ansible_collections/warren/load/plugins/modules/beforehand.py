@@ -22,7 +22,7 @@ extends_documentation_fragment:
   - warren.load.attributes.controller
 options:
   results_dir:
-    description: The folder of all results. It need not exist yet.
+    description: The top-level results folder. It need not exist yet.
     type: path
     required: true
   state_dir:
@@ -69,7 +69,7 @@ options:
     type: int
     default: 0
   containers:
-    description: How many container records there will be at most.
+    description: The maximum number of container records that the run will create.
     type: int
     default: 0
 """

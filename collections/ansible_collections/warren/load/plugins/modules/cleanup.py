@@ -14,12 +14,13 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Deletes the services of one run or of all runs, then purges the container records that Warren leaves behind.
-  - To purge a record, the module reports it as failed, waits for the reconciler, reports it as complete, and waits
-    again. For a single run it first waits for one pass of the reconciler, to see whether Warren removes the records
-    itself. Warren v1.6.0 does not, and reconciles every 10 s, so a few hundred records take 20 s to 32 s.
+  - Warren has no call that deletes a record. To purge one, the module reports it as failed, waits for the reconciler,
+    reports it as complete, and waits again. For a single run it first waits for one pass of the reconciler, to see
+    whether Warren removes the records itself. Warren v1.6.0 does not, and reconciles every 10 s, so a few hundred
+    records take 20 s to 32 s.
   - Only services and records that are named after a run are touched.
   - It continues while it makes progress, and ends when nothing has changed for O(deadline) seconds. It retries during
-    an outage, until no manager has listened for 30 s.
+    an outage, and gives up after 30 s in which no manager accepts connections.
   - Finally it counts what the API still lists.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -86,13 +87,13 @@ RETURN = r"""
 measurements:
   description: >-
     What was removed and what is left. C(containers_removed_by_warren) counts records that Warren removed or stopped by
-    itself, and C(containers_purged) those that the module drove out. C(containers_left_behind) counts those that
-    outlasted their service's delete and a pass of the reconciler; it is null with O(runs), O(all_runs) or check mode.
+    itself, and C(containers_purged) those that the module purged. C(containers_left_behind) counts those that remained
+    after their service was deleted and the reconciler had run once; it is null with O(runs), O(all_runs) or check mode.
     C(orphans_found) counts container records whose service was already gone. C(probes_removed) counts the probe
-    services and their records that are gone. With O(runs) or O(all_runs) it is 0, and the other counts include them.
-    C(services_vanished) counts services of the run that Warren lost or somebody else deleted. C(forced) counts records
-    that had to be reported as failed more than once, because their worker kept reporting them as running. C(stuck)
-    counts records that remain because their node is gone. C(first_delete) and C(last_gone) are Unix times.
+    services and their records that were removed. With O(runs) or O(all_runs) it is 0, and the other counts include
+    them. C(services_vanished) counts services of the run that Warren lost or somebody else deleted. C(forced) counts
+    records that had to be reported as failed more than once, because their worker kept reporting them as running.
+    C(stuck) counts records that remain because their node is gone. C(first_delete) and C(last_gone) are Unix times.
   returned: always
   type: dict
   sample:
@@ -116,11 +117,11 @@ measurements:
     last_gone: 1795430475.5
 containers:
   description: >-
-    The run's containers. For each service it has their C(ids), when the create was C(sent), when the service was
-    C(deleted), and how many were C(running) since when. C(running) at the top level has those that Warren reported as
-    running at C(time), before any delete. C(records) says when each record appeared (C(came)), when it C(ended), and
-    when it last C(ran). Times are Unix times, or null if unknown. C(unreadable) counts the damaged lines of the run's
-    journal.
+    The run's containers. For each service it has their C(ids), the times at which the create was C(sent) and the
+    service C(deleted), and in C(running) how many containers ran, and from what time. C(running) at the top level has
+    those that Warren reported as running at C(time), before any delete. C(records) says when each record appeared
+    (C(came)), when it C(ended), and when it last C(ran). Times are Unix times, or null if unknown. C(unreadable) counts
+    the damaged lines of the run's journal.
   returned: with O(tell_containers)
   type: dict
   sample:
@@ -135,7 +136,7 @@ containers:
         running: [[1795430412.3, 1]]
     records: {came: {0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e: 1795430405.2}, ended: {}, ran: {}}
 audit:
-  description: Empty. This phase does not audit the generator; see M(warren.load.latency).
+  description: Empty. This phase does not check the generator's delay; see M(warren.load.latency).
   returned: always
   type: dict
   sample: {}

@@ -49,8 +49,8 @@ options:
     default: false
   watch_claims:
     description:
-      - Whether to watch an overdue claim from another machine for 90 s before treating it as expired, in case a clock
-        was changed.
+      - Whether to watch another machine's expired claim for 90 s before ignoring it, in case it only looks expired
+        because a clock was changed.
       - Otherwise only its expiry time counts.
     type: bool
     default: false
@@ -72,7 +72,7 @@ leader:
   type: str
   sample: manager-1
 unlisted_leader:
-  description: Why a leader that is not in O(managers) is not followed. Empty otherwise.
+  description: A message if the leader is not in O(managers) and is therefore not contacted. Empty otherwise.
   returned: success
   type: str
   sample: ""
@@ -157,7 +157,7 @@ services_foreign:
   elements: str
   sample: []
 leftovers:
-  description: What runs of this collection have in the cluster, by run id.
+  description: The services and container records that load tests have in the cluster, by run id.
   returned: success
   type: dict
   sample: {20261122-101010-00aa: {services: 50, containers: 150}}
@@ -203,7 +203,8 @@ container_records:
   type: int
   sample: 150
 container_ids:
-  description: The ids of the container records, by run id. Those of no run are under the empty key.
+  description: >-
+    The ids of the container records, by run id. Those that belong to no run have the empty string as their key.
   returned: with O(tell_containers)
   type: dict
   sample: {20261122-101010-00aa: [0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e], "": []}

@@ -37,7 +37,7 @@ options:
     elements: str
     default: []
   variables:
-    description: More variables for it.
+    description: Extra variables for the new host.
     type: dict
     default: {}
 """

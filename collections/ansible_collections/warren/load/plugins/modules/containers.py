@@ -45,7 +45,8 @@ options:
     default: false
   patience:
     description:
-      - Seconds without progress after which the module stops waiting for Warren to remove them. Warren needs up to 15.
+      - Seconds without progress after which the module stops waiting for Warren to remove them. Warren needs up to 15
+        s.
       - With O(pull), the timeout of the pull.
     type: float
     default: 0
@@ -64,12 +65,13 @@ EXAMPLES = r"""
 
 RETURN = r"""
 runs:
-  description: The containers of each run that has a journal, by its id; under C(cleanup), those that cleanup.yml saw.
+  description: >-
+    The containers of each run that has a journal, by run id. The key C(cleanup) has those that cleanup.yml found.
   returned: with O(runs_dir)
   type: dict
   sample: {20261122-101010-00aa: [0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e]}
 doing:
-  description: Counts of containerd's progress, or why it does not answer.
+  description: Counts that show how far containerd is with starting the containers, or why it does not answer.
   returned: with O(doing)
   type: str
   sample: 1 download, 150 being unpacked
@@ -81,22 +83,22 @@ running:
   type: int
   sample: 8
 stopped:
-  description: How many of them had ended, and still had a task, a shim or a snapshot.
+  description: How many of O(ids) had ended, and still had a task, a shim or a snapshot.
   returned: with O(ids)
   type: int
   sample: 3
 left:
-  description: How many of them are left now.
+  description: How many of O(ids) remain after the task.
   returned: with O(ids)
   type: int
   sample: 0
 orphans:
-  description: The containers that are in neither list, with C(running) or C(stopped) of each.
+  description: The containers that are in neither O(ids) nor O(known), each with its state, C(running) or C(stopped).
   returned: with O(ids)
   type: dict
   sample: {0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e: running}
 orphans_left:
-  description: How many of these are left now.
+  description: How many of RV(orphans) remain after the task.
   returned: with O(ids)
   type: int
   sample: 1

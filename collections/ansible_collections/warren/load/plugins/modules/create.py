@@ -18,7 +18,8 @@ description:
     repeated.
   - Each create is written to the journal before it is sent, and again when it is acknowledged.
   - Meanwhile it times ListServices on the leader in an open loop, at 25 calls per second or fewer on a large cluster.
-    If the creates take less than a second and a call took over 50 ms, the calls go on to fill the second.
+    If the creates take less than a second and a call took over 50 ms, the calls continue for a full second, so that one
+    stall does not decide their median.
   - It also polls the containers about once a second, and M(warren.load.await_containers) continues from there.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -89,10 +90,10 @@ measurements:
     last acknowledgement. C(service_time) covers successful creates, as do C(response_time) and C(send_lag) if O(rate)
     is set. C(causes) counts failed and ambiguous creates by error message. C(server_rate) is the rate without the
     seconds in which the generator was C(stalled). C(workload) is a digest of O(kinds). C(first_sent) and
-    C(last_acknowledged) are Unix times, or null if there was none. With O(rate), C(rate) counts a whole interval for
-    the last create too, and has the key C(capped) if the cluster kept up. C(reads) has the ListServices calls, with
-    C(response_time) counted from their planned times. It is null if none could be sent. C(polls) counts the polls of
-    the containers.
+    C(last_acknowledged) are Unix times, or null if there was none. With O(rate), the time for C(rate) includes one send
+    interval after the last create, and C(rate) has the key C(capped) if the cluster kept up. C(reads) has the
+    ListServices calls, with C(response_time) counted from their planned times. It is null if none could be sent.
+    C(polls) counts the polls of the containers.
   returned: always
   type: dict
   sample:
@@ -114,7 +115,7 @@ measurements:
     reads: {calls: 6, ok: 6, rate_planned: 25.0, response_time: {p50: {value: 1.9, unit: ms, n: 6}}}
     polls: 0
 audit:
-  description: Empty. This phase does not audit the generator; see M(warren.load.latency).
+  description: Empty. This phase does not check the generator's delay; see M(warren.load.latency).
   returned: always
   type: dict
   sample: {}

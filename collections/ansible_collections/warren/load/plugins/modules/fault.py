@@ -78,7 +78,7 @@ options:
     default: 0
   addresses:
     description:
-      - For V(cut), addresses as C(host:port). Their ports are blocked, both on this host and as destinations.
+      - For V(cut), addresses as C(host:port). Packets that this host sends from or to their ports are dropped.
       - For a manager, list all managers, because their ports may differ.
     type: list
     elements: str
@@ -157,7 +157,7 @@ faults:
     The faults that were armed, renewed, reverted or found. C(state) is C(armed), C(active), C(undone) or C(failed).
     C(began) and C(ended) are Unix times of the host, and C(ended) is not affected by clock changes. C(undone_by) is
     C(told) (on request), C(deadline), C(lease), C(cleanup) (its watchdog was killed) or C(restart) (of the host).
-    C(outcome) describes what was found when it was reverted.
+    C(outcome) describes the target's state after the revert.
   returned: always
   type: list
   elements: dict

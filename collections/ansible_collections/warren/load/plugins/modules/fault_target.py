@@ -37,8 +37,8 @@ options:
     default: 1
   hit:
     description:
-      - Nodes that were hit earlier. They are not chosen again, and killed ones count as down even if the cluster still
-        lists them as ready.
+      - Nodes that earlier faults targeted. They are not chosen again, and killed ones count as down even if the cluster
+        still lists them as ready.
     type: list
     elements: str
     default: []
@@ -69,7 +69,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 targets:
-  description: The names to hit, in this order.
+  description: The names of the target nodes, in the order in which to inject the faults.
   returned: success
   type: list
   elements: str

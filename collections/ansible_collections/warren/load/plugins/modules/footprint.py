@@ -13,7 +13,8 @@ short_description: Measure the current resource usage of Warren's processes
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Measures what Warren's managers and workers hold on this host. Compare two results to find leaks.
+  - Measures the memory, goroutines, files and database size of Warren's managers and workers on this host. Compare two
+    results to find leaks.
   - Triggers a garbage collection before it measures the heap.
 extends_documentation_fragment:
   - warren.load.attributes

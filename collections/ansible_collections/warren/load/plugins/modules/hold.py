@@ -83,11 +83,10 @@ measurements:
     The measurements. C(running_least) is the lowest share of running containers at any check, and C(short_looks) counts
     the checks at which a service lacked a container. A service that churn created is ignored until its containers have
     run, or for 60 s, after which it counts as C(slow). A service that churn deleted is ignored during its purge (120 s
-    at most) and for 60 s more, then all its containers count as missing until it is replaced. C(churn) is null without
-    churn. Its C(records_left) counts container records of deleted services that Warren did not remove itself, and
-    C(late) the cycles that took longer than the interval. C(ticks) has at most 120 rows, each with the fewest services,
-    the fewest running containers and the most records in its period.
-    C(started) and C(ended) are Unix times.
+    at most) and for 60 s more. After that, all its containers count as missing until it is replaced. C(churn) is null
+    without churn. Its C(records_left) counts container records of deleted services that Warren did not remove itself,
+    and C(late) the cycles that took longer than the interval. C(ticks) has at most 120 rows, each with the fewest
+    services, the fewest running containers and the most records in its period. C(started) and C(ended) are Unix times.
   returned: always
   type: dict
   sample:
@@ -103,7 +102,7 @@ measurements:
     records_last: 150
     churn: {percent: 10, interval: 60, purge: true, cycles: 14, late: 0, deleted: 70, created: 70, failed: 0, slow: 0}
 audit:
-  description: Empty. This phase does not audit the generator; see M(warren.load.latency).
+  description: Empty. This phase does not check the generator's delay; see M(warren.load.latency).
   returned: always
   type: dict
   sample: {}

@@ -131,7 +131,7 @@ measurements:
         service_time: {p99: {value: 2.1, unit: ms, low: 1.8, high: 2.9, n: 1000}}
         response_time: {p99: {value: 2.3, unit: ms, low: 1.9, high: 3.0, n: 1000}}
 audit:
-  description: Whether the generator was fit to measure, and the likely causes if it was not.
+  description: Whether the generator sent its calls on time, and the likely causes if it did not.
   returned: always
   type: dict
   sample: {generator: {valid: true, reasons: [], send_lag_p99_ms: 0.4, run_delay_ms_per_s: 3.1}}

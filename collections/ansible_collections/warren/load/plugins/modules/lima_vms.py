@@ -60,7 +60,7 @@ options:
     type: str
     default: limactl
   lima_home:
-    description: The directory that Lima keeps its instances in. By default that in E(LIMA_HOME), else C(~/.lima).
+    description: The directory that Lima keeps its instances in. Defaults to E(LIMA_HOME), else C(~/.lima).
     type: str
   state_dir:
     description: >-
@@ -68,11 +68,11 @@ options:
       C(~/.local/state/warren-load).
     type: str
   start_timeout:
-    description: Seconds that the start of one VM may take.
+    description: Timeout for the start of one VM, in seconds.
     type: float
     default: 600
   list_timeout:
-    description: Seconds that C(limactl list) may take.
+    description: Timeout of C(limactl list), in seconds.
     type: float
     default: 30
   clone_from:
@@ -118,7 +118,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 done:
-  description: What was done, or in check mode would be, in the order in which it was done.
+  description: The actions taken, in order. In check mode, those that would be taken.
   returned: success, with V(present) and V(absent)
   type: list
   elements: str

@@ -36,17 +36,19 @@ EXAMPLES = r"""
 
 RETURN = r"""
 state_dir:
-  description: The folder of this collection's files there. Empty if the host does not answer or refuses.
+  description: >-
+    The state folder on the host, where this collection keeps its files. Empty if the host does not answer or refuses
+    the login.
   returned: always
   type: str
   sample: /var/lib/warren-load
 home:
-  description: The home folder of the user that tasks run as. Empty if the host does not answer or refuses.
+  description: The home folder of the user that tasks run as. Empty if the host does not answer or refuses the login.
   returned: always
   type: str
   sample: /root
 former_clusters:
-  description: The clusters whose folders are still in C(/var/tmp/warren-load), the former default, and are used there.
+  description: The clusters that still use a folder in C(/var/tmp/warren-load), the former default.
   returned: always
   type: list
   elements: str

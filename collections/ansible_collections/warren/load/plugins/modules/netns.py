@@ -49,7 +49,7 @@ options:
       - Required for V(present) and V(absent).
     type: str
   range:
-    description: The hosts' network. Its last address is the machine's own.
+    description: The hosts' network. The machine that runs the module gets its last address.
     type: str
     default: 10.213.0.0/16
   managers:
@@ -96,7 +96,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 hosts:
-  description: The hosts that are there afterwards.
+  description: The hosts that exist after the task.
   returned: success
   type: list
   elements: dict

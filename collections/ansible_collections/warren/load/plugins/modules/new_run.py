@@ -27,7 +27,7 @@ attributes:
     support: full
 options:
   results_dir:
-    description: The folder of all results. By default C(results) beside the playbooks, as for the run itself.
+    description: The top-level results folder. By default C(results) beside the playbooks, as for the run itself.
     type: path
   tag:
     description: The tag of the plays that send the load.

@@ -15,7 +15,7 @@ author: warren.load contributors (@warren-load)
 description:
   - Prints what will be created and where, the expected duration with v1.6.0's timers, and the number of samples for
     each percentile.
-  - Prints all of that in check mode and with C(-v). Otherwise it prints at most 10 lines, and then any warning that
+  - Prints the full plan in check mode and with C(-v). Otherwise it prints at most 10 lines, and then any warning that
     did not fit.
   - Runs on the controller, touches no host and needs no running cluster.
 extends_documentation_fragment:
@@ -36,7 +36,7 @@ options:
         until the results are written, so that M(warren.load.render) can report a killed run.
     type: str
   results_dir:
-    description: The folder of all results. This run's results go to a subfolder named after its id.
+    description: The top-level results folder. This run's results go to a subfolder named after its id.
     type: path
     required: true
   cluster:
@@ -90,7 +90,7 @@ options:
     choices: [simulator, hollow, shared-host]
     default: []
   dialect:
-    description: The dialect of the cluster, or V(auto) as long as it is not known.
+    description: The dialect of the cluster, or V(auto) if it is not known yet.
     type: str
     choices: [auto, tasks, containers]
     default: auto
@@ -149,7 +149,7 @@ options:
     type: float
     default: 0.0
   latency_window:
-    description: Minimum seconds of measurement that cover all periodic work of the server.
+    description: Minimum length of the measurement, in seconds, that covers the server's periodic work.
     type: float
     default: 60.0
   latency_concurrency:
@@ -212,7 +212,7 @@ options:
     description: Overrides for O(objectives), as in M(warren.load.judge).
     type: raw
   notes:
-    description: Sentences to print with the plan.
+    description: Notes to print with the plan.
     type: list
     elements: str
     default: []
@@ -238,7 +238,7 @@ options:
     description: The settings that differ from their defaults. They are kept for the report of a killed run.
     type: dict
   digests:
-    description: The SHA-256 of each file that shapes the load, kept likewise.
+    description: The SHA-256 of each file that shapes the load, also kept for the report of a killed run.
     type: dict
 """
 

@@ -76,7 +76,8 @@ options:
     default: ""
   listed:
     description: >-
-      Whether O(managers) is an inventory's full list, which is compared with the cluster, rather than a single address.
+      Whether O(managers) lists all managers of an inventory, rather than a single address. If so, the list is compared
+      with the cluster's members.
     type: bool
     default: false
   image:
@@ -84,7 +85,7 @@ options:
     type: str
     default: ""
   containers:
-    description: How many containers will be asked for.
+    description: The number of containers that the run will request.
     type: int
     default: 0
   container_memory:
@@ -200,7 +201,7 @@ retries:
   sample: {}
 claims:
   description: The run that has claimed the cluster, with the fields that M(warren.load.cluster_info) returns.
-  returned: when another run has the cluster
+  returned: when another run has claimed the cluster
   type: list
   elements: dict
   sample: []

@@ -43,7 +43,7 @@ options:
     type: float
     default: 0.2
   shares_host_with:
-    description: What else runs on the generator's host, for the audit.
+    description: What else runs on the generator's host, for the check of the generator's delay.
     type: list
     elements: str
     default: []
@@ -65,9 +65,9 @@ RETURN = r"""
 measurements:
   description: >-
     The measurements. Times are Unix times of the generator. C(resolution) is the longest gap between two probes of one
-    kind to one manager. Each outage has that gap around it in C(within), in seconds, which is its precision.
-    C(longest_outage) runs from the last answer before it to the first after it, and its lower bound is shorter by twice
-    that gap. Periods in which the generator sent nothing are not outages. An ongoing outage has no C(end), and
+    kind to one manager. C(within) of each outage is its precision in seconds, which is the longest such gap around it.
+    C(longest_outage) runs from the last answer before the outage to the first after it; its lower bound subtracts twice
+    the precision. Periods in which the generator sent nothing are not outages. An ongoing outage has no C(end), and
     C(recovered) is false. C(terms) says which manager acknowledged writes in which period. C(views) says when each
     manager first named another leader.
   returned: always
@@ -105,7 +105,7 @@ measurements:
     views:
       - {time: 1763900030.94, manager: manager-2, leader: manager-2}
 audit:
-  description: Whether the generator was fit to measure, and the likely causes if it was not.
+  description: Whether the generator sent its calls on time, and the likely causes if it did not.
   returned: always
   type: dict
   sample: {generator: {valid: true, reasons: [], send_lag_p99_ms: 0.4, run_delay_ms_per_s: 3.1}}

@@ -25,7 +25,9 @@ attributes:
     support: full
 options:
   results:
-    description: The C(results) of loops of M(warren.load.profile), whose items are dictionaries with the key C(host).
+    description: >-
+      The registered C(results) of loops over M(warren.load.profile). Each loop item is a dictionary with the key
+      C(host).
     type: list
     elements: dict
     default: []
@@ -35,8 +37,8 @@ options:
     required: true
   services:
     description: >-
-      How many services were created and deleted between the baseline and the end. With 0 these two are not compared,
-      but profiles taken after each round or while the load was held still are.
+      How many services were created and deleted between the baseline and the end. With 0, the baseline and final
+      profiles are not compared. Those taken after each round or during a hold are compared in any case.
     type: int
     default: 0
   held_from:
@@ -47,7 +49,7 @@ options:
     description: The Unix time at which holding the load ended.
     type: float
   held_replaced:
-    description: How many of its services were replaced meanwhile.
+    description: How many services were replaced while the load was held.
     type: int
     default: 0
   first_create:
@@ -90,8 +92,8 @@ profiles:
 goroutine_stacks:
   description: >-
     Up to 50 stacks whose number of goroutines rose. Each has C(process), C(function), the function that they started in
-    (C(begun)), C(counts) at all moments, the growth C(per_service) created and deleted, and whether it C(grew) enough
-    to be a leak.
+    (C(begun)), its C(counts) at each capture, the growth C(per_service) created and deleted, and whether it C(grew)
+    enough to be a leak.
   returned: always
   type: list
   elements: dict

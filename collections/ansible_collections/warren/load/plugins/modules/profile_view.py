@@ -15,8 +15,8 @@ author: warren.load contributors (@warren-load)
 description:
   - Prints the same numbers as C(go tool pprof) with C(-top), C(-top -cum), C(-list) and C(-peek), and can also group by
     package or stack. It needs neither Go nor the source code, so lines are shown by number.
-  - A heap profile is a sample, so each figure has a 95 % interval and significant growth is marked. Subtracting a
-    profile from itself reports that nothing changed.
+  - A heap profile is a sample, so each figure has a 95 % interval and significant growth is marked. A profile that is
+    subtracted from itself shows no change.
   - Runs on the controller, with Python's standard library alone.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -39,7 +39,7 @@ options:
     choices: [top, cum, packages, list, peek, stacks]
     default: top
   function:
-    description: Which functions V(list) and V(peek) show, a regular expression.
+    description: A regular expression for the functions that V(list) and V(peek) show.
     type: str
     default: ""
   base:
@@ -51,7 +51,7 @@ options:
     type: path
     default: ""
   sample_type:
-    description: Which of the values is shown, such as V(alloc_space). By default the one that the profile names.
+    description: The sample type to show, such as V(alloc_space). By default the profile's default type.
     type: str
     default: ""
   rows:
@@ -77,7 +77,7 @@ rows:
   description: >-
     All rows of the view, as integers in the unit of the sample type. For heaps, C(low) and C(high) bound C(flat) or
     C(value), and C(cum_low) and C(cum_high) bound C(cum). When two live heaps are compared, C(significant) says whether
-    C(flat) grew by more than chance. View V(stacks) has C(labels).
+    C(flat) grew by more than sampling error. View V(stacks) has C(labels).
   returned: success
   type: list
   elements: dict

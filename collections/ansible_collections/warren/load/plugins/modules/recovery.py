@@ -17,9 +17,9 @@ description:
     impossible because no worker is ready.
   - Containers on a lost worker do not count as running, whatever their records say.
   - It ends only after the files C(load-over) and C(fault-over) exist in O(beside), and every worker either sends
-    heartbeats or is marked down. It waits 50 s to 240 s after the fault for that.
-  - C(fault-over) is JSON, in which C(lost) lists the workers that will not return and C(silent) says
-    whether the targets stopped reporting. The timestamp of a file C(hit-NAME) there is when that node was hit.
+    heartbeats or is marked down. It waits 50 s to 240 s after the fault for the workers.
+  - C(fault-over) is JSON, in which C(lost) lists the workers that will not return and C(silent) says whether the
+    targets stopped reporting. The timestamp of a file C(hit-NAME) there is when the fault was injected on that node.
   - To run concurrently with another phase, it needs its own O(work_dir).
 extends_documentation_fragment:
   - warren.load.attributes
@@ -72,8 +72,8 @@ measurements:
     C(expected) containers run. C(settled) is true if all do, and otherwise C(why) says why the phase ended. C(touched)
     counts services with a container on a worker that went down, and C(restored_at) is when all their containers ran
     again. C(replaced) counts records beyond the requested replicas, the last of which was seen at C(last_replaced).
-    C(placed_on_lost) counts records that the scheduler placed on a lost worker, if a poll after the fault had not yet
-    seen them. C(changes) lists the status changes of nodes.
+    C(placed_on_lost) counts records that the scheduler placed on a lost worker, counting only those that a poll after
+    the fault had not yet seen. C(changes) lists the status changes of nodes.
   returned: always
   type: dict
   sample:
@@ -99,7 +99,7 @@ measurements:
     ready_end: 1
     changes: [{time: 1763900095.1, node: worker-1, status: down}]
 audit:
-  description: Empty. This phase does not audit the generator; see M(warren.load.latency).
+  description: Empty. This phase does not check the generator's delay; see M(warren.load.latency).
   returned: always
   type: dict
   sample: {}

@@ -36,7 +36,7 @@ options:
     default: latest
   results_dir:
     description: >-
-      The folder of all results. By default C(results) next to the playbooks in a checkout, otherwise in the current
+      The top-level results folder. By default C(results) next to the playbooks in a checkout, otherwise in the current
       directory.
     type: path
 """

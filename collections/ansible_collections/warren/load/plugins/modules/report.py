@@ -38,7 +38,7 @@ options:
     type: dict
     required: true
   results_dir:
-    description: The folder of all results. This run's results go to a subfolder named after its id.
+    description: The top-level results folder. This run's results go to a subfolder named after its id.
     type: path
     required: true
   measurements:
@@ -46,7 +46,7 @@ options:
     type: dict
     default: {}
   audit:
-    description: The generator's audit of itself.
+    description: The generator's check of its own delay.
     type: dict
     default: {}
   judgement:
@@ -78,7 +78,7 @@ options:
     type: dict
     default: {}
   findings:
-    description: Sentences to add to the findings, for example from preflight.
+    description: Extra findings as text, for example from preflight.
     type: list
     elements: str
     default: []

@@ -39,15 +39,17 @@ options:
     type: float
     default: 3600
   silence:
-    description: Seconds that an owner on another host may stay silent, for example while images are pulled.
+    description: >-
+      Seconds without a sign of life after which an owner on another host counts as dead. Allow for long tasks such as
+      image pulls.
     type: float
     default: 600
   force:
-    description: Whether to treat an owner whose process cannot be seen from here as ended.
+    description: Whether to treat an owner as dead if its process cannot be checked from this controller.
     type: bool
     default: false
   controller:
-    description: The C(ansible-playbook) that wants the lock. The action plugin sets it.
+    description: The C(ansible-playbook) process that requests the lock. The action plugin sets it.
     type: dict
   dead:
     description: A run whose owner has ended. The action plugin sets it.

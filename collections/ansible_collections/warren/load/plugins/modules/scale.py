@@ -68,7 +68,7 @@ measurements:
     time: {value: 9.1, unit: s, low: 9.0, high: 9.1, n: null}
     resolution: {value: 0.12, unit: s, low: null, high: null, n: 1}
 audit:
-  description: Empty. This phase does not audit the generator; see M(warren.load.latency).
+  description: Empty. This phase does not check the generator's delay; see M(warren.load.latency).
   returned: always
   type: dict
   sample: {}

@@ -13,8 +13,8 @@ short_description: Delete the services of a run and count what remains
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Deletes every service of a run with Warren's own call, as a user would, and purges nothing. Then it waits, and
-    counts the remaining services and container records.
+  - Deletes every service of a run with C(DeleteService), as a user would, and purges nothing. Then it waits, and counts
+    the remaining services and container records.
   - M(warren.load.cleanup) removes what is left.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -66,7 +66,7 @@ measurements:
     states: {running: 150}
     duration: 300.4
 audit:
-  description: Empty. This phase does not audit the generator; see M(warren.load.latency).
+  description: Empty. This phase does not check the generator's delay; see M(warren.load.latency).
   returned: always
   type: dict
   sample: {}

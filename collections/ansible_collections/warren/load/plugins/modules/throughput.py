@@ -118,7 +118,7 @@ measurements:
       response_time: {p99: {value: 2.3, unit: ms, low: 1.9, high: 3.0, n: 1000}}
     duration: 60.5
 audit:
-  description: Whether the generator was fit to measure, and the likely causes if it was not.
+  description: Whether the generator sent its calls on time, and the likely causes if it did not.
   returned: always
   type: dict
   sample: {generator: {valid: true, reasons: [], send_lag_p99_ms: 0.4, run_delay_ms_per_s: 3.1}}
@@ -128,7 +128,7 @@ stopped:
   type: str
   sample: the deadline of 300 s has passed
 problems:
-  description: Sentences about what went wrong beside the phase, such as samples that could not be written.
+  description: Messages about non-fatal problems, such as samples that could not be written.
   returned: always
   type: list
   elements: str

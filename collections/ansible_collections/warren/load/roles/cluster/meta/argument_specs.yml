@@ -13,7 +13,9 @@ argument_specs:
     options:
       # Cluster and program
       warren_load_cluster:
-        description: Name of the cluster in messages and directories. By default V(sandbox), or derived from the address.
+        description: >-
+          Name of the cluster in messages and directories. Defaults to V(sandbox), or to a name derived from the
+          address.
         type: str
       warren_load_sandbox:
         description: Whether the managers run on this machine, on loopback, where playbooks may start and stop them. Boolean.
@@ -55,17 +57,19 @@ argument_specs:
         default: false
       warren_load_managers:
         description: >-
-          Number of managers, V(1), V(3) or V(5). In the sandbox by default that of the running cluster, or else of the scale. Elsewhere by default all managers
-          of the inventory. Integer, 1 or more.
+          Number of managers, V(1), V(3) or V(5). In the sandbox it defaults to the number in the running cluster, or
+          else the scale's. Elsewhere it defaults to all managers of the inventory. Integer, 1 or more.
         type: raw
       warren_load_workers:
-        description: Number of hollow workers. By default that of the scale in the sandbox, and none elsewhere. Integer, 0 or more.
+        description: >-
+          Number of hollow workers. Defaults to the scale's number in the sandbox, and to none elsewhere. Integer, 0 or
+          more.
         type: raw
       warren_load_provider:
         description: Where C(hosts_up) creates hosts, V(lima), V(netns), V(aws) or V(hetzner). The inventory of the provider sets it.
         type: str
       warren_load_netns_name:
-        description: Name of the network of hosts. The inventory file sets it.
+        description: Name of the network that hosts in network namespaces are on. The inventory file sets it.
         type: str
         default: warren
       warren_load_netns_directory:
@@ -73,7 +77,9 @@ argument_specs:
         type: str
         default: /var/lib/warren-load-netns
       warren_load_wheels:
-        description: A folder of wheels with the libraries that send the load, for a controller without a package index. See role C(generator).
+        description: >-
+          A folder of wheels with the load generator's Python libraries, for a controller without a package index. See
+          role C(generator).
         type: path
       # Creating hosts
       warren_load_manager_hosts:
@@ -86,7 +92,8 @@ argument_specs:
         default: 2
       warren_load_netns_range:
         description: >-
-          Private network for hosts in network namespaces. This machine must not use it otherwise, and gets its last address. By default 10.213.0.0/16.
+          Private network for hosts in network namespaces. It must not be in use on the controller, which gets its last
+          address. By default 10.213.0.0/16.
         type: str
       warren_load_netns_latency:
         description: Delay of everything that a host in a network namespace sends. Needs netem in the kernel. Duration in milliseconds, 0 or more.
@@ -113,7 +120,7 @@ argument_specs:
         type: raw
         default: 20
       warren_load_machine_prices:
-        description: Price of an hour for each machine type, where the built-in estimate is missing or wrong.
+        description: Hourly price of each machine type, for when the built-in estimate is missing or wrong.
         type: dict
       warren_load_spot:
         description: Whether to use AWS spot instances. They cost less, and AWS can take them away during a run. Boolean.
@@ -126,14 +133,17 @@ argument_specs:
         type: raw
         default: 8
       warren_load_owner:
-        description: Owner tag of cloud hosts. By default user and machine name. Hosts of one inventory name belong to one owner.
+        description: >-
+          Owner tag of cloud hosts. By default user and machine name. All hosts of a cluster must have the same owner.
         type: str
       warren_load_answer_deadline:
         description: How long to wait until new hosts answer by SSH. Duration in seconds, 1 or more.
         type: raw
         default: 300
       warren_load_zone:
-        description: Availability zone of new AWS hosts. By default that of the existing hosts, or the first that offers the machine types.
+        description: >-
+          Availability zone of new AWS hosts. Defaults to the zone of the existing hosts, or else the first that offers
+          the machine types.
         type: str
       warren_load_all_regions:
         description: Whether C(hosts_list) searches all regions of the AWS account, and not only that of the inventory. Boolean.
@@ -148,26 +158,32 @@ argument_specs:
       # Size of the load
       warren_load_scale:
         description: >-
-          Size of the load. V(small) creates 50 services with 1 manager and 2 workers, V(medium) 200 with 3 and 5, and V(large) 1000 with 3 and 10, each of 3
-          containers. V(massive) creates 1000 services of 10 containers with 3 managers and 100 workers. V(custom) uses C(warren_load_services) and
-          C(warren_load_replicas) with 3 and 10. One of V(small), V(medium), V(large), V(massive), V(custom). Short name C(scale).
+          Size of the load. V(small) creates 50 services with 1 manager and 2 workers, V(medium) 200 with 3 managers and
+          5 workers, and V(large) 1000 with 3 managers and 10 workers, each service with 3 containers. V(massive)
+          creates 1000 services of 10 containers with 3 managers and 100 workers. V(custom) uses C(warren_load_services)
+          and C(warren_load_replicas) with 3 managers and 10 workers. One of V(small), V(medium), V(large), V(massive),
+          V(custom). Short name C(scale).
         type: str
         default: small
       warren_load_services:
-        description: Number of services to create. By default that of the scale. Integer, 1 or more. Short name C(services).
+        description: >-
+          Number of services to create. By default the scale sets it. Integer, 1 or more. Short name C(services).
         type: raw
       warren_load_replicas:
-        description: Number of containers for each service. By default that of the scale. Integer, 1 or more. Short name C(replicas).
+        description: >-
+          Number of containers for each service. By default the scale sets it. Integer, 1 or more. Short name
+          C(replicas).
         type: raw
       warren_load_scenario_file:
         description: The scenario that playbook C(scenario) runs, as the path of a YAML file or the name of a built-in one. Short name C(scenario_file).
         type: str
       warren_load_services_file:
         description:
-          - A YAML file on the controller that describes your own services, as a list of kinds that take turns.
-          - Each kind may have C(image), C(replicas), C(env), C(command) and C(weight). A kind of weight V(2) gets twice as many services as one of weight V(1).
-            C(warren_load_image) and C(warren_load_replicas) fill in what is left out. See C(examples/services.yml) in the repository. Short name
-            C(services_file).
+          - A YAML file on the controller that describes your own services, as a list of service definitions (kinds)
+            that are used in rotation.
+          - Each kind may have C(image), C(replicas), C(env), C(command) and C(weight). A kind of weight V(2) gets twice
+            as many services as one of weight V(1). C(warren_load_image) and C(warren_load_replicas) are the defaults.
+            See C(examples/services.yml) in the repository. Short name C(services_file).
         type: str
       # Containers
       warren_load_image:
@@ -210,7 +226,9 @@ argument_specs:
         description: The key of the client certificate.
         type: str
       warren_load_port_base:
-        description: First port of the sandbox. Node I(i) uses the ten ports from here plus 10 I(i). Integer, 1024 to 65486.
+        description: >-
+          First port of the sandbox. Node I(i) uses ten ports, starting at this port plus 10 times I(i). Integer, 1024
+          to 65486.
         type: raw
         default: 17000
       warren_load_state_dir:
@@ -225,7 +243,8 @@ argument_specs:
       # Objectives
       warren_load_fail_at:
         description: >-
-          Mildest level that fails the run. An objective without a critical limit fails at V(missed) in any case. One of V(acceptable), V(missed), V(critical).
+          An objective at this level or a worse one fails the run. An objective without a critical limit fails at
+          V(missed) in any case. One of V(acceptable), V(missed), V(critical).
         type: str
         default: missed
       warren_load_all_targets:
@@ -248,7 +267,8 @@ argument_specs:
         default: 0
       warren_load_create_deadline:
         description: >-
-          Timeout of the create phase. By default 120 s, plus 2 s for each service or the time that the planned rate takes. Duration in seconds, 1 or more.
+          Timeout of the create phase. By default 120 s, plus 2 s for each service or the time that the creates take at
+          the planned rate. Duration in seconds, 1 or more.
         type: raw
       warren_load_await_deadline:
         description: How long to wait until all containers run. By default 300 s, or 0.1 s for each container if that is more. Duration in seconds, 1 or more.
@@ -270,8 +290,9 @@ argument_specs:
         type: raw
       warren_load_latency_rate:
         description: >-
-          Planned calls per second, instead of C(warren_load_latency_calls) or C(warren_load_latency_seconds). By default the rate that follows from these two.
-          For the arrivals V(ramp) and V(steps) it is the highest rate. C(api_throughput) finds the rate itself. Number, 0.001 or more.
+          Planned calls per second, instead of C(warren_load_latency_calls) or C(warren_load_latency_seconds). By
+          default it is the number of calls divided by the duration. For the arrivals V(ramp) and V(steps) it is the
+          highest rate. C(api_throughput) finds the rate itself. Number, 0.001 or more.
         type: raw
       warren_load_latency_arrivals:
         description: >-
@@ -289,8 +310,9 @@ argument_specs:
         description:
           - RPCs to call, by their names in dialect V(containers). Weights set the mix, as in V(ListServices:8,GetService:1,UpdateService:1).
           - Reads are V(GetClusterInfo), V(GetService), V(ListContainers), V(ListNodes), V(ListSecrets), V(ListServices) and V(ListVolumes).
-          - Writes are V(UpdateService), which sets the replicas of a service to their present number, and V(DeleteSecret), with an id that does not exist. Each
-            costs one Raft commit and changes nothing. List, or separated by commas.
+          - Writes are V(UpdateService), which sets the replicas of a service to their current number, and
+            V(DeleteSecret), with an id that does not exist. Each costs one Raft commit and changes nothing. List, or
+            separated by commas.
         type: raw
         default: ListServices
       warren_load_latency_concurrency:
@@ -341,9 +363,10 @@ argument_specs:
         default: 30
       warren_load_memory_profile_rate:
         description:
-          - Start managers and workers so that heap profiles sample one object in this many bytes. V(0) keeps the default of Go, 512 KB.
-          - V(4096) finds leaks from 100 kB on, instead of 10 MB, and costs about 10 % more CPU. Use it to look for leaks, not to measure latency. V(65536)
-            finds leaks from 1.3 MB on, at no measurable cost.
+          - Heap sampling rate of the managers and workers that the playbooks start. Go samples one allocation per this
+            many bytes. V(0) keeps the default of Go, 512 KB.
+          - V(4096) finds leaks as small as 100 kB, instead of 10 MB, and costs about 10 % more CPU. Use it to look for
+            leaks, not to measure latency. V(65536) finds leaks as small as 1.3 MB, at no measurable cost.
           - C(leak_detection) uses V(4096) for a sandbox that it starts. A running cluster keeps its rate. Integer, 0 or more.
         type: raw
         default: 0
@@ -385,34 +408,39 @@ argument_specs:
         default: 1800
       warren_load_rounds:
         description: >-
-          How often C(leak_detection) creates and deletes its services. An interval needs two rounds. Six rounds find a leak that adds five times the normal
-          variation of the heap in each round. Integer, 1 or more. Short name C(rounds).
+          How many times C(leak_detection) creates and deletes its services. A confidence interval needs two rounds. Six
+          rounds find a leak that adds five times the normal variation of the heap in each round. Integer, 1 or more.
+          Short name C(rounds).
         type: raw
         default: 6
       # Faults
       warren_load_fault:
         description: >-
-          Fault that C(leader_loss) and C(worker_loss) inject. V(cut) takes the node off the network. The last four kinds each need one of the settings below.
-          One of V(kill), V(pause), V(cut), V(packet_loss), V(slow_disk), V(clock_step), V(memory_pressure).
+          Fault that C(leader_loss) and C(worker_loss) inject. V(cut) takes the node off the network. V(packet_loss),
+          V(slow_disk), V(clock_step) and V(memory_pressure) each need their own C(warren_load_fault_*) setting. One of
+          V(kill), V(pause), V(cut), V(packet_loss), V(slow_disk), V(clock_step), V(memory_pressure).
         type: str
         default: kill
       warren_load_fault_target:
         description: >-
-          Node to hit, the V(leader), a V(follower), or the V(worker) with the most containers. It is chosen when the fault is due. By default V(leader) for
-          C(leader_loss) and V(worker) for C(worker_loss). With C(cluster_up) it gives the sandbox at least 3 managers, and with V(worker) one process for each
-          worker. One of V(leader), V(follower), V(worker).
+          Target of the fault, the V(leader), a V(follower), or the V(worker) with the most containers. It is chosen
+          when the fault is due. By default V(leader) for C(leader_loss) and V(worker) for C(worker_loss). If it is passed to C(cluster_up), it gives the sandbox at least 3 managers, and with V(worker) one process for each worker. One of
+          V(leader), V(follower), V(worker).
         type: str
       warren_load_fault_after:
         description: Time from the first create to the fault. By default 30 s for a manager and 60 s for a worker. Duration in seconds, 0 or more.
         type: raw
       warren_load_fault_seconds:
         description: >-
-          How long a fault lasts. A killed process stays down until the end of the run. By default 20 s, and 90 s if a worker is paused or cut off, because
-          Warren takes 30 to 40 s to notice. Several targets are hit in sequence, one per duration. Duration in seconds, 0.1 or more.
+          How long a fault lasts. A killed process stays down until the end of the run. By default 20 s, and 90 s if a
+          worker is paused or cut off, because Warren takes 30 to 40 s to notice. Several targets get the fault one
+          after another, each for this long. Duration in seconds, 0.1 or more.
         type: raw
         default: 20
       warren_load_fault_count:
-        description: Number of followers or workers to hit, one after another. Workers with the most containers come first. Integer, 1 or more.
+        description: >-
+          Number of followers or workers that get the fault, one after another. Workers with the most containers come
+          first. Integer, 1 or more.
         type: raw
         default: 1
       warren_load_fault_together:
@@ -430,7 +458,9 @@ argument_specs:
         type: raw
         default: 0
       warren_load_fault_interface:
-        description: Network interface for fault V(packet_loss). By default that of the default route, or else the only one.
+        description: >-
+          Network interface for fault V(packet_loss). Defaults to the interface of the default route, or else the only
+          one.
         type: str
       warren_load_fault_offset:
         description: Time by which fault V(clock_step) changes the clock. Duration in seconds, -1000000 or more.
@@ -449,7 +479,9 @@ argument_specs:
         type: raw
         default: 0
       warren_load_probe_rate:
-        description: Probes of each kind (write, read, who leads) per manager and second during a fault run. Number, 10 or more.
+        description: >-
+          Probes per second of each kind (write, read, leader lookup) to each manager during a fault run. Number, 10 or
+          more.
         type: raw
         default: 20
       # Start and end of a run
@@ -459,8 +491,9 @@ argument_specs:
         default: false
       warren_load_resume:
         description: >-
-          Id of a killed run to continue. It starts with the first phase that has no result, on the same services. Use the same playbook and settings. This
-          works if all containers ran, and cleanup had not started. Short name C(resume).
+          Id of a killed run to continue. It starts with the first phase that has no result, on the same services. Use
+          the same playbook and settings. This works only if all containers ran and the cleanup had not started. Short
+          name C(resume).
         type: str
       warren_load_confirm:
         description: Whether to skip confirmation prompts, such as before removing hosts or stopping a cluster in use. Boolean. Short name C(confirm).
@@ -468,9 +501,9 @@ argument_specs:
         default: false
       warren_load_image_pull:
         description: >-
-          Who pulls the image on real workers. V(by-warren) leaves it to Warren, which pulls it for every container at once, so the first run on a host takes
-          longer. V(before) pulls it once, before the measurement; if a host cannot have it, the run ends before anything is created. One of V(by-warren),
-          V(before).
+          Who pulls the image on real workers. V(by-warren) leaves it to Warren, which pulls it for all containers in
+          parallel, so the first run on a host takes longer. V(before) pulls it once, before the measurement; if a host
+          cannot pull it, the run ends before anything is created. One of V(by-warren), V(before).
         type: str
         default: by-warren
       warren_load_left_containers:
@@ -481,8 +514,8 @@ argument_specs:
         default: remove
       warren_load_orphans:
         description: >-
-          What playbook C(cleanup) does with containers that neither Warren nor the journal of a run knows. V(keep) lists them, V(remove) also removes them. One
-          of V(keep), V(remove). Short name C(orphans).
+          What playbook C(cleanup) does with containers that appear neither in Warren's records nor in a run's journal.
+          V(keep) lists them, V(remove) also removes them. One of V(keep), V(remove). Short name C(orphans).
         type: str
         default: keep
       # Simulator and hollow workers
@@ -496,12 +529,14 @@ argument_specs:
         default: 1
       warren_load_repairs:
         description: >-
-          Known Warren bugs that the simulator does not reproduce. V(orphans) stops the containers of deleted services, V(placement) spreads replicas, and
-          V(register-crash) survives a malformed registration. V(rolling-update) makes an update wait for each replacement.
-          List, or separated by commas.
+          Known Warren bugs to switch off in the simulator. V(orphans) stops the containers of deleted services,
+          V(placement) spreads replicas, and V(register-crash) survives a malformed registration. V(rolling-update)
+          makes an update wait for each replacement. List, or separated by commas.
         type: raw
       warren_load_defects:
-        description: Defects that the simulator shows, such as V(slow-list=300). The README of the simulator lists them. List, or separated by commas.
+        description: >-
+          Artificial defects to switch on in the simulator, such as V(slow-list=300). The README of the simulator lists
+          them. List, or separated by commas.
         type: raw
       warren_load_heartbeats:
         description: >-
@@ -534,7 +569,7 @@ argument_specs:
     short_description: Print tables of managers, leader, nodes and containers
     description:
       - Prints tables of managers (leader, memory, version) and nodes (role, status, heartbeat age, memory, containers
-        by state). They include the results of entry point C(look).
+        by state). They include the host data from entry point C(look).
     options: {}
   look:
     short_description: Inspect a host of the cluster
@@ -587,7 +622,7 @@ argument_specs:
   provider:
     short_description: Check the settings for creating hosts
     description:
-      - Fails if a setting is invalid, or if the inventory has no O(main:warren_load_provider).
+      - Fails if a setting is invalid, or if the inventory does not set O(main:warren_load_provider).
     options: {}
   confirmed:
     short_description: Confirm a removal
@@ -595,16 +630,16 @@ argument_specs:
       - Asks before something is removed. Without a terminal the answer is no.
     options:
       cluster_question:
-        description: What would happen, as a sentence, and the question, such as C(Remove them).
+        description: The texts of the confirmation prompt.
         type: dict
         required: true
         options:
           what:
-            description: What would happen, as a sentence.
+            description: A sentence that says what will happen.
             type: str
             required: true
           ask:
-            description: The question, without its question mark.
+            description: The question, without its question mark, such as C(Remove them).
             type: str
             required: true
           kept:

@@ -15,5 +15,5 @@ argument_specs:
   stopped:
     short_description: Stop the registry, containers and containerd
     description:
-      - Ends the registry, and in a host that is a network namespace also Warren's containers and containerd.
+      - Stops the registry. On a network namespace host it also stops Warren's containers and containerd.
     options: {}

@@ -21,7 +21,7 @@ argument_specs:
         default: warren-
       lima_hosts_image:
         description:
-          - Which system the VMs have, V(ubuntu-24.04), V(ubuntu-26.04), V(debian-12) or V(debian-13).
+          - The operating system of the VMs, V(ubuntu-24.04), V(ubuntu-26.04), V(debian-12) or V(debian-13).
           - "Or a list as in C(images) of a C(lima.yaml), such as V([{location: /srv/images/mine.qcow2}])."
         type: raw
         default: ubuntu-24.04
@@ -52,7 +52,7 @@ argument_specs:
         type: dict
         default: {}
       lima_hosts_packages:
-        description: Debian packages that VMs install at their first boot. Clones have them from their original.
+        description: Debian packages that VMs install at their first boot. Clones inherit them.
         type: list
         elements: str
         default: []
@@ -81,7 +81,7 @@ argument_specs:
   down:
     short_description: Remove the VMs of this inventory
     description:
-      - Removes the VMs that C(main) created for this inventory, and no other, once that is confirmed.
+      - Asks for confirmation, then removes only the VMs that C(main) created for this inventory.
     options: {}
   list:
     short_description: List the VMs

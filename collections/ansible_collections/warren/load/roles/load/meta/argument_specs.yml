@@ -3,8 +3,8 @@ argument_specs:
   main:
     short_description: Load-test the cluster and fail if an objective is missed
     description:
-      - Runs all phases against the cluster that the settings name (role P(warren.load.cluster#role)), cleans up, judges, writes results and
-        prints them. The host is the generator; role P(warren.load.generator#role) comes before.
+      - Runs all phases against the cluster that the settings name (role P(warren.load.cluster#role)), cleans up,
+        judges, writes results and prints them. Run it on the generator, after role P(warren.load.generator#role).
     options: {}
   beforehand:
     short_description: Check the scenario, the objectives file and the disk space
@@ -24,9 +24,10 @@ argument_specs:
       - Starts the samplers of the hosts in C(load_watches), by default of all hosts.
     options: {}
   measure:
-    short_description: Run the phases and clean up, without failing
+    short_description: Run the phases and clean up (errors are only recorded)
     description:
-      - Run the phases and clean up, without failing. With C(load_watched_apart) the samplers run already.
+      - Runs the phases and cleans up. Errors are recorded for C(verdict) and do not fail the play. Set
+        C(load_watched_apart) if the samplers already run.
     options: {}
   prepare:
     short_description: Prepare the load test
@@ -35,7 +36,7 @@ argument_specs:
     options: {}
   phases:
     short_description: Run this host's steps of the scenario
-    description: A failure is remembered for the verdict, and does not end the play.
+    description: Runs this host's steps. A failure is recorded for the verdict, and does not end the play.
     options: {}
   fault_asked:
     short_description: Check that this host supports the fault
@@ -44,7 +45,9 @@ argument_specs:
     options: {}
   companions:
     short_description: Add a host for each step that runs beside another
-    description: The hosts stand for the generator. Run C(phases) on all of them in a play with the free strategy.
+    description: >-
+      The new hosts are inventory aliases of the generator. Run C(phases) on all of them in a play with the free
+      strategy.
     options: {}
   loading:
     short_description: Run this host's steps (alias of phases)
@@ -79,17 +82,18 @@ argument_specs:
   resources:
     short_description: Stop the samplers and collect their results
     description:
-      - Stop the samplers that this host started, and collect what they saw.
+      - Stops the samplers that this host started, and collects their samples.
     options: {}
   conclude:
-    short_description: Judge the run and write the results, without failing
+    short_description: Judge the run and write the results (errors are only recorded)
     description:
-      - Judge, and write the results, without failing.
+      - Judges the run and writes the results. A missed objective does not fail the play; C(verdict) does that.
     options: {}
   run:
-    short_description: Run the load test, without failing
+    short_description: Run the load test (errors are only recorded)
     description:
-      - Runs the entry points C(measure), C(resources) and C(conclude), without failing.
+      - Runs the entry points C(measure), C(resources) and C(conclude). Errors are recorded for C(verdict) and do not
+        fail the play.
     options: {}
   verdict:
     short_description: Fail if the run missed an objective
@@ -124,12 +128,12 @@ argument_specs:
   journaled:
     short_description: List the containers of earlier runs
     description:
-      - Reads their ids from the journals of the runs, for C(swept).
+      - Reads the container ids from the journals of earlier runs, for entry point C(swept).
     options: {}
   swept:
     short_description: Remove the containers of earlier runs from this host
     description:
-      - Ends and removes, on a worker's host, the containers of earlier runs, and finds those of unknown origin.
+      - Stops and removes the containers of earlier runs on a worker's host, and finds those of unknown origin.
     options: {}
   owners:
     short_description: Look for the owners of unknown containers
@@ -139,10 +143,11 @@ argument_specs:
   orphans:
     short_description: Report or remove orphaned containers
     description:
-      - On a worker's host, lists the containers that C(owners) found no record of, removes them if asked to, and checks that the host is clean.
+      - On a worker's host, lists the containers for which entry point C(owners) found no record, removes them if asked
+        to, and checks that the host is clean.
     options: {}
   leftovers:
     short_description: Remove what earlier runs left in the cluster
     description:
-      - Removes services that carry a run's name, and their container records. Entry point C(ended) comes before.
+      - Removes services that carry a run's name, and their container records. Run entry point C(ended) first.
     options: {}

@@ -3,7 +3,7 @@ argument_specs:
   main:
     short_description: Start the managers
     description:
-      - Starts each manager that does not run, the first one by C(cluster init), the others by C(manager join).
+      - Starts each manager that does not run, the first with C(cluster init), the others with C(manager join).
       - The settings determine the program, ports, dialect and certificates; see role P(warren.load.cluster#role).
     options:
       manager_for_run:

@@ -3,5 +3,5 @@ argument_specs:
   main:
     short_description: Install the simulator
     description:
-      - Puts the simulator, which is also the program of the hollow workers, into the cluster's directory.
+      - Copies the simulator, which also runs the hollow workers, to the cluster's directory.
     options: {}

@@ -3,7 +3,8 @@ argument_specs:
   main:
     short_description: Start a real worker
     description:
-      - Starts C(worker start) of the program in C(warren_load_binary) against the leader. It needs containerd and root.
+      - Runs C(worker start) of the program in C(warren_load_binary), with the leader's address. It needs containerd and
+        root.
     options:
       worker_cpu:
         description: Cores that the worker offers.
