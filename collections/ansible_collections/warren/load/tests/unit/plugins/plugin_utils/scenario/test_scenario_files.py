@@ -27,7 +27,8 @@ def test_a_built_in_scenario_fits_the_schema_and_has_its_own_objectives(run, nam
     jsonschema.validate(yaml.safe_load((files.BUILT_IN / f"{name}.yml").read_text()), SCHEMA)
     state = run(name)
     assert state.cluster["errors"] == []
-    judge_as = "load" if name in ("scale", "rolling-update") else name  # their objectives come with their phases
+    # These have no objectives beyond those of the load test and of their phases.
+    judge_as = "load" if name in ("scale", "rolling-update", "quick") else name
     assert (state.scenario["name"], state.scenario["judge_as"]) == (name, judge_as)
     separate = [step["id"] for step in state.schedule.steps if step["separate"]]
     assert separate == (["up", "down"] if name == "scale" else [])
