@@ -101,12 +101,12 @@ def main() -> int:
             print(f"step after {step} of 40 runs: found in {found(pick, range(step, step + 1), trials):.1f} %")
         for runs, count in ((40, trials), (200, math.ceil(trials / 2))):
             for name, noise in NOISES.items():
-                rate = 100 * sum(bool(changes(pick, noise, runs)) for _ in range(count)) / count
+                rate = 100 * sum(bool(changes(pick, noise, runs)) for _each in range(count)) / count
                 print(f"{count} flat histories of {runs} runs, {name}: a change point in {rate:.1f} %, at most 5 %")
                 missed |= rate > 5
     with tempfile.TemporaryDirectory() as name:
         size = write_runs(Path(name, "results"), 1000, options.run)
-        timed = [playbooks.run(Path(name), "history") for _ in range(3)]
+        timed = [playbooks.run(Path(name), "history") for _each in range(3)]
         seconds, page = statistics.median(one[0] for one in timed), Path(name, "results/history/history.html")
         print(next(line for line in timed[0][1].splitlines() if line.startswith("History: 1000 runs")))
         cpu = (os.times().children_user + os.times().children_system) / len(timed)

@@ -131,7 +131,7 @@ def _clipped(values: Sequence[float]) -> list[float]:
     medians = [sorted(values[start : start + size])[size // 2] for start in range(len(values) - size + 1)]
     medians = [medians[0]] * (size // 2) + medians + [medians[-1]] * (size // 2)
     clipped = list(values)
-    for _ in range(3):  # outliers inflate the first estimates of the noise
+    for _each in range(3):  # outliers inflate the first estimates of the noise
         reach = CLIP * _noise(clipped)
         clipped = [min(max(value, mid - reach), mid + reach) for value, mid in zip(values, medians, strict=True)]
     return clipped

@@ -57,9 +57,10 @@ _SAID_OTHERWISE |= {setting: name for name, _path, settings in _RECORDED for set
 
 def conditions(document: Document) -> dict[str, str]:
     """The conditions of a run by name. One is missing if the run does not record it."""
+    hosts = _hosts(document)
     return _recorded(document) | {
         "marks": ", ".join(sorted(map(str, document["run"].get("marks") or ()))),
-        **({"hosts": "; ".join(hosts)} if (hosts := _hosts(document)) else {}),
+        **({"hosts": "; ".join(hosts)} if hosts else {}),
         **{f"warren_load_{name}": text for name, text in _settings(document).items() if name not in _SAID_OTHERWISE},
         **{f"content of {name}": digest for name, digest in _digests(document).items()},
     }

@@ -76,7 +76,7 @@ def open_metrics(records: Sequence[Record]) -> Iterator[str]:
         points = series[",".join(f'{name}="{value.translate(_ESCAPES)}"' for name, value in labels.items())]
         millisecond = round(run.started.timestamp() * 1000)
         if points:  # a series has one point for each time, also of runs that started in the same second
-            millisecond = max(millisecond, next(reversed(points)) + 1)
+            millisecond = max(millisecond, next(reversed(points), 0) + 1)
         points[millisecond] = run
     measures = measures_of(records)
     units = {one: _unit(one, _BASE_UNITS) or (1.0, "_".join(_words(one.unit)).strip("1")) for one in measures}

@@ -12,11 +12,8 @@ import typing as t
 import urllib.parse
 from pathlib import Path
 
-import jinja2
-from markupsafe import Markup
-
 from ansible_collections.warren.load.plugins.module_utils.units import number
-from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clean
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import with_charts
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import SIGNS
 
 if t.TYPE_CHECKING:
@@ -24,19 +21,11 @@ if t.TYPE_CHECKING:
 
     from .sheet import Sheet
 
-_HERE = Path(__file__).parent
 _LEAST_SPAN = 0.2  # of the mean: a plot of nearly equal values must not magnify them
 
 
 def page(sheet: Sheet, folder: Path) -> bytes:
     """The page, with links to the runs' own reports as seen from ``folder``."""
-    environment = jinja2.Environment(
-        autoescape=True,
-        undefined=jinja2.StrictUndefined,
-        finalize=lambda value: value if isinstance(value, Markup) else clean(value),
-        trim_blocks=True,
-        lstrip_blocks=True,
-    )
     runs = [
         {
             "id": document["run"]["id"],
@@ -47,14 +36,14 @@ def page(sheet: Sheet, folder: Path) -> bytes:
         for side, found in sheet.runs.items()
         for document, place in zip(found.documents, found.folders, strict=True)
     ]
-    text = environment.from_string((_HERE / "page.html.j2").read_text(encoding="utf-8")).render(
+    return with_charts(
+        "comparison.html.j2",
+        {},
         sheet=sheet,
         sign=SIGNS[sheet.style],
         plots=[_plot(line.values) for line in sheet.lines],
         runs=sorted(runs, key=lambda run: str(run["id"])),
-        style=Markup((_HERE.parent / "report/html/templates/page.css").read_text(encoding="utf-8")),
     )
-    return text.encode("utf-8", "replace")
 
 
 def _plot(sides: Mapping[str, Sequence[float]]) -> dict[str, t.Any]:

@@ -45,7 +45,7 @@ def render(runs: Runs, groups: Sequence[Group], folder: Path) -> bytes:
         figures |= {name: charts.figure(group, measure, texts) for name, measure in drawn.items()}
         sections.append({"group": group, "measures": measures, "charts": drawn, "listed": group.runs[::-1][:LISTED]})
     return with_charts(
-        Path(__file__).with_name("history.html.j2"),
+        "history.html.j2",
         figures,
         runs=runs,
         groups=groups,

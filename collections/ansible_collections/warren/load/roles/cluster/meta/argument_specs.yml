@@ -424,7 +424,8 @@ argument_specs:
       warren_load_fault_target:
         description: >-
           Target of the fault, the V(leader), a V(follower), or the V(worker) with the most containers. It is chosen
-          when the fault is due. By default V(leader) for C(leader_loss) and V(worker) for C(worker_loss). If it is passed to C(cluster_up), it gives the sandbox at least 3 managers, and with V(worker) one process for each worker. One of
+          when the fault is due. By default V(leader) for C(leader_loss) and V(worker) for C(worker_loss). If it is passed to
+          C(cluster_up), it gives the sandbox at least 3 managers, and with V(worker) one process for each worker. One of
           V(leader), V(follower), V(worker).
         type: str
       warren_load_fault_after:

@@ -45,7 +45,7 @@ def render(document: dict[str, t.Any], folder: Path) -> bytes:
     masked = functools.cache(Secrets().out_of)
     found = charts.charts(document, folder)
     return with_charts(
-        _TEMPLATES / "page.html.j2",
+        "page.html.j2",
         _mapped({chart.id: chart.figure for chart in found}, masked),
         report=report,
         headline=_headline(report),
@@ -59,7 +59,7 @@ def render(document: dict[str, t.Any], folder: Path) -> bytes:
     )
 
 
-def with_charts(template: Path, figures: dict[str, t.Any], **values: t.Any) -> bytes:
+def with_charts(template: str, figures: dict[str, t.Any], **values: t.Any) -> bytes:
     """A page whose template gets ``values``, the style sheet, and the scripts that draw Plotly ``figures``."""
     plotly = plotly_js.bundle() if figures else None
     script = _read("charts.js") + _read("loader.js")
@@ -105,13 +105,13 @@ def _read(name: str) -> str:
 
 
 @functools.cache
-def _template(path: Path) -> jinja2.Template:
+def _template(name: str) -> jinja2.Template:
     environment = jinja2.Environment(
-        loader=jinja2.FileSystemLoader([path.parent, _TEMPLATES]),
+        loader=jinja2.FileSystemLoader(_TEMPLATES),
         autoescape=True,
         undefined=jinja2.StrictUndefined,
         finalize=lambda value: value if isinstance(value, Markup) else clean(value),
         trim_blocks=True,
         lstrip_blocks=True,
     )
-    return environment.get_template(path.name)
+    return environment.get_template(name)

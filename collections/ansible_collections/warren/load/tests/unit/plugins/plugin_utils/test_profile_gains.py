@@ -50,7 +50,7 @@ TWICE = {**PROGRAM, (*GRPC, f"{HANDLER}:39", *STORE): 1.0}
 
 def stack(names):
     frames = (name.partition(":") for name in reversed(names))
-    return tuple(Location(0, None, "", (Frame(name, "/src/file.go", int(line or 7), 1),)) for name, _, line in frames)
+    return tuple(Location(0, None, "", (Frame(name, "/src/file.go", int(line or 7), 1),)) for name, _at, line in frames)
 
 
 def write_run(folder, program, source, calls=300, seconds=30, cpu_seconds=None, managers=1, kind="manager"):
@@ -95,7 +95,8 @@ def write_run(folder, program, source, calls=300, seconds=30, cpu_seconds=None, 
 def runs(tmp_path):
     source = random.Random(1)
 
-    def write(name, program=PROGRAM, count=5, **options):
+    def write(name, program=None, count=5, **options):
+        program = PROGRAM if program is None else program
         return [write_run(tmp_path / f"{name}-{index}", program, source, **options) for index in range(count)]
 
     return write

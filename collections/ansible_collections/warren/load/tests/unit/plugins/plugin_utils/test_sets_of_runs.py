@@ -92,7 +92,9 @@ def test_many_measurements_raise_no_more_false_alarms():
     measures = [LATENCY, *(Measure(str(number), "", "s") for number in range(9))]
     alarms = 0
     for _trial in range(200):
-        base, new = ({one: [chance.lognormvariate(0, 0.01) for _ in range(6)] for one in measures} for _ in "ab")
+        base, new = (
+            {one: [chance.lognormvariate(0, 0.01) for _each in range(6)] for one in measures} for _each in "ab"
+        )
         alarms += any(one.verdict in ("slower", "faster") for one in changes(base, new, 5))
     assert alarms <= 14  # 40 % without the correction
 
@@ -101,9 +103,9 @@ def test_the_suggested_runs_mostly_decide():
     chance = random.Random(2)
     decided = []
     for _trial in range(100):
-        base, new = ([chance.lognormvariate(0, 0.08) for _ in range(6)] for _ in "ab")
+        base, new = ([chance.lognormvariate(0, 0.08) for _each in range(6)] for _each in "ab")
         if more := changes({LATENCY: base}, {LATENCY: new}, 5)[0].more_runs:
-            base, new = (side + [chance.lognormvariate(0, 0.08) for _ in range(more)] for side in (base, new))
+            base, new = (side + [chance.lognormvariate(0, 0.08) for _each in range(more)] for side in (base, new))
             decided.append(changes({LATENCY: base}, {LATENCY: new}, 5)[0].verdict != "not enough runs")
     assert len(decided) > 80
     assert sum(decided) > len(decided) / 2

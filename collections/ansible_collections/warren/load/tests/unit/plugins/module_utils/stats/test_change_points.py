@@ -27,7 +27,7 @@ ALPHA = 0.05 / 12
 def series(*levels, noise=0.05, seed=1):
     """Values around each level of (length, level)."""
     pick = random.Random(seed)
-    return [level * pick.gauss(1, noise) for length, level in levels for _ in range(length)]
+    return [level * pick.gauss(1, noise) for length, level in levels for _each in range(length)]
 
 
 def places(values, suspects=()):
@@ -126,4 +126,4 @@ def test_a_step_of_10_percent_is_found_and_its_range_holds_it():
 )
 def test_flat_series_rarely_have_a_change(noise):
     pick = random.Random(1)
-    assert sum(bool(change_points([noise(pick) for _ in range(40)], 0.05)) for _ in range(500)) <= 25
+    assert sum(bool(change_points([noise(pick) for _each in range(40)], 0.05)) for _each in range(500)) <= 25

@@ -31,7 +31,7 @@ def test_students_distribution(freedom):
 @pytest.mark.parametrize("seed", range(20))
 def test_welch_and_the_mean(seed):
     chance = random.Random(seed)
-    base, new = ([chance.gauss(centre, centre) for _ in range(chance.randint(2, 30))] for centre in (1, 2))
+    base, new = ([chance.gauss(centre, centre) for _each in range(chance.randint(2, 30))] for centre in (1, 2))
     theirs = stats.ttest_ind(new, base, equal_var=False)
     assert welch(base, new).p == pytest.approx(theirs.pvalue)
     assert welch(base, new).interval(0.01) == pytest.approx(tuple(theirs.confidence_interval(0.99)), rel=1e-4)
@@ -41,7 +41,7 @@ def test_welch_and_the_mean(seed):
 @pytest.mark.parametrize("seed", range(5))
 def test_the_adjusted_shift_is_that_of_a_linear_model(seed):
     chance = random.Random(seed)
-    xs = [chance.random() for _ in range(16)]
+    xs = [chance.random() for _each in range(16)]
     ys = [2 * x + index // 8 + chance.gauss(0, 0.1) for index, x in enumerate(xs)]
     design = [[1, index // 8, x] for index, x in enumerate(xs)]
     inverse = linalg.pinv(design)
