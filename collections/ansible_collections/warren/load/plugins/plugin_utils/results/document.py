@@ -377,9 +377,9 @@ def part_with_earlier(home: Path, *, junit: bool) -> list[str]:
     return removed
 
 
-def point_latest(folder: Path) -> bool:
-    """Let ``latest`` beside the folder point at it. False where it cannot (a file of that name, no symbolic links)."""
-    latest = folder.parent / "latest"
+def point_latest(folder: Path, name: str = "latest") -> bool:
+    """Let ``name`` beside the folder point at it. False where it cannot (a file of that name, no symbolic links)."""
+    latest = folder.parent / name
     part = folder.parent / f".latest.{os.getpid()}"
     try:
         if latest.exists() and not latest.is_symlink():

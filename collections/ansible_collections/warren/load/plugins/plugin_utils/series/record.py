@@ -6,10 +6,8 @@
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 import datetime
-import os
 import random
 import secrets
 import statistics
@@ -21,6 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import 
 from ansible_collections.warren.load.plugins.plugin_utils.results.document import (
     ResultsError,
     encode,
+    point_latest,
     prepare,
     whole,
     write,
@@ -86,11 +85,7 @@ class Series:
         prepare(self.folder)
         fields = {name: value for name, value in dataclasses.asdict(self).items() if name != "folder"}
         write(self.folder / FILE, encode({"schema": SCHEMA, **fields}))
-        link, part = (self.folder.with_name(name) for name in (f"latest-{self.kind}", f".latest.{os.getpid()}"))
-        with contextlib.suppress(OSError):  # a file system without links
-            if link.is_symlink() or not link.exists():
-                part.symlink_to(self.folder.name)
-                part.replace(link)
+        point_latest(self.folder, f"latest-{self.kind}")
 
     @property
     def each(self) -> float | None:
