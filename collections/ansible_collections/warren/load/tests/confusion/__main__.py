@@ -63,7 +63,10 @@ def table(done: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[str, bool]:
     found: dict[tuple[str, str], Counter[str]] = defaultdict(Counter)
     for one in done:
         found[one["case"], one["scale"]][one["wrong"]] += 1
-    lines = ["| What is wrong | Scale | Right is | Runs | Judged wrongly | Share, 95 % |", "|---|---|---|--:|--:|---|"]
+    lines = [
+        "| Defect | Scale | Correct result | Runs | Judged wrongly | Share (95 % interval) |",
+        "|---|---|---|--:|--:|---|",
+    ]
     good = True
     for case in CASES:
         right = "; ".join(f"{name} {' or '.join(verdicts)}" for name, verdicts in case.right.items())
