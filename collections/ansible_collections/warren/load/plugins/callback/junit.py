@@ -16,13 +16,13 @@ description:
   - Writes one test case for every objective and every phase of a load test, for every task that failed outside of
     them, and for every host that could not be reached.
   - A missed objective is a failure. Anything that could not be measured or done is an error. An objective that was not
-    judged or not decided is skipped. Case names are the same in every run.
-  - The file is rewritten after every change, so an interrupted run also has one. It contains an error until the
-    playbook ends. That error stays if a load test ends without a verdict, because C(--limit), C(--tags) or
+    judged or is inconclusive is a skipped case. Case names are the same in every run.
+  - The file is rewritten after every change, so even an interrupted run has a report. The report contains an error
+    until the playbook ends. That error stays if a load test ends without a verdict, because C(--limit), C(--tags) or
     C(--start-at-task) skipped the load.
-  - A load test writes C(junit.xml) in the folder of all results (C(warren_load_results_dir)) from the first task on, so
-    there is always a report. It also writes C(junit.xml) in the run's own folder, once M(warren.load.plan) or
-    M(warren.load.report) has named it.
+  - A load test writes C(junit.xml) in the top-level results folder (C(warren_load_results_dir)) from the first task on,
+    so there is always a report. It also writes C(junit.xml) in the run's own folder, once M(warren.load.plan) or
+    M(warren.load.report) has returned that folder's path.
   - Secrets are masked. That covers variables of any host with secret-like names, such as C(ansible_password), and
     anything that looks like a password, a token or a private key.
   - In check mode nothing is written.
@@ -32,8 +32,8 @@ requirements:
 options:
   path:
     description:
-      - Write the report here instead of the folder of all results. It is then written for every playbook, not only for
-        load tests.
+      - The path to write the report to, instead of the top-level results folder. If this option is set, the report is
+        written for every playbook, not only for load tests.
       - A relative path in C(ansible.cfg) is relative to that file.
     type: path
     env:
@@ -44,7 +44,7 @@ options:
   case_properties:
     description:
       - Whether each case of an objective carries its value, limit and level as properties.
-      - Without them the report conforms to the strict schema (C(junit-10.xsd)) of the Jenkins xunit plugin.
+      - Without these properties, the report conforms to the strict schema (C(junit-10.xsd)) of the Jenkins xunit plugin.
     type: bool
     default: false
     env:

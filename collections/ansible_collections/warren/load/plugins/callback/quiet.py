@@ -16,7 +16,7 @@ description:
   - Keeps the screen free for the plan, progress lines and summary of a load test, which action plugins print.
   - On a terminal, each running step has one line that updates in place. With E(NO_COLOR), E(CI), C(TERM=dumb), under
     ansible-runner or in a pipe, steps print a plain line every 15 s instead.
-  - Needs no other setting. It hides skipped tasks and the warning about a discovered Python interpreter.
+  - Needs no other setting. The callback hides skipped tasks and the warning about a discovered Python interpreter.
   - With C(-v), or with E(ANSIBLE_STDOUT_CALLBACK=default), everything is shown as Ansible usually does.
 extends_documentation_fragment:
   - default_callback

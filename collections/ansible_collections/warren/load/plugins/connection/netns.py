@@ -13,8 +13,8 @@ author:
   - warren.load contributors (@warren-load)
 description:
   - Enters the network, mount, pid, ipc and uts namespaces of a host that P(warren.load.netns#module) created, and runs
-    commands there. It is Ansible's local connection with C(nsenter) before the command, so a task costs what it costs
-    on the controller.
+    commands there. The plugin works like Ansible's local connection, but runs each command with C(nsenter). A task
+    therefore takes no longer than on the controller.
   - Needs root. The inventory P(warren.load.netns#inventory) sets all of its options.
 options:
   host:
@@ -24,7 +24,7 @@ options:
     vars:
       - name: ansible_netns_host
   directory:
-    description: Where networks of hosts are recorded.
+    description: The folder with the records of the networks and their hosts.
     type: path
     default: /var/lib/warren-load-netns
     vars:

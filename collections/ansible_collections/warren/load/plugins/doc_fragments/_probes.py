@@ -13,13 +13,13 @@ class ModuleDocFragment:
 options:
   probes:
     description:
-      - How many probe services to create at random times among the scheduled calls, 1000 at most. They sample
-        scheduler latency and create latency at independent moments, and make the reads contend with writes. With
-        V(0), and in check mode, nothing is created.
+      - How many probe services to create at random times among the scheduled calls, 1000 at most. The probes sample
+        scheduler latency and create latency at independent moments. They also make the measured reads compete with
+        writes. With V(0), and in check mode, nothing is created.
       - A probe is named C(wl-RUN_ID-probe-0001) and so on, has one replica, and is deleted once it is placed. Run
         M(warren.load.cleanup) afterwards, because Warren can keep the container of a deleted service.
-      - If fewer than 20 were created, up to two more are created after the calls. The last is created right after a
-        placement, to measure the longest wait for the scheduler. The module waits up to 35 s for a placement.
+      - If fewer than 20 probes were created, up to two more are created after the calls. The last is created right
+        after a placement, to measure the longest wait for the scheduler. The module waits up to 35 s for a placement.
     type: int
     default: 0
   probe_image:

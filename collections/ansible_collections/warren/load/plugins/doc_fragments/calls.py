@@ -12,8 +12,8 @@ class ModuleDocFragment:
 options:
   methods:
     description:
-      - The RPCs to call, by their names in dialect V(containers), each with a weight, such as V(ListServices:8). The
-        default weight is one. Their order is random, based on O(seed).
+      - The RPCs to call, by their names in Warren v1.1 and later. A weight after the name, as in V(ListServices:8),
+        sets the RPC's share of the calls. The default weight is 1. The order of the calls is random, based on O(seed).
       - The reads are V(GetClusterInfo), V(GetService), V(ListContainers), V(ListNodes), V(ListSecrets),
         V(ListServices) and V(ListVolumes).
       - The writes are V(UpdateService), which sets a service of the run to its current number of replicas, and
@@ -25,7 +25,8 @@ options:
     description:
       - V(poisson) sends calls at random times, like independent users. V(constant) spaces them evenly.
       - V(ramp) raises the rate steadily, and V(steps) in five steps. Both start near 0 and end at the planned rate.
-        C(latency.rates) has the times at each rate. No objective judges them, because a limit applies to one rate.
+        C(latency.rates) has the latency at each rate. No objective judges that latency, because the limits assume a
+        constant rate.
       - V(uniform) is a deprecated name for V(constant).
     type: str
     choices: [poisson, constant, ramp, steps, uniform]
@@ -47,13 +48,12 @@ options:
     default: 1.0
   calibration:
     description:
-      - Seconds of calls to a null server on the generator, before the measurement. Their times show this host's own
-        overhead.
+      - Seconds of calls to a dummy server on the generator, before the measurement. Their times show this host's own overhead.
       - V(0) skips the calibration.
     type: float
     default: 0.0
   warm_up:
-    description: For how many seconds calls are sent before the first one that counts.
+    description: Seconds of warm-up calls before the measurement. They are excluded from the results.
     type: float
     default: 0.0
   outstanding:
@@ -72,10 +72,12 @@ options:
     type: bool
     default: true
   manager:
-    description: The name of the manager to ask. By default the leader.
+    description: The name of the manager to send the calls to. By default the leader.
     type: str
   shares_host_with:
-    description: What else runs on the generator's host, for the check of the generator's delay.
+    description: >-
+      Names of the other programs that run on the generator's host. They are reported as possible causes if the
+      generator sends calls late.
     type: list
     elements: str
     default: []

@@ -25,19 +25,19 @@ options:
         type: str
         required: true
       api_address:
-        description: Where its API listens, as C(HOST:PORT).
+        description: The address of the manager's API, as C(HOST:PORT).
         type: str
         required: true
       raft_address:
         description:
-          - Where its Raft listens, as C(HOST:PORT).
+          - The manager's Raft address, as C(HOST:PORT).
           - Followers identify the leader by this address, so it is required if there is more than one manager.
         type: str
   dialect:
     description:
       - The API dialect, which determines the names of the RPCs. V(tasks) is Warren before v1.1, and V(containers) later
         versions.
-      - V(auto) asks a manager.
+      - V(auto) detects the dialect.
     type: str
     choices: [auto, tasks, containers]
     default: auto
@@ -49,7 +49,7 @@ options:
   ca_file:
     description:
       - The cluster's CA certificate (PEM) on the host that runs the module.
-      - Without it the certificate seen first is trusted and kept in O(pin_file).
+      - If this option is omitted, a manager's certificate is trusted on first use and stored in O(pin_file).
     type: path
   tls_name:
     description: The name to expect in the managers' certificates.

@@ -12,15 +12,15 @@ class ModuleDocFragment:
 options:
   run_id:
     description:
-      - The id of the run, such as V(20261123-120102-4f1a). The names of its services carry it.
+      - The id of the run, such as V(20261123-120102-4f1a). The id is part of the names of the run's services.
     type: str
     required: true
   work_dir:
     description:
       - The run's folder on the host that runs the module.
       - The module keeps C(status.json) there, appends to C(journal.jsonl), and writes its samples.
-      - If the file C(lease) exists there, the module stops when that file has not been touched for 90 s, or names a
-        local process that has exited.
+      - If the file C(lease) exists there, the module stops when that file has not been touched for 90 s. It also stops
+        if the file names a local process that has exited.
     type: path
     required: true
   deadline:
@@ -30,12 +30,12 @@ options:
   step:
     description:
       - The name of this step in the journal, and of its file of samples. By default the name of the phase.
-      - Give each task that uses the same module its own name, or its samples replace those of the previous one.
+      - Give each task that uses the same module its own name, or each task overwrites the samples of the previous one.
     type: str
   run_dir:
     description:
-      - Where the journal and the samples go, if not to O(work_dir).
-      - Phases that run at the same time need a O(work_dir) each, and share this folder.
+      - The folder for the journal and the samples. Defaults to O(work_dir).
+      - Phases that run at the same time each need their own O(work_dir), and share this folder.
     type: path
 attributes:
   check_mode:

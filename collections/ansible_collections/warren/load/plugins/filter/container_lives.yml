@@ -8,7 +8,9 @@ DOCUMENTATION:
     - Combines containerd's events on each host with Warren's records into C(measurements.containers) of the results.
   options:
     _input:
-      description: The C(results) of a loop over hosts of M(warren.load.sampler) with O(warren.load.sampler#module:state=stopped).
+      description: >-
+        The registered C(results) of running M(warren.load.sampler) in a loop over hosts, with
+        O(warren.load.sampler#module:state=stopped).
       type: list
       elements: dict
       required: true
@@ -21,7 +23,7 @@ DOCUMENTATION:
       type: dict
       required: true
     removed:
-      description: The C(results) of a loop over hosts of M(warren.load.containers).
+      description: The registered C(results) of running M(warren.load.containers) in a loop over hosts.
       type: list
       elements: dict
       default: []
@@ -52,19 +54,21 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - C(running), the expected number of containers, minus the most that were missing at one time. A service is
+      - C(running) is the expected number of containers, minus the most that were missing at one time. A service is
         checked from when it first ran until it is deleted, except between a fault and the recovery.
       - If a host was not watched throughout, Warren's records fill the gap, and the counts have C(coverage) and C(complete=false).
-      - C(died), the containers that ended before their service was deleted, except those that a fault of the run ended;
-        C(deaths), a row for each host and exit code.
-      - C(unnoticed), the containers that Warren still reported as running more than 10 s after they had ended.
-      - C(left_running) and C(left_stopped), the containers that Warren left on the hosts; C(left), those that remain
-        after the cleanup.
-      - C(silent), the periods in which containerd did not answer; C(silent_hosts), the number of such hosts.
-      - C(cold), the hosts that ran containers and lacked the image before the load; C(warm), those that had it.
-      - C(create_to_process), seconds from the create of a service to the start of a container's process, by the
-        generator's clock.
-      - C(deaths) also has how many deaths Warren recorded and how many containers it replaced, each with the delay.
+      - C(died) counts the containers that exited before their service was deleted, except those that an injected fault
+        stopped. C(deaths) has a row for each host and exit code.
+      - C(unnoticed) counts the containers that Warren still reported as running more than 10 s after they had ended.
+      - C(left_running) and C(left_stopped) count the containers that Warren left on the hosts. C(left) counts those
+        that remain after the cleanup.
+      - C(silent) lists the periods in which containerd did not answer, and C(silent_hosts) counts the affected hosts.
+      - C(cold) has the hosts that ran containers and lacked the image before the load. C(warm) has those that already
+        had the image.
+      - C(create_to_process) is the time in seconds from the create of a service to the start of a container's process,
+        by the generator's clock.
+      - Each row of C(deaths) also says how many of the deaths Warren recorded and how many containers it replaced, and
+        how long each took.
       - If no host was reachable, C(running), C(died) and C(came) (new containers) come from Warren's records. Hollow
         workers are not covered.
     type: dict

@@ -13,7 +13,9 @@ DOCUMENTATION:
       elements: dict
       required: true
     probe:
-      description: RV(warren.load.probe#module:measurements). Without it outages are not reported.
+      description: >-
+        RV(warren.load.probe#module:measurements). This is the result of the outage probes. If it is omitted, outages
+        are not reported.
       type: dict
     hosts:
       description: The C(hosts) that P(warren.load.tested_hosts#filter) returns, for their clock offsets.
@@ -21,7 +23,7 @@ DOCUMENTATION:
       elements: dict
       default: []
     recovery:
-      description: RV(warren.load.recovery#module:measurements). Without it workers are not reported.
+      description: RV(warren.load.recovery#module:measurements). If this option is omitted, the loss of workers is not reported.
       type: dict
     role:
       description: The role that the faults were meant for, C(leader), C(follower) or C(worker).
@@ -40,16 +42,19 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - Measurements. C(faults.faults) lists the faults with C(start) and C(end) as Unix times of the generator, and
-        their C(uncertainty) in seconds.
-      - C(failover) is present if a manager was hit and probed. It has the old leader (C(was)), the new C(leader), the
-        C(election) time until another manager named a new leader, and the C(first_write) that the new leader
-        acknowledged. It also has the C(write_outage) that the fault caused, the longest C(later_outage), whether writes
-        C(recovered), the longest outage of C(reads) by manager, and the C(read_outage) of the managers that were not
-        hit. C(wrong_target) is 1 if the fault was meant for the leader but hit another manager.
-      - C(loss) is present with O(recovery). It has how many workers went C(down), the C(detection) time until the first
-        did (the target, if a worker was hit), and the time until they were C(all_down). It also has how many containers
-        were C(replaced), the C(replacement) time until all replacements had a record, the time until all replicas were
-        C(restored), and how many are C(missing) at the end. C(undetected) counts workers that were silent for 45 s and
-        never marked down.
+      - C(faults.faults) lists the faults with C(start) and C(end) as Unix times of the generator, and their
+        C(uncertainty) in seconds.
+      - C(failover) is present if a manager was hit and probed. C(was) is the old leader, and C(leader) the new one.
+        C(election) is the time until another manager named a new leader, and C(first_write) the time until the new
+        leader acknowledged a write.
+      - In C(failover), C(write_outage) is the outage that the fault caused, and C(later_outage) the longest one after
+        it. C(recovered) says whether writes worked again. C(reads) has the longest read outage of each manager, and
+        C(read_outage) that of the managers that were not hit. C(wrong_target) is 1 if the fault was meant for the
+        leader but hit another manager.
+      - C(loss) is present with O(recovery). C(down) counts the workers that were marked down. C(detection) is the time
+        until the targeted worker, or else the first worker, was marked down. C(all_down) is the time until all of them
+        were.
+      - In C(loss), C(replaced) counts the replaced containers, and C(replacement) is the time until all replacements
+        had a record. C(restored) is the time until all replicas ran again, and C(missing) counts the replicas that were
+        missing at the end. C(undetected) counts workers that were silent for 45 s and never marked down.
     type: dict

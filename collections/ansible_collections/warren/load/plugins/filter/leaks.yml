@@ -5,8 +5,8 @@ DOCUMENTATION:
   version_added: 0.1.0
   short_description: Measure what deleted services leave behind
   description:
-    - Combines the counts of M(warren.load.settle) in each round with the results of M(warren.load.footprint) before the
-      first round and after each, into C(measurements.leaks) of the results.
+    - Combines the results of M(warren.load.settle) and M(warren.load.footprint) from all rounds of leak detection into
+      C(measurements.leaks). The footprints are taken before the first round and after each round.
   options:
     _input:
       description: The measurements of M(warren.load.settle), one dictionary for each round.
@@ -15,8 +15,8 @@ DOCUMENTATION:
       required: true
     footprints:
       description: >-
-        A list of snapshots, each the C(results) of a loop of M(warren.load.footprint) over hosts. The first is taken
-        before the first round.
+        A list of snapshots, each with the registered C(results) of running M(warren.load.footprint) in a loop over
+        hosts. The first is taken before the first round.
       type: list
       elements: list
       required: true
@@ -34,16 +34,17 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - C(churned), the number of services deleted in C(rounds); C(service_records) and C(container_records), exact
-        counts of what remains per deleted service; C(still_running), the orphans whose actual and desired state is
-        running.
-      - C(held), a row for each process and resource (C(what)), with C(before), C(after), C(points) and C(per_service).
-        That is the slope over the rounds with its 95 % interval, which needs two rounds. With four or more the first is
-        ignored, because caches fill during it. C(grew) marks a leak, which is growth that continues to the end and is
-        significant after correcting for the number of processes.
-      - C(heap), C(goroutines), C(open_files), C(database) and C(containers), each the largest growth of any process.
-        Its upper bound holds for all processes. C(low) is above 0 only if C(held) has a leak. Null if there is no
-        interval, as after one round.
-      - C(goroutine_stacks), as given.
-      - C(unavailable), one message for each value that is not available.
+      - C(churned) is the number of services that were deleted in all C(rounds). C(service_records) and
+        C(container_records) are the exact numbers of records that remain per deleted service. C(still_running) counts
+        the containers of deleted services whose actual and desired state is running.
+      - C(held) has a row for each process and resource (C(what)), with C(before), C(after), C(points) and
+        C(per_service). C(per_service) is the growth per deleted service, with a 95 % interval that needs at least two
+        rounds. With four or more rounds the first is ignored, because caches fill during it.
+      - C(grew) marks a row of C(held) as a leak. A leak is growth that continues to the last round and is significant
+        after correcting for the number of processes.
+      - C(heap), C(goroutines), C(open_files), C(database) and C(containers) are each the largest growth of any process.
+        Their upper bounds hold for all processes. Their lower bound, C(low), is above 0 only if C(held) has a leak.
+        They are null if there is no interval, for example after a single round.
+      - C(goroutine_stacks) is the value of O(goroutine_stacks).
+      - C(unavailable) has one message for each value that is not available.
     type: dict

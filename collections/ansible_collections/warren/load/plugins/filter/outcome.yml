@@ -37,9 +37,9 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - C(measurements), with one key for each phase. The scheduled calls of a throughput test also serve as its latency
+      - C(measurements) has one key for each phase. The scheduled calls of a throughput test also serve as its latency
         measurement.
-      - C(audit), the generator's check of its own delay.
-      - C(phases), for each C(name), C(status), C(duration) in s and C(error).
-      - C(problems), messages about non-fatal problems.
+      - C(audit) is the generator's check of its own delay.
+      - C(phases) has the C(name), C(status), C(duration) in seconds and C(error) of each phase.
+      - C(problems) has messages about non-fatal problems.
     type: dict

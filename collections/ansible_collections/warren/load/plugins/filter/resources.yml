@@ -9,16 +9,20 @@ DOCUMENTATION:
     - An unreachable host is reported in C(unavailable).
   options:
     _input:
-      description: The C(results) of a loop over hosts, with what M(warren.load.sampler) returned with O(warren.load.sampler#module:state=stopped).
+      description: >-
+        The registered C(results) of running M(warren.load.sampler) in a loop over hosts, with
+        O(warren.load.sampler#module:state=stopped).
       type: list
       elements: dict
       required: true
     managers:
-      description: The number of managers in the cluster, to report how many of them the peak memory covers.
+      description: The number of managers in the cluster. It is used to report whether all managers were sampled.
       type: int
       default: 0
     load:
-      description: The Unix times at which the load began and ended, to report how much of it the peaks cover.
+      description: >-
+        The Unix times at which the load began and ended. They are used to report whether the samples cover the whole
+        load.
       type: list
       elements: float
 
@@ -30,13 +34,14 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - C(managers), C(workers) and C(others), with a row for each process as M(warren.load.sampler) documents it;
-        C(sampler), the cost of sampling on each host; C(unavailable), messages about missing data.
-      - C(manager_rss_max) and C(worker_rss_max), the peak resident memory of the run in MB. C(coverage) says what was
-        sampled, and C(complete) whether that covers the whole run and every process.
-      - C(container_memory), the peak memory of real workers' containers and their shims, in MB; null if none ran.
-      - C(ended), how many processes exited or were restarted; C(log_errors) and C(log_warnings), the number of such
-        lines in all logs.
-      - C(memory_growth), the fastest growth of any manager or worker under steady load, in MB/min; C(open_files_growth)
-        and C(goroutines_growth), the same as counts per minute.
+      - C(managers), C(workers) and C(others) have a row for each process, as M(warren.load.sampler) returns it.
+        C(sampler) has the cost of sampling on each host, and C(unavailable) has messages about missing data.
+      - C(manager_rss_max) and C(worker_rss_max) are the peak resident memory of any manager and of any worker, in MB.
+        C(coverage) says what was sampled, and C(complete) whether that covers the whole run and every process.
+      - C(container_memory) is the peak memory of the real workers' containers and their shims, in MB. It is null if no
+        container ran.
+      - C(ended) counts the processes that exited or were restarted. C(log_errors) and C(log_warnings) count the errors
+        and warnings in all logs.
+      - C(memory_growth) is the fastest growth of any manager or worker under steady load, in MB/min.
+        C(open_files_growth) and C(goroutines_growth) are the fastest growth of open files and goroutines, per minute.
     type: dict

@@ -8,7 +8,7 @@ DOCUMENTATION:
     - Joins what M(warren.load.host_info) returned on each host.
   options:
     _input:
-      description: The results of the module, by host name. Hosts that were not queried are empty or skipped.
+      description: The results of M(warren.load.host_info), by host name. Hosts that were not queried are empty or skipped.
       type: dict
       required: true
 
@@ -20,9 +20,8 @@ EXAMPLES: |
 RETURN:
   _value:
     description:
-      - C(reports), the results of the queried hosts, each with its C(name).
-      - C(hosts), each as RV(warren.load.host_info#module:host), with C(shared_with), the names of hosts and processes
-        on the same machine.
-      - C(program), the program of the first manager, as in RV(warren.load.host_info#module:processes); empty if
-        unknown.
+      - C(reports) has the results of the queried hosts, each with its C(name).
+      - C(hosts) has the facts of each host, as in RV(warren.load.host_info#module:host). Each also has C(shared_with),
+        the names of the hosts and processes on the same machine.
+      - C(program) is the program of the first manager, as in RV(warren.load.host_info#module:processes). It is empty if unknown.
     type: dict

@@ -10,22 +10,23 @@ version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Reads L(Lima,https://lima-vm.io)'s instances with C(limactl list). Lima 1.0 or later.
-  - Each host gets all its SSH settings as variables. Lima's own SSH connection, which carries its port forwards, is
-    never used, so C(meta=reset_connection) does not affect it.
+  - Reads L(Lima,https://lima-vm.io)'s instances with C(limactl list). Requires Lima 1.0 or later.
+  - Each host gets all its SSH settings as variables. Ansible never uses the SSH connection that carries Lima's port
+    forwards, so C(meta=reset_connection) does not break them.
   - An instance that Lima cannot read is skipped with a warning.
-  - A VM is I(Running) before its SSH answers. Use M(ansible.builtin.wait_for_connection).
-  - The file's name must end in C(lima.yml) or C(lima.yaml).
+  - Lima lists a VM as I(Running) before the VM accepts SSH connections. Use M(ansible.builtin.wait_for_connection).
+  - The name of the inventory file must end in C(lima.yml) or C(lima.yaml).
 extends_documentation_fragment:
   - ansible.builtin.constructed
   - ansible.builtin.inventory_cache
 notes:
   - VMs that playbook C(hosts_up) created have the variable C(lima_owner).
-  - Ports change whenever a VM starts, so they are not cached. With a cache they are read from the C(ssh.config) that
-    Lima writes at each start.
-  - Expressions (O(compose), O(groups), O(keyed_groups), O(filters), O(hostname)) may use all host variables, and
-    besides them C(lima_env), C(lima_param) and C(lima_config), which hosts only have with O(with_config), since they
-    may hold secrets. The cache holds them too.
+  - Ports change whenever a VM starts, so they are not cached. If the cache is enabled, ports are read from the
+    C(ssh.config) that Lima writes at each start.
+  - Expressions (O(compose), O(groups), O(keyed_groups), O(filters), O(hostname)) may use all host variables, and also
+    C(lima_env), C(lima_param) and C(lima_config).
+  - C(lima_env), C(lima_param) and C(lima_config) may hold secrets, so they become host variables only with
+    O(with_config). They are always stored in the cache, if that is enabled.
 options:
   plugin:
     description: The name of this plugin.
@@ -33,15 +34,15 @@ options:
     required: true
     choices: [warren.load.lima]
   limactl:
-    description: The program, as a path or a name on C(PATH).
+    description: The C(limactl) program, as a path or a name on C(PATH).
     type: str
     default: limactl
     env:
       - name: WARREN_LOAD_LIMACTL
   lima_homes:
     description:
-      - The directories that Lima keeps its instances in, each of which is listed.
-      - By default that in E(LIMA_HOME), else C(~/.lima).
+      - The directories that Lima keeps its instances in. The instances of all of them are listed.
+      - Defaults to E(LIMA_HOME), or else C(~/.lima).
       - If one of several directories cannot be listed, it is skipped with a warning.
     type: list
     elements: str
@@ -54,15 +55,16 @@ options:
       - name: WARREN_LOAD_LIMACTL_TIMEOUT
   statuses:
     description:
-      - Instances with another status are left out.
-      - V(Stopped) ones have no connection variables. V(Broken) ones have them if their VM still runs, which it does
-        when only Lima's host agent died.
+      - Only instances with one of these statuses are included.
+      - V(Stopped) instances have no connection variables. A V(Broken) instance has them if its VM is still running,
+        which is the case if only Lima's host agent died.
     type: list
     elements: str
     choices: [Running, Stopped, Broken, Installing, Uninitialized]
     default: [Running]
   names:
-    description: Shell patterns. Only instances whose name matches one are included. By default all are.
+    description: >-
+      Only instances whose name matches one of these shell patterns are included. By default all instances are included.
     type: list
     elements: str
     default: []
@@ -83,36 +85,36 @@ options:
   hostname:
     description:
       - An expression for the hosts' names, such as V(lima_name ~ '.lima'). By default the instance's name.
-      - Needed where two of O(lima_homes) have an instance of the same name.
+      - This option is needed if two of O(lima_homes) have an instance of the same name.
     type: str
   hostvars_prefix:
     description: The prefix of the host variables that describe an instance. Ansible's own variables have no prefix.
     type: str
     default: lima_
   group:
-    description: A group of all hosts. Empty for none.
+    description: The name of a group that gets all hosts. If it is empty, no such group is created.
     type: str
     default: lima
   role_groups:
     description:
       - Whether hosts with a role in Warren's cluster are put into groups V(managers), V(workers) and V(generators).
-      - The role is that in C(env) (C(WARREN_LOAD_ROLE) or C(WARREN_ROLE)) or C(param) (C(role)) of the instance's
-        C(lima.yaml), else that in a name such as V(warren-manager-1).
+      - The role is read from C(env) (C(WARREN_LOAD_ROLE) or C(WARREN_ROLE)) or C(param) (C(role)) in the instance's
+        C(lima.yaml). Otherwise it is taken from a name such as V(warren-manager-1).
     type: bool
     default: true
   connect_with:
     description:
       - V(direct) sets address, port, user and key, and ignores the user's SSH configuration.
-      - V(ssh_config) uses the file that Lima writes, without connection sharing. Use it if you need other options from
-        that file.
+      - V(ssh_config) uses the file that Lima writes, without connection sharing. Choose V(ssh_config) if you need other
+        options from that file.
     type: str
     choices: [direct, ssh_config]
     default: direct
   user_v2_addresses:
     description:
       - Whether to ask the daemon of network C(user-v2) for the address of each VM, which becomes C(lima_address).
-      - C(limactl list) has no addresses, so this reads the leases from the daemon's socket. That interface is internal
-        to Lima and may change.
+      - C(limactl list) has no addresses, so the plugin reads the DHCP leases from the daemon's socket. That interface
+        is internal to Lima and may change.
     type: bool
     default: false
   with_config:
@@ -122,11 +124,11 @@ options:
 """
 
 EXAMPLES = r"""
-# Every VM that runs. Save as my.lima.yml, and look: ansible-inventory -i my.lima.yml --graph
+# All running VMs. Save as my.lima.yml, and check with: ansible-inventory -i my.lima.yml --graph
 plugin: warren.load.lima
 
 ---
-# Stopped ones too, grouped by architecture and by what their lima.yaml says in env
+# Include stopped VMs, and group by architecture and by env in lima.yaml
 plugin: warren.load.lima
 statuses: [Running, Stopped]
 keyed_groups:

@@ -11,9 +11,9 @@ author:
   - warren.load contributors (@warren-load)
 description:
   - Lists the hosts that P(warren.load.netns#module) created, in the groups C(managers) and C(workers), with their
-    address (C(ansible_host), C(warren_load_node_address)) and how Ansible enters them.
-  - The group C(generators) is this machine, which reaches the hosts over one interface.
-  - The file's name must end in C(netns.yml) or C(netns.yaml).
+    address (C(ansible_host), C(warren_load_node_address)) and their connection settings.
+  - The group C(generators) contains this machine, which reaches the hosts over one network interface.
+  - The name of the inventory file must end in C(netns.yml) or C(netns.yaml).
 extends_documentation_fragment:
   - ansible.builtin.constructed
 options:
@@ -25,7 +25,8 @@ options:
   name:
     description:
       - Name of the network that the hosts are on, at most 12 lower-case letters, digits and dashes.
-      - Every host gets it as C(warren_load_netns_name), so that the playbooks create their hosts in this network.
+      - Every host gets this value as the variable C(warren_load_netns_name), so that the playbooks create their hosts
+        in this network.
     type: str
     default: warren
     env:
@@ -33,7 +34,7 @@ options:
   directory:
     description:
       - The folder with the records of the networks and their hosts.
-      - Every host gets it as C(warren_load_netns_directory).
+      - Every host gets this value as the variable C(warren_load_netns_directory).
     type: path
     default: /var/lib/warren-load-netns
     env:

@@ -8,17 +8,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _inventory_errors
-short_description: List the inventories that were named and not parsed
+short_description: List the inventories that could not be parsed
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Private to the collection. It can change in any release.
-  - Ansible only warns about such an inventory, and a load test without an inventory tests the simulator.
+  - Ansible only warns about such an inventory, so a load test would test the simulator by mistake.
 options:
   needs_hosts:
     description:
       - Whether the playbook runs on the hosts of the inventory.
-      - If not, the inventory may be empty, and an inventory plugin may fail if its folder has another usable file.
+      - If V(false), the inventory may be empty, and an inventory plugin may fail if its folder has another usable file.
     type: bool
     default: true
 """

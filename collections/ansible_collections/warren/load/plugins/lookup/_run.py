@@ -9,17 +9,17 @@ short_description: Read the derived state of a load test
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Private to the collection. It can change in any release. Role C(load) defines its variables with it.
+  - Private to the collection. It can change in any release. Role C(load) uses this lookup to define its variables.
 options:
   _terms:
-    description: A property of C(RunState), or with dots a property of that.
+    description: The name of a property of C(RunState). Use dots to read nested properties.
     type: list
     elements: str
     required: true
 """
 
 EXAMPLES = r"""
-- name: Show what the run is not made of
+- name: Show the marks of the run
   ansible.builtin.debug:
     msg: "{{ lookup('warren.load._run', 'marks') }}"
 """

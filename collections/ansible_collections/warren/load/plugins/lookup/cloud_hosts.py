@@ -15,7 +15,7 @@ description:
   - Changes nothing and makes no API calls.
 options:
   _terms:
-    description: None.
+    description: This lookup takes no terms.
     required: false
   machines:
     description: The result of the cloud's info module. If it is given, the result lists the missing hosts.
@@ -26,17 +26,17 @@ options:
     type: dict
     default: {}
   image:
-    description: The image that the image setting resolved to.
+    description: The machine image that was found for C(warren_load_machine_image).
     type: str
   ssh_from:
     description: The source address for SSH, if the settings name none.
     type: list
     elements: str
   refused:
-    description: The error of a cloud module. The result then has a message about it.
+    description: An error message from a cloud module. The lookup explains the error in the key C(sentence) of its result.
     type: str
   where:
-    description: A description of what was searched, for messages.
+    description: The region or project that was searched, as text for messages.
     type: str
     default: ""
   _capacity:
@@ -52,7 +52,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Show what would be made
+- name: Show the hosts that would be created
   ansible.builtin.debug:
     msg: "{{ lookup('warren.load.cloud_hosts', machines=found.instances).plan.text }}"
 """

@@ -15,7 +15,7 @@ description:
   - Changes nothing and does not contact the cluster.
 options:
   _terms:
-    description: None.
+    description: This lookup takes no terms.
     required: false
 """
 

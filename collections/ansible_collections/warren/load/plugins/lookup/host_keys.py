@@ -10,13 +10,13 @@ version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Use it in C(ansible_ssh_common_args) of inventories whose hosts are recreated with new keys. Each inventory has its
-    own file of keys.
+  - Use this lookup in C(ansible_ssh_common_args) of inventories whose hosts are recreated with new keys. Each inventory
+    has its own file of keys.
   - A host's first key is accepted and stored below C(warren_load_state_dir). A different key is refused later.
-  - Creates the folder of that file, because ssh would skip pinning if it were missing.
+  - Creates the folder of the key file, because ssh cannot pin keys if the folder is missing.
 options:
   _terms:
-    description: V(arguments) for the arguments, V(file) for the path of the file.
+    description: V(arguments) returns the SSH arguments, and V(file) returns the path of the key file.
     default: [arguments]
 """
 
@@ -30,7 +30,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _raw:
-  description: The arguments, or the path.
+  description: The SSH arguments, or the path of the key file.
   type: list
   elements: str
 """

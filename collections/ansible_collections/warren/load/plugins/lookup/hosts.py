@@ -10,17 +10,17 @@ version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Derives from the public C(warren_load_*) variables which hosts C(hosts_up) creates, with which provider, and how
-    they are marked as this inventory's.
+  - Reads the C(warren_load_*) variables, and returns which hosts C(hosts_up) creates and with which provider. Also
+    returns the mark that ties the hosts to this inventory.
   - Changes nothing and contacts no host.
 options:
   _terms:
-    description: None.
+    description: This lookup takes no terms.
     required: false
 """
 
 EXAMPLES = r"""
-- name: Show what would be made
+- name: Show the hosts that would be created
   ansible.builtin.debug:
     msg: "{{ lookup('warren.load.hosts').managers + lookup('warren.load.hosts').workers }}"
 """

@@ -13,12 +13,12 @@ description:
   - Packs the same file as M(warren.load.simulator_archive), for the option O(warren.load.process#module:files).
 options:
   _terms:
-    description: None.
+    description: This lookup takes no terms.
     required: false
 """
 
 EXAMPLES = r"""
-- name: A hollow worker runs
+- name: Start a hollow worker
   warren.load.process:
     name: worker-1
     argv: [python3, /srv/worker-1/warren-simulator.pyz, hollow-workers, start, --manager, "10.0.0.1:8080"]

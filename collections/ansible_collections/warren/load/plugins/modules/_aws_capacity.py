@@ -56,7 +56,9 @@ EXAMPLES = r"""
 
 RETURN = r"""
 capacity:
-  description: Has the keys C(types), C(zones), C(subnets), C(quota), and C(running), the types that count against it.
+  description: >-
+    Has the keys C(types), C(zones), C(subnets), C(quota), and C(running). C(running) lists the instance types that
+    count against the quota.
   returned: success
   type: dict
   sample: {types: {}, zones: [eu-central-1a], subnets: [], running: [], quota: {code: L-1216C47A, vcpus: 32}}

@@ -14,7 +14,7 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Private to the collection. It can change in any release.
-  - Leaves the file to the callback P(warren.load.junit#callback) if that is enabled.
+  - Writes nothing if the callback P(warren.load.junit#callback) is enabled, because the callback then writes the file.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _check_settings
-short_description: Fail for invalid settings, and warn about those without effect
+short_description: Check for invalid and unused settings
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
@@ -19,11 +19,11 @@ extends_documentation_fragment:
   - warren.load.attributes.controller
 attributes:
   check_mode:
-    description: Checks the same in check mode.
+    description: Runs the same checks in check mode.
     support: full
 options:
   playbook:
-    description: The playbook, which decides what is used. V(run) stands for all load tests.
+    description: The playbook that is running. It determines which settings are in use. V(run) stands for all load tests.
     type: str
     default: ""
   errors:

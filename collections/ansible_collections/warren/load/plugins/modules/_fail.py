@@ -14,7 +14,7 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Private to the collection. It can change in any release.
-  - Outside a load test it does the same as M(ansible.builtin.fail).
+  - Outside a load test, the module behaves like M(ansible.builtin.fail).
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller
@@ -36,7 +36,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 reraised:
-  description: Tells the callbacks that they have seen this failure already.
+  description: Tells the callbacks that this failure was already reported.
   returned: without O(msg)
   type: bool
   sample: true

@@ -44,7 +44,7 @@ kept:
   elements: str
   sample: [inventories/static/hosts.yml]
 summary:
-  description: Both lists as text, and the next command.
+  description: RV(written) and RV(kept) as text, followed by the command to run next.
   returned: success
   type: str
   sample: Wrote ansible.cfg

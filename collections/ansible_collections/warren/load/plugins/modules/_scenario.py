@@ -27,7 +27,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 scenario:
-  description: Its name, its objectives, and its steps with every round written out.
+  description: The scenario's name, objectives and steps. A repeated step is listed once for each round.
   returned: success
   type: dict
   sample: {name: load, judge_as: load, steps: [{key: create, id: create, phase: create}], objectives: []}
@@ -37,7 +37,7 @@ settings:
   type: dict
   sample: {latency_seconds: 15.0, http_address@manager-1: "127.0.0.1:9091"}
 digests:
-  description: The SHA-256 of each file that shapes the load, for C(run.digests) of the results.
+  description: The SHA-256 of the services, scenario and objectives files, for C(run.digests) of the results.
   returned: success
   type: dict
   sample: {}

@@ -29,13 +29,13 @@ options:
     choices: [ab, repeat]
     required: true
   base_binary:
-    description: The baseline program, given like C(warren_load_binary).
+    description: The baseline Warren program, as a path or URL. It takes the same values as C(warren_load_binary).
     type: str
   new_binary:
-    description: The program to compare with it.
+    description: The Warren program to compare with O(base_binary).
     type: str
   base_sha256:
-    description: The checksum of O(base_binary), given like C(warren_load_binary_sha256).
+    description: The SHA-256 of O(base_binary), in the same format as C(warren_load_binary_sha256).
     type: raw
   new_sha256:
     description: The checksum of O(new_binary).
@@ -50,12 +50,14 @@ options:
     description: Percentage by which a measurement must be worse to fail the comparison.
     type: raw
   running:
-    description: Results of M(warren.load.process) for the nodes that run on hosts.
+    description: >-
+      Results of querying the managers' hosts with M(warren.load.process). They show whether a cluster is already
+      running.
     type: list
     elements: dict
     default: []
   check_only:
-    description: Only check the other options.
+    description: Whether to only validate the options, without starting a run.
     type: bool
     default: false
 """
@@ -69,12 +71,12 @@ EXAMPLES = r"""
 
 RETURN = r"""
 green:
-  description: Whether the series passes.
+  description: Whether the playbook should exit with code 0.
   returned: unless O(check_only) is set
   type: bool
   sample: false
 verdict:
-  description: The verdict on all runs.
+  description: The combined verdict of all runs.
   returned: after the runs
   type: str
   sample: slower

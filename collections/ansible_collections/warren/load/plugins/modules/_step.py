@@ -23,11 +23,11 @@ attributes:
 options:
   state:
     description:
-      - V(begun) decides whether the step runs. A step beside another first waits for that one to begin.
+      - V(begun) decides whether the step runs. A step with C(beside) first waits until the step that it names has begun.
       - V(recorded) turns O(measurements) into the result of a step with a task file.
       - V(ended) waits for the steps that run beside this one.
-      - V(closed) tells the other hosts that this one runs no more steps.
-      - V(awaited) waits until every host has said so, or is overdue.
+      - V(closed) tells the other hosts that this host has finished its steps.
+      - V(awaited) waits until every host has finished its steps or timed out.
     type: str
     required: true
     choices: [begun, recorded, ended, closed, awaited]

@@ -13,11 +13,11 @@ short_description: Check for lost and duplicated writes
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Compares the creates in the run's journal with the services that the leader lists. Run it before the cleanup.
+  - Compares the creates in the run's journal with the services that the leader lists. Run this module before the cleanup.
   - An acknowledged create must exist exactly once, and a refused one must not exist. Anything else is a violation.
     Creates with an unknown outcome are counted separately, and so are their duplicates, which a retry may have caused.
-  - Waits until unanswered writes can no longer take effect, then reads from a leader that has acknowledged a later
-    write.
+  - The module first waits until unanswered writes can no longer take effect. It then makes one write and reads from the
+    leader that acknowledged it, so that the list is up to date.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -42,13 +42,15 @@ EXAMPLES = r"""
 
 RETURN = r"""
 measurements:
-  description: >-
-    The result of the audit. C(broken) is the sum of C(lost) (acknowledged, but its id is missing), C(doubled) (exists
-    more than once), C(resurrected) (refused, but exists) and C(unasked) (exists, but was never sent). C(examples) names
-    the first of each. C(ambiguous) counts creates with an unknown outcome, split into C(ambiguous_present) and
-    C(ambiguous_absent); neither is a violation. C(resent_doubled) counts duplicates that may come from a retry after an
-    unknown outcome, so they cannot be blamed on Warren. If the journal has damaged lines, C(unreadable) counts them and
-    C(broken) is an object with C(value) and C(complete=false).
+  description:
+    - The result of the audit.
+    - C(broken) is the number of violations. It is the sum of C(lost) (acknowledged, but its id is missing), C(doubled)
+      (exists more than once), C(resurrected) (refused, but exists) and C(unasked) (exists, but was never sent).
+      C(examples) names the first services of each kind.
+    - C(ambiguous) counts creates with an unknown outcome, split into C(ambiguous_present) and C(ambiguous_absent);
+      neither is a violation. C(resent_doubled) counts duplicates that may come from a retry after an unknown outcome,
+      so they cannot be blamed on Warren.
+    - If the journal has damaged lines, C(unreadable) counts them and C(broken) is an object with C(value) and C(complete=false).
   returned: always
   type: dict
   sample:
@@ -67,7 +69,7 @@ measurements:
     broken: 0
     examples: {}
 audit:
-  description: Empty. This phase does not check the generator's delay; see M(warren.load.latency).
+  description: Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
   returned: always
   type: dict
   sample: {}

@@ -14,17 +14,16 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Polls the leader for the container records of the run until all are running or the deadline has passed.
-  - Scheduling latency is the difference between the leader's timestamps of a service and of its containers. It does not
-    depend on the generator's clock.
+  - Scheduling latency is the time from the creation of a service to the creation of its container records. Both
+    timestamps come from the leader, so the latency does not depend on the generator's clock.
   - The time from create to running starts when the create was sent, and ends with the first poll that sees the
     container running. Polls by M(warren.load.create) count too; this module reads them from the journal.
   - C(create_to_running_resolution) is the median resolution of those times in seconds, and
     C(create_to_running_resolution_max) the worst. Nothing polls while Ansible starts this module, so the resolution is
     worse for containers that start then.
-  - Each poll reads every container record of the cluster, so polls are spaced to take at most 5 % of the time. Their
-    cost is reported.
-  - A container that never appears enters both latencies with the time waited so far, so the percentiles are lower
-    bounds.
+  - Each poll reads every container record of the cluster, so polls are spaced to take at most 5 % of the time. The cost
+    of polling is reported.
+  - A container that never appears counts in both latencies with the time waited for it. The percentiles are then lower bounds.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -34,7 +33,8 @@ options:
   expected:
     description:
       - How many containers must run.
-      - By default it is derived from the run's services in the journal in O(work_dir) and in the cluster.
+      - By default the module counts the replicas of the run's services, which it finds in the cluster and in the
+        journal in O(work_dir).
     type: int
   interval:
     description: Minimum seconds between polls.
@@ -65,7 +65,7 @@ options:
     type: str
     default: ""
   clock_factor:
-    description: How many times faster than normal the server's timers run. Probe services are polled that much faster.
+    description: How many times faster than normal the server's timers run. Probe services are polled faster by the same factor.
     type: float
     default: 1.0
 """
@@ -82,14 +82,15 @@ EXAMPLES = r"""
 
 RETURN = r"""
 measurements:
-  description: >-
-    The measurements. C(records) counts the run's container records, including replaced ones. C(unscheduled) and
-    C(not_running) count expected containers that were not placed or did not run, and C(missing) gives the reasons, if
-    known. C(ticks) is a time series of how many containers were requested, placed on a node (Warren creates a record
-    with its node) and seen running; C(t) is in seconds after the first create. C(scheduler) lists the passes (ticks) of
-    Warren's scheduler, inferred from the creation times of the container records. C(poll_time) is the total time of all
-    polls in seconds, C(poll_share) the same as a percentage of the phase, and C(poll_cpu_estimate) their estimated cost
-    to the managers in CPU seconds. C(probes) is as in M(warren.load.latency).
+  description:
+    - C(records) counts the run's container records, including replaced ones. C(unscheduled) and C(not_running) count
+      expected containers that were not placed or did not run, and C(missing) gives the reasons, if known.
+    - C(ticks) is a time series of how many containers were requested, placed on a node, and seen running. Its C(t) is
+      in seconds after the first create.
+    - C(scheduler) lists the passes (ticks) of Warren's scheduler, inferred from the creation times of the container records.
+    - C(poll_time) is the total time of all polls in seconds, C(poll_share) the same as a percentage of the phase, and
+      C(poll_cpu_estimate) their estimated cost to the managers in CPU seconds.
+    - C(probes) has the results of the probe services, as in M(warren.load.latency).
   returned: always
   type: dict
   sample:
@@ -125,17 +126,17 @@ measurements:
     poll_bytes: 291000
     poll_cpu_estimate: 0.01
 job:
-  description: The value to pass as O(job) to the next task. No other value is returned with it.
+  description: The value to pass as O(job) to the next task. If this value is returned, no other value is.
   returned: with O(ask_after), if no container runs yet
   type: str
   sample: /root/.ansible_async/j123.456
 audit:
-  description: Empty. This phase does not check the generator's delay; see M(warren.load.latency).
+  description: Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: Why the phase ended early, or what it could not write.
+  description: The reason why the phase ended early, or the file that it could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed

@@ -45,7 +45,7 @@ options:
     type: int
     default: 1000
   hold:
-    description: Seconds to hold the load. V(0) if it is not held.
+    description: How many seconds the run will hold the load. V(0) if it has no hold step.
     type: float
     default: 0.0
   churn:
@@ -61,7 +61,7 @@ options:
     type: int
     default: 1
   profiled:
-    description: How many of these processes will be profiled.
+    description: How many of O(processes) will be profiled.
     type: int
     default: 0
   managers_here:
@@ -75,7 +75,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Is there a place for the results
+- name: Check that there is room for the results
   warren.load.beforehand:
     results_dir: results
     objectives_file: objectives.yml

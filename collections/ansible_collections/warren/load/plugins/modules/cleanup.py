@@ -14,14 +14,15 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Deletes the services of one run or of all runs, then purges the container records that Warren leaves behind.
-  - Warren has no call that deletes a record. To purge one, the module reports it as failed, waits for the reconciler,
-    reports it as complete, and waits again. For a single run it first waits for one pass of the reconciler, to see
-    whether Warren removes the records itself. Warren v1.6.0 does not, and reconciles every 10 s, so a few hundred
-    records take 20 s to 32 s.
-  - Only services and records that are named after a run are touched.
-  - It continues while it makes progress, and ends when nothing has changed for O(deadline) seconds. It retries during
-    an outage, and gives up after 30 s in which no manager accepts connections.
-  - Finally it counts what the API still lists.
+  - Warren has no call that deletes a container record. To purge a record, the module reports the container as failed
+    and waits for Warren's reconciler. It then reports the container as complete and waits again.
+  - When it cleans up a single run, the module first waits for one pass of the reconciler, to see whether Warren removes
+    the records itself. Warren v1.6.0 does not. Its reconciler runs every 10 s, so purging a few hundred records takes
+    20 s to 32 s.
+  - The module touches only services and records whose name contains a run id.
+  - The cleanup continues as long as it makes progress, and ends when nothing has changed for O(deadline) seconds.
+    During an outage it retries, and fails after 30 s in which no manager accepts connections.
+  - At the end, the module counts the services and records that remain.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -51,8 +52,8 @@ options:
     default: false
   losses_judged:
     description:
-      - Whether another phase, such as M(warren.load.audit_writes), judges services that Warren lost or somebody else
-        deleted. If not, they fail this phase.
+      - Whether another module, such as M(warren.load.audit_writes), reports services that Warren lost or somebody else
+        deleted. If V(false), such services make this task fail.
     type: bool
     default: false
   outstanding:
@@ -65,8 +66,8 @@ options:
     default: 0.5
   hollow_workers:
     description: >-
-      Pid file of the hollow workers on this host. During the purge they omit container states from their heartbeats,
-      which would otherwise undo it.
+      Pid file of the hollow workers on this host. The module tells those workers to stop reporting container states
+      during the purge, because their reports would undo the purge.
     type: path
   tell_containers:
     description: Whether to return RV(containers), to find leftover containers on the hosts.
@@ -85,15 +86,17 @@ EXAMPLES = r"""
 
 RETURN = r"""
 measurements:
-  description: >-
-    What was removed and what is left. C(containers_removed_by_warren) counts records that Warren removed or stopped by
-    itself, and C(containers_purged) those that the module purged. C(containers_left_behind) counts those that remained
-    after their service was deleted and the reconciler had run once; it is null with O(runs), O(all_runs) or check mode.
-    C(orphans_found) counts container records whose service was already gone. C(probes_removed) counts the probe
-    services and their records that were removed. With O(runs) or O(all_runs) it is 0, and the other counts include
-    them. C(services_vanished) counts services of the run that Warren lost or somebody else deleted. C(forced) counts
-    records that had to be reported as failed more than once, because their worker kept reporting them as running.
-    C(stuck) counts records that remain because their node is gone. C(first_delete) and C(last_gone) are Unix times.
+  description:
+    - What was removed and what is left. C(containers_removed_by_warren) counts records that Warren removed or stopped
+      by itself, and C(containers_purged) those that the module purged.
+    - C(containers_left_behind) counts those that remained after their service was deleted and the reconciler had run
+      once; it is null with O(runs), O(all_runs) or check mode. C(orphans_found) counts container records whose service
+      was already gone.
+    - C(probes_removed) counts the probe services and their records that were removed. With O(runs) or O(all_runs) it is
+      0, and the other counts include the probes.
+    - C(services_vanished) counts services of the run that Warren lost or somebody else deleted. C(forced) counts
+      records that had to be reported as failed more than once, because their worker kept reporting them as running.
+      C(stuck) counts records that remain because their node is gone. C(first_delete) and C(last_gone) are Unix times.
   returned: always
   type: dict
   sample:
@@ -116,12 +119,13 @@ measurements:
     first_delete: 1795430462.1
     last_gone: 1795430475.5
 containers:
-  description: >-
-    The run's containers. For each service it has their C(ids), the times at which the create was C(sent) and the
-    service C(deleted), and in C(running) how many containers ran, and from what time. C(running) at the top level has
-    those that Warren reported as running at C(time), before any delete. C(records) says when each record appeared
-    (C(came)), when it C(ended), and when it last C(ran). Times are Unix times, or null if unknown. C(unreadable) counts
-    the damaged lines of the run's journal.
+  description:
+    - The run's containers, for finding leftovers on the hosts.
+    - Each service has the C(ids) of its containers, and the times at which its create was C(sent) and it was
+      C(deleted). Its C(running) is a time series of how many of its containers ran.
+    - C(running) at the top level has the containers that Warren reported as running at C(time), before any service was deleted.
+    - C(records) says when each container record appeared (C(came)), when it C(ended), and when it last C(ran).
+    - Times are Unix times, or null if unknown. C(unreadable) counts the damaged lines of the run's journal.
   returned: with O(tell_containers)
   type: dict
   sample:
@@ -136,12 +140,12 @@ containers:
         running: [[1795430412.3, 1]]
     records: {came: {0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e: 1795430405.2}, ended: {}, ran: {}}
 audit:
-  description: Empty. This phase does not check the generator's delay; see M(warren.load.latency).
+  description: Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: Why the phase ended early, or what it could not write.
+  description: The reason why the phase ended early, or the file that it could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed

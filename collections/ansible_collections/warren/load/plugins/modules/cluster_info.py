@@ -14,7 +14,7 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Returns the leader, the voters, the nodes, and the number of services and containers.
-  - With O(wait_for) it polls until the conditions hold, and fails on timeout.
+  - With O(wait_for), the module polls until the conditions hold, and fails on timeout.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.read_only
@@ -40,7 +40,9 @@ options:
         description: How many workers must be ready.
         type: int
   timeout:
-    description: Seconds to wait. Without O(wait_for), how long to retry after dropped connections.
+    description: >-
+      Timeout for O(wait_for), in seconds. Without O(wait_for), this is how long the module retries after dropped
+      connections.
     type: float
     default: 10.0
   tell_containers:
@@ -49,9 +51,9 @@ options:
     default: false
   watch_claims:
     description:
-      - Whether to watch another machine's expired claim for 90 s before ignoring it, in case it only looks expired
-        because a clock was changed.
-      - Otherwise only its expiry time counts.
+      - Whether to wait 90 s for a renewal before ignoring an expired claim of another controller. A claim can look
+        expired just because a clock was changed.
+      - If V(false), a claim is ignored as soon as its expiry time has passed.
     type: bool
     default: false
 """
@@ -127,8 +129,8 @@ nodes:
   sample: {ready: 2}
 node_list:
   description:
-    - One row for each node, with the age of its last heartbeat in seconds, its containers by state, and how many of
-      them should run (C(held)).
+    - One row for each node, with the age of its last heartbeat in seconds and its containers by state. C(held) is the
+      number of containers that should be running on the node.
   returned: success
   type: list
   elements: dict
@@ -157,7 +159,7 @@ services_foreign:
   elements: str
   sample: []
 leftovers:
-  description: The services and container records that load tests have in the cluster, by run id.
+  description: The services and container records that load tests have left in the cluster, by run id.
   returned: success
   type: dict
   sample: {20261122-101010-00aa: {services: 50, containers: 150}}
@@ -193,25 +195,24 @@ claims:
       renewed: 1795430482.3
       goes_on: true
 time:
-  description: The leader's clock as a Unix time, a few seconds behind. V(0) if no node is registered.
+  description: The Unix time by the leader's clock. It can be a few seconds old. V(0) if no node is registered.
   returned: success
   type: float
   sample: 1795430462.1
 container_records:
-  description: How many container records there are, those of deleted services included.
+  description: The number of container records, including those of deleted services.
   returned: success
   type: int
   sample: 150
 container_ids:
-  description: >-
-    The ids of the container records, by run id. Those that belong to no run have the empty string as their key.
+  description: The ids of the container records, by run id. Records that belong to no run are listed under the empty string.
   returned: with O(tell_containers)
   type: dict
   sample: {20261122-101010-00aa: [0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e], "": []}
 ended:
   description:
-    - Age in seconds of the containers that ended or never started, by id. Only the latest 50 of existing services are
-      listed.
+    - Age in seconds of the containers that ended or never started, by id. The list has only containers of existing
+      services, and only the latest 50.
   returned: success
   type: dict
   sample: {0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e: 4.2}

@@ -32,7 +32,7 @@ options:
     type: str
     required: true
   groups:
-    description: The groups to add it to.
+    description: The inventory groups to add the new host to.
     type: list
     elements: str
     default: []

@@ -13,11 +13,11 @@ short_description: Compare two runs or two sets of runs
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Prints the values, changes and verdicts of two runs, and the differences in settings and environment that make them
-    incomparable. Also writes this as Markdown to the folder of O(new).
-  - With one run on each side, any change may be chance, and there is no verdict.
-  - With several runs on a side, it tests each measurement for a change and returns a verdict. It writes text,
-    Markdown, HTML and JUnit reports to a folder in the last run of O(new).
+  - Prints the measurements of two runs side by side, with their changes. Also lists any differences in settings and
+    environment that make the runs incomparable. The same comparison is written as Markdown to the folder of O(new).
+  - With one run on each side, any change may be chance, so the comparison has no verdict.
+  - With several runs on a side, the module tests each measurement for a significant change and returns a verdict. It
+    writes text, Markdown, HTML and JUnit reports to a subfolder of the last run in O(new).
   - The task succeeds whatever the verdict is, so check RV(green).
   - Runs on the controller and needs no cluster.
 extends_documentation_fragment:
@@ -30,21 +30,24 @@ attributes:
 options:
   base:
     description:
-      - The baseline run. Give its id, V(latest), V(previous) (the run before the latest), or the path of its folder or
-        C(results.json).
-      - For a set of runs, separate them by commas, or give a folder of runs, such as that of playbook C(repeat).
+      - The baseline run. Give a run id, V(latest), V(previous) (the run before the latest), or the path of its folder
+        or C(results.json).
+      - To give several runs, separate them with commas, or give a folder of runs, such as the results folder of the
+        playbook C(repeat).
     type: str
     default: previous
   new:
-    description: The run or runs to compare with the baseline, given like O(base).
+    description: The run or runs to compare with the baseline. It takes the same values as O(base).
     type: str
     default: latest
   threshold:
-    description: Percentage by which a measurement must be worse to fail a comparison of sets. By default 5.
+    description: >-
+      Percentage by which a measurement must be worse to fail the comparison. It applies only if a side has several
+      runs. The default is 5.
     type: raw
   results_dir:
     description: >-
-      The folder of all results. By default C(results) next to the playbooks in a checkout, otherwise in the current
+      The top-level results folder. By default C(results) next to the playbooks in a checkout, otherwise in the current
       directory.
     type: path
 """
@@ -72,23 +75,23 @@ comparable:
   type: bool
   sample: true
 differences:
-  description: One message for each other difference.
+  description: One message for each difference between the runs, other than the tested program.
   returned: always
   type: list
   elements: str
   sample: ["Not the same scale: small, now medium."]
 program:
-  description: Whether both ran the same program.
+  description: A sentence that says whether both runs tested the same program.
   returned: for two runs
   type: str
   sample: Both runs tested the same program.
 path:
-  description: The Markdown file.
+  description: The path of the Markdown report.
   returned: always
   type: str
   sample: /home/me/warren/results/20261124-120102-77c0/compare-20261123-120102-4f1a.md
 verdict:
-  description: V(slower), V(faster), V(no change), V(not enough runs), V(fails) or V(error).
+  description: The verdict of the comparison. One of V(slower), V(faster), V(no change), V(not enough runs), V(fails) or V(error).
   returned: for sets of runs
   type: str
   sample: slower
@@ -103,7 +106,8 @@ summary:
   type: str
   sample: "API latency p50 +49 %: beyond the threshold of 5 %."
 changes:
-  description: For each measurement its verdict, its change in percent with an interval, and the value of each run.
+  description: >-
+    One entry for each measurement, with its verdict, its change in percent with an interval, and the value of each run.
   returned: for sets of runs
   type: list
   elements: dict
@@ -111,7 +115,7 @@ changes:
     - {id: api-latency-p50, label: API latency p50, unit: ms, verdict: slower, percent: 49.2, low: 40.1, high: 58.9,
        more_runs: null, base: [1.02, 1.0, 1.01], new: [1.5, 1.49, 1.53]}
 rows:
-  description: The rows of the table, as text.
+  description: The rows of the printed comparison table, as text.
   returned: for two runs
   type: list
   elements: dict

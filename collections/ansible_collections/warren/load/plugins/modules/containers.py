@@ -12,9 +12,9 @@ author:
   - warren.load contributors (@warren-load)
 description:
   - Uses C(ctr) to stop and delete containers in Warren's containerd namespace, with their tasks, shims and snapshots.
-  - With O(runs_dir) it lists the containers of earlier runs from their journals, and does not contact containerd.
-  - Removes only the containers in O(ids) and, with O(orphans), those that are not in O(known). It never reads other
-    containerd namespaces.
+  - With O(runs_dir), the module lists the containers of earlier runs from their journals, and does not contact containerd.
+  - Removes only the containers in O(ids). With O(orphans), it also removes containers that are not in O(known). Other
+    containerd namespaces are never read.
 extends_documentation_fragment:
   - warren.load.attributes
 options:
@@ -36,7 +36,7 @@ options:
   known:
     description:
       - Containers that have an owner, such as those with a record in the cluster.
-      - If it is set, containers in neither this list nor O(ids) count as orphans. Otherwise none do.
+      - Containers in neither this list nor O(ids) count as orphans. If this option is omitted, no container counts as an orphan.
     type: list
     elements: str
   orphans:
@@ -45,9 +45,9 @@ options:
     default: false
   patience:
     description:
-      - Seconds without progress after which the module stops waiting for Warren to remove them. Warren needs up to 15
-        s.
-      - With O(pull), the timeout of the pull.
+      - The module first waits for Warren to remove the containers itself, and stops waiting after this many seconds
+        without progress. Warren needs up to 15 s.
+      - With O(pull), this is the timeout of the pull.
     type: float
     default: 0
 attributes:
@@ -66,7 +66,8 @@ EXAMPLES = r"""
 RETURN = r"""
 runs:
   description: >-
-    The containers of each run that has a journal, by run id. The key C(cleanup) has those that cleanup.yml found.
+    The containers of each run that has a journal, by run id. The key C(cleanup) has the containers that the playbook
+    C(cleanup) found.
   returned: with O(runs_dir)
   type: dict
   sample: {20261122-101010-00aa: [0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e]}
@@ -104,8 +105,8 @@ orphans_left:
   sample: 1
 unreadable:
   description: >-
-    Records that could not be parsed, as rows of C(source), C(process) (empty for the whole host), C(count) and the
-    first as an C(example).
+    Records that could not be parsed, as rows with C(source), C(process) (empty for the whole host), C(count), and the
+    first such record as an C(example).
   returned: with O(ids), if containerd answers
   type: list
   elements: dict

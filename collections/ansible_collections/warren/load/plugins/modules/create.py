@@ -14,13 +14,14 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Creates services named C(wl-RUN_ID-0001) and so on, sequentially or concurrently, and times each create.
-  - Follows the leader. If the outcome of a create is unknown, the service is looked up by name before the create is
-    repeated.
+  - Sends the creates to the current leader, and switches if the leader changes. If the outcome of a create is unknown,
+    the service is looked up by name before the create is repeated.
   - Each create is written to the journal before it is sent, and again when it is acknowledged.
-  - Meanwhile it times ListServices on the leader in an open loop, at 25 calls per second or fewer on a large cluster.
-    If the creates take less than a second and a call took over 50 ms, the calls continue for a full second, so that one
-    stall does not decide their median.
-  - It also polls the containers about once a second, and M(warren.load.await_containers) continues from there.
+  - During the creates, the module also measures the latency of ListServices on the leader. It sends 25 calls per
+    second, or fewer on a large cluster. If the creates take less than a second and a call took over 50 ms, the calls
+    continue for a full second, so that one stall does not decide their median.
+  - The module polls the containers about once a second. M(warren.load.await_containers) later uses those polls and
+    continues polling.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -36,7 +37,9 @@ options:
     type: int
     required: true
   image:
-    description: The image of their containers. Warren passes it to containerd as it is, so it must be fully qualified.
+    description: >-
+      The container image of the services. The name must include the registry, because Warren passes it to containerd
+      unchanged.
     type: str
     default: registry.k8s.io/pause:3.9
   kinds:
@@ -66,8 +69,10 @@ options:
     default: 30.0
   linger:
     description:
-      - If containers already run when the last create ends, keep polling until all do, for at most this many seconds.
-      - Set it if M(warren.load.await_containers) comes next. Nothing polls while Ansible starts that module.
+      - Maximum seconds to keep polling after the last create, until all containers run. It applies only if some
+        containers are already running by then.
+      - Set this option if M(warren.load.await_containers) comes next, to avoid a gap in the polls while Ansible starts
+        that module.
     type: float
     default: 0.0
 """
@@ -85,15 +90,19 @@ EXAMPLES = r"""
 
 RETURN = r"""
 measurements:
-  description: >-
-    The measurements. C(rate) is the number of created services divided by the time from this phase's first send to its
-    last acknowledgement. C(service_time) covers successful creates, as do C(response_time) and C(send_lag) if O(rate)
-    is set. C(causes) counts failed and ambiguous creates by error message. C(server_rate) is the rate without the
-    seconds in which the generator was C(stalled). C(workload) is a digest of O(kinds). C(first_sent) and
-    C(last_acknowledged) are Unix times, or null if there was none. With O(rate), the time for C(rate) includes one send
-    interval after the last create, and C(rate) has the key C(capped) if the cluster kept up. C(reads) has the
-    ListServices calls, with C(response_time) counted from their planned times. It is null if none could be sent.
-    C(polls) counts the polls of the containers.
+  description:
+    - C(rate) is the number of created services, divided by the time from the first send to the last acknowledgement. If
+      O(rate) is set, that time includes one more send interval, and C(rate) has the key C(capped) if the cluster kept
+      up.
+    - C(server_rate) is the rate without the time in which the generator was C(stalled).
+    - C(service_time) is the latency of the successful creates. C(response_time) and C(send_lag) are measured only if
+      O(rate) is set.
+    - C(causes) counts failed creates, and those with an unknown outcome, by error message.
+    - C(first_sent) and C(last_acknowledged) are the Unix times of the first send and the last acknowledgement, or null
+      if there was none.
+    - C(reads) has the latency of the ListServices calls, or null if none could be sent. Its C(response_time) counts
+      from the planned time of each call.
+    - C(workload) is a digest of O(kinds), and C(polls) counts the polls of the containers.
   returned: always
   type: dict
   sample:
@@ -115,12 +124,12 @@ measurements:
     reads: {calls: 6, ok: 6, rate_planned: 25.0, response_time: {p50: {value: 1.9, unit: ms, n: 6}}}
     polls: 0
 audit:
-  description: Empty. This phase does not check the generator's delay; see M(warren.load.latency).
+  description: Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: Why the phase ended early, or what it could not write.
+  description: The reason why the phase ended early, or the file that it could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed

@@ -16,7 +16,7 @@ author:
 description:
   - Checks the results of M(warren.load.cluster_info) and M(warren.load.evidence) for the problems in the
     Troubleshooting section of Warren's load testing guide, and for other known problems that are visible from outside.
-    Reports each with evidence and a remedy.
+    Reports each problem with evidence and a remedy.
   - Writes C(diagnosis.txt) to O(folder), and packs the folder into an archive next to it.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -45,11 +45,11 @@ options:
     type: dict
     default: {}
   real_workers:
-    description: Whether workers run containers.
+    description: Whether the workers are real, and not hollow.
     type: bool
     default: true
   provider:
-    description: The provider that created the hosts, if this collection did.
+    description: The provider of the hosts, such as V(lima), if this collection created them.
     type: str
     default: ""
   folder:
@@ -85,7 +85,9 @@ EXAMPLES = r"""
 
 RETURN = r"""
 findings:
-  description: What is wrong, with C(check), C(what), C(how) and C(remedy).
+  description: >-
+    The problems found. Each has the C(check) that found it, a description (C(what)), the evidence (C(how)) and a
+    C(remedy).
   returned: always
   type: list
   elements: dict

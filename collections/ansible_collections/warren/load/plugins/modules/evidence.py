@@ -11,15 +11,14 @@ version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Inspects a host in one call. It covers processes with their logs and HTTP endpoints, Warren's fixed ports, memory
-    and disk.
+  - Inspects a host's Warren processes with their logs and HTTP endpoints, Warren's fixed ports, memory and disk.
   - With O(fetch_to), copies logs, metrics, goroutines and disk state to the controller as one archive. Secrets are
-    masked, and only the requested processes are named.
+    masked, and the archive names no processes other than those in O(processes).
 extends_documentation_fragment:
   - warren.load.attributes
 options:
   processes:
-    description: The processes, in the format of M(warren.load.sampler).
+    description: The processes to inspect, in the format of O(warren.load.sampler#module:processes).
     type: list
     elements: dict
     required: true

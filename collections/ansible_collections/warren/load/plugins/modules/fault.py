@@ -11,8 +11,9 @@ version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - O(state=armed) starts a watchdog process on the host, which injects the fault. It reverts the fault on request,
-    after O(seconds), or after O(lease) seconds without a renewal. It needs neither Ansible nor a connection for that.
+  - O(state=armed) starts a watchdog process on the host, which injects the fault. The watchdog reverts the fault on
+    request, after O(seconds), or after O(lease) seconds without a renewal. Reverting needs neither Ansible nor a
+    connection to the controller.
   - Before the fault is injected, the data needed to revert it is saved in a file that only the task's user can read. So
     O(state=undone) works even if the watchdog was killed. Reverting is idempotent.
   - A process is identified by its pid and start time, so another process that reuses the pid is never touched.
@@ -25,13 +26,14 @@ options:
     description:
       - V(armed) injects the fault.
       - V(renewed) extends the faults of O(run_id) to O(lease) seconds from now.
-      - V(undone) reverts the faults of O(run_id), or only the one named by O(id). Without either it reverts all faults.
+      - V(undone) reverts the faults of O(run_id), or only the one named by O(id). If neither option is set, all faults
+        are reverted.
       - V(queried) lists the recorded faults. With O(kind), it also checks whether this host supports that fault.
     type: str
     choices: [armed, renewed, undone, queried]
     default: armed
   dir:
-    description: The folder of all faults on the host, in the node's work folder.
+    description: The folder on the host in which all faults are recorded. It is inside the node's work folder.
     type: path
     required: true
   id:
@@ -40,7 +42,7 @@ options:
   kind:
     description:
       - The kind of fault. Required for V(armed).
-      - V(kill) sends a process SIGKILL. Reverting does not restart it.
+      - V(kill) sends a process SIGKILL. Reverting the fault does not restart the process.
       - V(pause) stops a process with SIGSTOP.
       - V(cut) drops everything that the host sends from or to the ports of O(addresses).
       - V(packet_loss) drops a share of the packets that the host sends. It needs netem in the kernel.
@@ -73,7 +75,7 @@ options:
         V(slow_disk).
     type: path
   pid:
-    description: The pid that the process had when it was chosen. The task fails if it has changed.
+    description: The pid that the process had when it was chosen. The task fails if the process now has another pid.
     type: int
     default: 0
   addresses:
@@ -84,11 +86,13 @@ options:
     elements: str
     default: []
   interface:
-    description: For V(packet_loss), the network interface. By default that of the default route, else the only one.
+    description: >-
+      For V(packet_loss), the network interface. Defaults to the interface of the default route, or else to the host's
+      only interface.
     type: str
     default: ""
   loss:
-    description: For V(packet_loss), the percentage that is lost.
+    description: For V(packet_loss), the percentage of packets to drop.
     type: float
     default: 0
   offset:
@@ -118,7 +122,7 @@ options:
     default: false
   anyway:
     description: >-
-      Whether to allow V(clock_step) and V(memory_pressure) despite O(shares_kernel). They then affect the whole
+      Whether to allow V(clock_step) and V(memory_pressure) despite O(shares_kernel). Those faults then affect the whole
       machine.
     type: bool
     default: false
@@ -153,11 +157,11 @@ EXAMPLES = r"""
 
 RETURN = r"""
 faults:
-  description: >-
-    The faults that were armed, renewed, reverted or found. C(state) is C(armed), C(active), C(undone) or C(failed).
-    C(began) and C(ended) are Unix times of the host, and C(ended) is not affected by clock changes. C(undone_by) is
-    C(told) (on request), C(deadline), C(lease), C(cleanup) (its watchdog was killed) or C(restart) (of the host).
-    C(outcome) describes the target's state after the revert.
+  description:
+    - The faults that were armed, renewed, reverted or found. C(state) is C(armed), C(active), C(undone) or C(failed).
+    - C(began) and C(ended) are Unix times of the host, and C(ended) is not affected by clock changes.
+    - C(undone_by) says why the fault was reverted. It is C(told) (on request), C(deadline), C(lease), C(cleanup) (its
+      watchdog was killed) or C(restart) (of the host). C(outcome) describes the target's state after the revert.
   returned: always
   type: list
   elements: dict
@@ -179,7 +183,8 @@ pid:
   type: int
   sample: 4711
 possible:
-  description: Whether this host supports the fault and, unless O(together) is set, has no other.
+  description: >-
+    Whether the fault can be injected. The host must support it, and must have no other fault unless O(together) is set.
   returned: with O(state=queried) and O(kind)
   type: bool
   sample: false

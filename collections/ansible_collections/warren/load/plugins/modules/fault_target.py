@@ -14,9 +14,9 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Asks the cluster for its leader, or for the worker with the most containers, at the moment when the fault is due.
-  - Fails if the cluster could not recover. A single manager has no successor. A cluster without a majority accepts no
-    more writes, because a killed manager remains a voter. Since Warren v1.1 no manager can rejoin. A worker's
-    containers need another worker.
+  - Fails if the cluster could not recover from the fault. That is the case if the fault would hit the only manager or
+    the last worker, or would leave no majority of the managers. A killed manager still counts as a voter, and since
+    Warren v1.1 it cannot rejoin.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.read_only
@@ -43,15 +43,16 @@ options:
     elements: str
     default: []
   anyway:
-    description: Whether to return the reasons for a refusal in RV(notes) instead of failing.
+    description: Whether to choose a target even if the cluster could not recover. The risk is then described in RV(notes).
     type: bool
     default: false
   beside:
     description: >-
-      The work folder of a M(warren.load.create) phase. The target is chosen O(after) seconds after its first create.
+      The work folder of a running M(warren.load.create) task. The target is chosen O(after) seconds after that task's
+      first create.
     type: path
   after:
-    description: How many seconds after the first create, with O(beside).
+    description: With O(beside), how many seconds after the first create to choose the target.
     type: float
     default: 0.0
 """

@@ -21,7 +21,7 @@ extends_documentation_fragment:
   - warren.load.attributes.read_only
 options:
   processes:
-    description: The processes, in the format of M(warren.load.sampler).
+    description: The processes to inspect, in the format of O(warren.load.sampler#module:processes).
     type: list
     elements: dict
     required: true
@@ -38,12 +38,14 @@ EXAMPLES = r"""
 
 RETURN = r"""
 rows:
-  description: >-
-    One row for each running process, with C(name), C(kind), C(pid) and C(start). Sizes in bytes are C(rss), C(private)
-    (not backed by a file), C(heap) (live after a garbage collection), C(database) (used pages of C(warren.db)),
-    C(database_file), C(raft_log), C(raft_log_file) and C(log). Counts are C(heap_objects), C(goroutines), C(open_files)
-    and C(threads). Workers also have C(containers), those running in Warren's containerd namespace, and
-    C(containers_known), all in that namespace. Unknown values are null.
+  description:
+    - One row for each running process, with C(name), C(kind), C(pid) and C(start).
+    - Sizes in bytes are C(rss), C(private) (not backed by a file), C(heap) (live after a garbage collection),
+      C(database) (used pages of C(warren.db)), C(database_file), C(raft_log), C(raft_log_file) and C(log).
+    - Counts are C(heap_objects), C(goroutines), C(open_files) and C(threads).
+    - For workers, C(containers) counts the running containers in Warren's containerd namespace, and C(containers_known)
+      counts all containers there.
+    - Unknown values are null.
   returned: success
   type: list
   elements: dict
@@ -57,8 +59,8 @@ unavailable:
   sample: []
 unreadable:
   description: >-
-    Records that could not be parsed, as rows of C(source), C(process) (empty for the whole host), C(count) and the
-    first as an C(example).
+    Records that could not be parsed, as rows with C(source), C(process) (empty for the whole host), C(count), and the
+    first such record as an C(example).
   returned: success
   type: list
   elements: dict

@@ -9,14 +9,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: history
-short_description: Show load test runs over time, and where they changed
+short_description: Chart load test results over time and find change points
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Groups the runs of a results folder by their conditions, finds the change points of each measurement, and names the
-    program that was tested before and after each. A change point does not fail the task.
-  - Prints a summary. Writes a page with charts, and the runs as Go benchmark text, OpenMetrics and CSV, to the folder
-    C(history) in O(results_dir).
+  - Groups the runs in a results folder that have the same scenario, scale, settings and hosts. In each group, the
+    module finds change points, which are lasting changes in a measurement.
+  - The output names the Warren program that was tested before and after each change point. A change point does not fail the task.
+  - Prints a summary. Writes an HTML page with charts to the folder C(history) in O(results_dir), and exports the runs
+    there as Go benchmark text, OpenMetrics and CSV.
   - Runs on the controller and needs no cluster. The charts need the Python package plotly.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -28,8 +29,8 @@ attributes:
 options:
   results_dir:
     description: >-
-      The folder of all results, or that of one A/B test. By default C(results) next to the playbooks in a checkout,
-      otherwise in the current directory.
+      The top-level results folder, or the results folder of one A/B comparison. By default C(results) next to the
+      playbooks in a checkout, otherwise in the current directory.
     type: path
 """
 
@@ -50,7 +51,7 @@ runs:
   type: int
   sample: 40
 groups:
-  description: The groups of like runs. The one with the newest run is the first.
+  description: The groups of comparable runs. The group with the newest run comes first.
   returned: success
   type: list
   elements: dict
@@ -61,8 +62,9 @@ groups:
 changes:
   description:
     - The change points of each group, newest first.
-    - C(run) is the first run at the new level, which may also be any run from C(earliest) to C(latest). C(before) and
-      C(after) are medians.
+    - C(run) is the best estimate of the first run after the change. Because of noise, the change may have come at any
+      run from C(earliest) to C(latest).
+    - C(before) and C(after) are the medians of the measurement before and after the change.
   returned: success
   type: list
   elements: dict
@@ -86,13 +88,13 @@ unfinished:
   elements: str
   sample: [20261123-120102-4f1a]
 unusable:
-  description: A sentence for each file that was skipped.
+  description: One message for each results file that was skipped, with the reason.
   returned: success
   type: list
   elements: str
   sample: [notes/results.json is not a results document.]
 files:
-  description: The page and the exports. Empty in check mode.
+  description: The paths of the HTML page and the exported files. Empty in check mode.
   returned: success
   type: list
   elements: str

@@ -14,8 +14,8 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Checks every few seconds, for O(seconds), that all services and containers of the run are present.
-  - With O(churn) it replaces that share of the services every O(churn_interval), the oldest first.
-  - Each check lists all services and containers. Checks take at most 2 % of the time.
+  - With O(churn), the module replaces that percentage of the services every O(churn_interval), the oldest first.
+  - Each check lists all services and containers. The checks are spaced so that they take at most 2 % of the time.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -23,7 +23,7 @@ extends_documentation_fragment:
   - warren.load.run
 options:
   seconds:
-    description: How long the load is held. O(deadline) should be a few minutes later.
+    description: How many seconds to hold the load. Set O(deadline) a few minutes higher.
     type: float
     required: true
   replicas:
@@ -31,7 +31,7 @@ options:
     type: int
     required: true
   image:
-    description: The image of the containers of each service that is created.
+    description: The container image of the services that churn creates.
     type: str
     default: registry.k8s.io/pause:3.9
   kinds:
@@ -41,7 +41,7 @@ options:
     type: str
     default: ""
   churn:
-    description: Percentage of services to replace in each cycle, at least one service. V(0) disables churn.
+    description: Percentage of services to replace in each cycle. At least one service is replaced. V(0) disables churn.
     type: float
     default: 0.0
   churn_interval:
@@ -52,7 +52,7 @@ options:
     description:
       - Whether to purge the container records of deleted services, which keeps the load constant. Each purge takes
         two passes of the reconciler (20 s in v1.6.0), during which hollow workers report no states.
-      - Without it, records that Warren keeps accumulate, and so do the containers on the workers.
+      - Without the purge, the records accumulate in Warren, and their containers accumulate on the workers.
     type: bool
     default: true
   interval:
@@ -79,14 +79,17 @@ EXAMPLES = r"""
 
 RETURN = r"""
 measurements:
-  description: >-
-    The measurements. C(running_least) is the lowest share of running containers at any check, and C(short_looks) counts
-    the checks at which a service lacked a container. A service that churn created is ignored until its containers have
-    run, or for 60 s, after which it counts as C(slow). A service that churn deleted is ignored during its purge (120 s
-    at most) and for 60 s more. After that, all its containers count as missing until it is replaced. C(churn) is null
-    without churn. Its C(records_left) counts container records of deleted services that Warren did not remove itself,
-    and C(late) the cycles that took longer than the interval. C(ticks) has at most 120 rows, each with the fewest
-    services, the fewest running containers and the most records in its period. C(started) and C(ended) are Unix times.
+  description:
+    - C(running_least) is the lowest share of running containers at any check, and C(short_looks) counts the checks at
+      which a service lacked a container.
+    - A service that churn created is not checked until its containers run. If they take more than 60 s, the service
+      counts as C(slow).
+    - A service that churn deleted is ignored during its purge (120 s at most) and for 60 s more. After that, all its
+      containers count as missing until it is replaced.
+    - C(churn) is null without churn. Its C(records_left) counts container records of deleted services that Warren did
+      not remove itself, and C(late) the cycles that took longer than the interval.
+    - C(ticks) is a time series of at most 120 rows. Each row has the fewest services, the fewest running containers and
+      the most records in its period. C(started) and C(ended) are Unix times.
   returned: always
   type: dict
   sample:
@@ -102,12 +105,12 @@ measurements:
     records_last: 150
     churn: {percent: 10, interval: 60, purge: true, cycles: 14, late: 0, deleted: 70, created: 70, failed: 0, slow: 0}
 audit:
-  description: Empty. This phase does not check the generator's delay; see M(warren.load.latency).
+  description: Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: Why the phase ended early, or what it could not write.
+  description: The reason why the phase ended early, or the file that it could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed

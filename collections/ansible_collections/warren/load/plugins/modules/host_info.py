@@ -13,8 +13,8 @@ author:
 description:
   - Returns the operating system, CPU, memory, disk, limits and clock of a host. For each given process it returns the
     open file limit, and the program with its checksum.
-  - Supports Linux and macOS. A value that the system does not provide is null and explained in RV(unavailable). It does
-    not fail the task.
+  - Supports Linux and macOS. A value that the system does not provide is null and explained in RV(unavailable). A
+    missing value does not fail the task.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.read_only
@@ -43,7 +43,7 @@ options:
         type: str
         required: true
       kind:
-        description: What the process is.
+        description: The role of the process, such as V(manager) or V(worker).
         type: str
         choices: [manager, worker, other]
         default: manager
@@ -55,13 +55,13 @@ options:
         type: path
       match:
         description: >-
-          A regular expression that matches the command line of exactly one process. It is used if the other options
-          find none.
+          A regular expression that matches the command line of exactly one process. The expression is used only if the
+          pid and the pid file identify no process.
         type: str
       listens:
         description: >-
-          The listening address of the process, as C(host:port). It decides if several processes match the regular
-          expression.
+          The listening address of the process, as C(host:port). If several processes match the regular expression, the
+          one that listens there is chosen.
         type: str
 attributes:
   action:
@@ -83,8 +83,8 @@ EXAMPLES = r"""
 RETURN = r"""
 host:
   description:
-    - The host. Memory and disk are in MB (1 MB = 1 MiB, as in the guide).
-    - C(machine) identifies the machine, so it is equal for two hosts that share one.
+    - Facts about the host. Memory and disk are in MB (1 MB = 1 MiB).
+    - C(machine) identifies the physical or virtual machine. Hosts on the same machine have the same value.
     - C(clock_offset) is how many seconds the host's clock is ahead of the controller's, with the bounds C(low) and
       C(high).
   returned: always
@@ -105,7 +105,7 @@ host:
     machine: 5f3a01c2aa10
     clock_offset: {value: 0.012, unit: s, low: -0.12, high: 0.144, n: 1}
 processes:
-  description: The processes that were found. C(disk_free) is what the disk of their C(data_dir) has left, in MB.
+  description: The processes that were found. C(disk_free) is the free space on the disk of each process's C(data_dir), in MB.
   returned: always
   type: list
   elements: dict
@@ -118,7 +118,7 @@ processes:
       disk_free: 17040
       program: {path: /usr/local/bin/warren, sha256: 9f86d081884c, version: v1.6.0}
 absent:
-  description: The reason for each process that was not found, by name.
+  description: The processes that were not found, by name, each with the reason.
   returned: always
   type: dict
   sample: {manager-2: 0 processes here have a command line that matches 'warren'}
@@ -129,7 +129,7 @@ unavailable:
   elements: str
   sample: [How much memory is free is not known of manager-1.]
 clock:
-  description: The host's time when the module began and when it ended, in s since the epoch.
+  description: The host's Unix time at the start and at the end of the module.
   returned: always
   type: list
   elements: float

@@ -13,17 +13,18 @@ short_description: Judge the measurements of a load test against its objectives
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Gives every objective a level (V(target), V(acceptable), V(missed) or V(critical)) and a verdict (V(pass), V(fail),
-    V(inconclusive), V(invalid) or V(not judged)), and the run an overall verdict.
-  - The level says where the measured value falls. A value that is worse than acceptable and short of critical is
-    V(missed).
+  - Gives every objective a level and a verdict, and gives the run an overall verdict.
+  - The levels are V(target), V(acceptable), V(missed) and V(critical). The verdicts are V(pass), V(fail),
+    V(inconclusive), V(invalid) and V(not judged).
+  - The level says where the measured value falls. A value that is worse than acceptable but not yet critical is V(missed).
   - The verdict compares the confidence interval of the value with the limit at which the level O(fail_at) begins. The
     objective passes if the whole interval is within that limit, fails if the whole interval is beyond it, and is
     V(inconclusive) otherwise.
-  - Any delay that the generator may have added is subtracted first. The objective is V(invalid) only if that changes
-    the verdict, or if less load was sent than planned. A slow server fails however busy the generator was.
-  - It is also V(invalid) if a time or rate misses its limit only because a manager waited for a CPU that other programs
-    used. A measured number can give that share for its own time as C(starved). Refused calls are never excused.
+  - An objective is V(invalid) if subtracting the generator's own possible delay would change its verdict, or if less
+    load was sent than planned. A slow server fails however busy the generator was.
+  - An objective is also V(invalid) if a time or rate misses its limit only because a manager waited for a CPU that
+    other programs used. The key C(starved) of a measurement is the share of its value that this wait can explain. Calls
+    that Warren refused always count as failures.
   - The module measures nothing and sends nothing. A failed objective does not fail the task; check RV(green).
 extends_documentation_fragment:
   - warren.load.attributes
@@ -39,15 +40,16 @@ options:
     description:
       - The measurements of the run, with one key for each phase (V(create), V(await), V(latency), V(resources),
         V(cleanup)).
-      - Without it the module only checks O(objectives).
+      - If this option is omitted, the module only validates O(objectives).
     type: dict
   audit:
     description:
-      - The generator's audit of itself, either flat or keyed by generator. With V(offered=false), no objective on
-        planned calls can pass. With V(valid=false), no objective timed by the generator can fail, unless it has
-        C(best), the value without the generator's possible delay.
-      - C(disturbed) in its key C(managers) is the share of time in which a manager waited for a CPU that other programs
-        used.
+      - The generator's check of its own delay, as M(warren.load.latency) returns it. For several generators, give a
+        dictionary with one entry for each.
+      - With V(offered=false), less load was sent than planned, so no objective on those calls can pass.
+      - With V(valid=false), the generator was too slow, so an objective that it timed cannot fail. The exception is an
+        objective whose C(best) value, which excludes the generator's delay, also misses the limit.
+      - C(managers.disturbed) is the share of time in which a manager waited for a CPU that other programs used.
     type: dict
     default: {}
   objectives:
@@ -61,8 +63,8 @@ options:
     description:
       - Overrides for O(objectives), matched by C(id). An override needs only the keys that change. Limits are merged
         one by one, and a limit without a scale applies to every scale for which the override has none.
-      - C(disabled=true) switches an objective off, and its judgement says so. A new C(id) adds an objective. The run is
-        not green if an added objective cannot be judged.
+      - C(disabled=true) switches an objective off, and it is reported as not judged. A new C(id) adds an objective. The
+        run is not green if an added objective cannot be judged.
     type: raw
   scale:
     description: The scale of the run. Limits can differ by scale.
@@ -81,7 +83,9 @@ options:
     elements: dict
     default: []
   absent:
-    description: Keys of O(measurements) that no step provides. Objectives with C(scenarios) that read one are skipped.
+    description: >-
+      Keys of O(measurements) that no step provides. An objective that has C(scenarios) and reads one of these keys is
+      skipped.
     type: list
     elements: str
     default: []
@@ -94,7 +98,7 @@ options:
     default: missed
   marks:
     description:
-      - Caveats of the run. V(simulator) means that the managers are simulated, V(hollow) that the workers run no
+      - Caveats on the results. V(simulator) means that the managers are simulated, V(hollow) that the workers run no
         containers, and V(shared-host) that the generator shared a host with the cluster.
       - Each judgement lists the marks that affect it.
     type: list

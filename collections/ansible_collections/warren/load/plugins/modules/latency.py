@@ -14,9 +14,10 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Sends calls on a schedule that is fixed in advance, without waiting for replies (open loop). A server stall
-    therefore shows in every call that was due during it.
-  - Send lag is the time from planned to sent, service time from sent to done, and response time from planned to done.
-    Send lag includes the generator's own delay, reconnecting, and waiting for the server to accept more concurrent
+    therefore shows in every call that was due during the stall.
+  - Send lag is the time from when a call was due until it was sent. Service time runs from then until the reply.
+    Response time is the sum of both.
+  - Send lag includes the generator's own delay, reconnecting, and waiting for the server to accept more concurrent
     calls. Replies are timed without being decoded.
   - Failed calls are counted by error message. In the response times they count as at least O(timeout).
 extends_documentation_fragment:
@@ -32,15 +33,17 @@ options:
     type: int
     default: 1000
   rate:
-    description: Calls per second; the final rate if the rate rises. By default the calls are spread over 60 s.
+    description: >-
+      Calls per second. If O(arrivals) raises the rate over time, this is the final rate. By default the calls are
+      spread over 60 s.
     type: float
     default: 16.7
   concurrency:
     description:
       - V(0) sends calls on schedule. Any other value is the number of callers in a closed loop, each of which waits for
         a reply before its next call. O(rate) and O(arrivals) are then ignored.
-      - A closed loop hides stalls, so it reports no response times for objectives to judge. Use it to find a server's
-        capacity.
+      - A closed loop hides stalls, so it reports no response times for objectives to judge. Use a closed loop to find a
+        server's highest rate.
     type: int
     default: 0
 """
@@ -58,20 +61,25 @@ EXAMPLES = r"""
 
 RETURN = r"""
 measurements:
-  description: >-
-    The measurements. Times are in ms, with 95 % intervals that allow for correlation between consecutive calls.
-    C(effective) is the effective sample size. C(methods) has the same figures for each method, and C(method) names all
-    methods. Calls that failed, or were not sent because the server was silent, count in C(response_time) as at least
-    O(timeout). C(server_time) is a lower bound without the generator's delay. C(window) says how many cycles of the
-    server's timers the calls covered. C(stalls) describes periodic stalls, with their period in seconds, duration,
-    slowdown factor and first occurrence in seconds after C(started). C(calibration) has the times of calls to a null
-    server, and the share of that time in which the generator was stalled. C(warm_up) has the warm-up calls, which do
-    not count. If the rate rose, C(rates) has the figures for each method and each fifth of the time.
-    C(probes) is null without probe services. Its C(scheduling_latency) counts a probe that was never placed with the
-    time waited. Its C(create_rate) is the rate that sequential creates would reach at the probes' create times. Its
-    C(scheduler_period) is estimated from the placement timestamps, and has a null value if they show no period.
-    C(replies) says how many replies were checked and how many were wrong, with examples. A call with a wrong reply
-    counts as failed. C(answers) records when calls were answered, for the cost per call.
+  description:
+    - Times are in ms, with 95 % intervals that allow for correlation between consecutive calls. C(effective) is the
+      effective sample size.
+    - C(methods) has the same figures for each method, and C(method) names all methods.
+    - Calls that failed, or were not sent because the server was silent, count in C(response_time) as at least
+      O(timeout). C(server_time) is a lower bound on the response time, without the generator's delay.
+    - C(window) says how many cycles of the server's timers the calls covered.
+    - C(stalls) describes periodic stalls, with their period in seconds, duration, slowdown factor and first occurrence
+      in seconds after C(started).
+    - C(calibration) has the times of calls to a dummy server on the generator, and the share of that time in which the
+      generator was stalled. C(warm_up) has the warm-up calls, which are excluded from the other figures.
+    - If the rate rose, C(rates) has the figures for each method and each fifth of the time.
+    - C(probes) has the results of the probe services, or null if there were none. In C(probes.scheduling_latency), a
+      probe that was never placed counts with the time waited for it. C(probes.create_rate) is the rate that sequential
+      creates would reach if each took as long as a probe's. C(probes.scheduler_period) is estimated from the placement
+      timestamps, and its value is null if they show no period.
+    - C(replies) says how many replies were checked and how many were wrong, with examples. A call with a wrong reply
+      counts as failed.
+    - C(answers) records when calls were answered. It is used to compute the cost per call.
   returned: always
   type: dict
   sample:
@@ -136,7 +144,7 @@ audit:
   type: dict
   sample: {generator: {valid: true, reasons: [], send_lag_p99_ms: 0.4, run_delay_ms_per_s: 3.1}}
 stopped:
-  description: Why the phase ended early, or what it could not write.
+  description: The reason why the phase ended early, or the file that it could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed

@@ -34,7 +34,7 @@ options:
     choices: [present, absent, listed]
     default: present
   mark:
-    description: The owner of the VMs, such as the inventory's path. It is stored in C(env) of their C(lima.yaml).
+    description: The owner of the VMs, such as the inventory's path. The mark is stored under C(env) in each VM's C(lima.yaml).
     type: str
     required: true
   vms:
@@ -48,15 +48,15 @@ options:
         type: str
         required: true
       role:
-        description: Its role in Warren's cluster, V(manager), V(worker) or V(generator).
+        description: The VM's role in the Warren cluster, V(manager), V(worker) or V(generator).
         type: str
         required: true
       definition:
-        description: Its C(lima.yaml), with C(cpus), C(memory) and C(disk).
+        description: The content of the VM's C(lima.yaml), with C(cpus), C(memory) and C(disk).
         type: dict
         required: true
   limactl:
-    description: The program, as a path or a name on C(PATH).
+    description: The C(limactl) program, as a path or a name on C(PATH).
     type: str
     default: limactl
   lima_home:
@@ -77,8 +77,8 @@ options:
     default: 30
   clone_from:
     description: >-
-      With at least this many new VMs, one VM is booted, stopped and cloned, which is faster. V(0) disables cloning. It
-      needs Lima 1.2 or later.
+      With at least this many new VMs, one VM is booted, stopped and cloned, which is faster. V(0) disables cloning.
+      Cloning needs Lima 1.2 or later.
     type: int
     default: 0
   golden:
@@ -90,13 +90,13 @@ options:
     type: bool
     default: false
   disk_each:
-    description: How much disk a VM is expected to take.
+    description: The expected disk use of one VM, for the free space check.
     type: str
     default: 3GiB
 """
 
 EXAMPLES = r"""
-- name: A VM runs
+- name: Create and start a VM
   warren.load.lima_vms:
     mark: my-inventory
     vms:
@@ -110,7 +110,7 @@ EXAMPLES = r"""
           plain: true
           networks: [{lima: user-v2}]
 
-- name: All that it made are gone
+- name: Remove all VMs with this mark
   warren.load.lima_vms:
     mark: my-inventory
     state: absent
@@ -135,32 +135,32 @@ vms:
       type: str
       sample: warren-manager-1
     status:
-      description: Its status as Lima reports it.
+      description: The VM's status as Lima reports it.
       returned: always
       type: str
       sample: Running
     role:
-      description: Its role in Warren's cluster, empty for none.
+      description: The VM's role in the Warren cluster. Empty if it has none.
       returned: always
       type: str
       sample: manager
     mark:
-      description: Which inventory created it, empty for none.
+      description: The mark of the inventory that created the VM. Empty if no inventory did.
       returned: always
       type: str
       sample: /home/me/warren/inventories/lima
     mine:
-      description: Whether its mark equals O(mark).
+      description: Whether the VM's mark equals O(mark).
       returned: always
       type: bool
       sample: true
     cpus:
-      description: Its CPUs, if they are known.
+      description: The VM's number of CPUs, if known.
       returned: always
       type: int
       sample: 1
     memory:
-      description: Its memory in bytes, if that is known.
+      description: The VM's memory in bytes, if known.
       returned: always
       type: int
       sample: 1073741824

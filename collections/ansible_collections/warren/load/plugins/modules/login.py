@@ -14,7 +14,7 @@ version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Runs one shell command on the host, with C(become) if that is set. The host needs no Python for it.
+  - Runs one shell command on the host, with C(become) if that is set. The module does not need Python on the host.
   - A refused login does not fail the task. The reason is returned in RV(refused).
 extends_documentation_fragment:
   - warren.load.attributes
@@ -29,7 +29,7 @@ options: {}
 """
 
 EXAMPLES = r"""
-- name: See where files lie
+- name: Find the state folder of the host
   warren.load.login:
   register: login
 """
@@ -54,7 +54,7 @@ former_clusters:
   elements: str
   sample: []
 refused:
-  description: Why tasks cannot run as the right user. Empty if they can, or if the host does not answer.
+  description: Why tasks cannot run as the configured user. Empty if they can, or if the host does not answer.
   returned: always
   type: str
   sample: Incorrect sudo password

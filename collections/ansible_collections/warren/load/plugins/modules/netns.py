@@ -11,11 +11,13 @@ version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Each host has its own network, mount, pid, ipc and uts namespaces, its own C(/run), C(/var/lib/warren),
-    C(/var/lib/containerd), C(/var/lib/warren-load/host), C(/etc/hosts) and C(/etc/hostname), and an address on a bridge
-    without a route out of the machine. It shares the rest of the file system with the machine.
+  - Each host has its own network, mount, pid, ipc and uts namespaces. Its address is on a bridge that has no route out
+    of the machine.
+  - Each host has its own C(/run), C(/var/lib/warren), C(/var/lib/containerd), C(/var/lib/warren-load/host),
+    C(/etc/hosts) and C(/etc/hostname). It shares the rest of the file system with the machine.
   - One call creates all hosts and repairs incomplete ones.
-  - One sleeping process keeps each host alive. The whole host ends with it, so a crash leaves nothing behind.
+  - One sleeping process keeps each host alive. If that process exits, all of the host's processes end too, so a crash
+    leaves nothing behind.
 extends_documentation_fragment:
   - warren.load.attributes
 requirements:
@@ -30,7 +32,7 @@ options:
   state:
     description:
       - V(present) creates missing hosts. Other hosts of the same network are kept.
-      - V(absent) removes all hosts of the network, with what they wrote to their own folders.
+      - V(absent) removes all hosts of the network, and the files in their private folders.
       - V(queried) lists the hosts of all owners in O(directory), and changes nothing.
     type: str
     choices: [present, absent, queried]
@@ -40,16 +42,18 @@ options:
     type: str
     default: warren
   directory:
-    description: The folder for the records of networks and for the hosts' own folders.
+    description: The folder that stores the records of the networks and the hosts' private folders.
     type: path
     default: /var/lib/warren-load-netns
   owner:
     description:
-      - The owner of the hosts. A network of another owner is refused.
+      - The owner of the hosts. The task fails if the network belongs to another owner.
       - Required for V(present) and V(absent).
     type: str
   range:
-    description: The hosts' network. The machine that runs the module gets its last address.
+    description: >-
+      The address range of the hosts, in CIDR notation. The machine that runs the module gets the last address of the
+      range.
     type: str
     default: 10.213.0.0/16
   managers:
@@ -82,13 +86,13 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Four hosts are there
+- name: Create four hosts
   warren.load.netns:
     owner: /srv/inventories/netns
     managers: [manager-1]
     workers: [worker-1, worker-2, worker-3]
 
-- name: They are gone
+- name: Remove the hosts
   warren.load.netns:
     owner: /srv/inventories/netns
     state: absent

@@ -36,7 +36,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Check that no option leaves out the load
+- name: Check that no command line option skips the load
   warren.load.new_run:
     results_dir: results
 """

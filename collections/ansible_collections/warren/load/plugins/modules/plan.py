@@ -32,8 +32,8 @@ options:
     required: true
   work_dir:
     description:
-      - The run's folder on the generator. If it is set, the plan is kept in C(begun.json) in the run's results folder
-        until the results are written, so that M(warren.load.render) can report a killed run.
+      - The run's folder on the generator. If this option is set, the plan is saved as C(begun.json) in the run's
+        results folder until the results are written. M(warren.load.render) needs that file to report a killed run.
     type: str
   results_dir:
     description: The top-level results folder. This run's results go to a subfolder named after its id.
@@ -65,8 +65,8 @@ options:
     default: ""
   kinds:
     description: >-
-      For a custom workload, one row for each kind of service, with C(services), C(image), C(replicas), and C(own) if it
-      has an environment or a command.
+      For a custom workload, one row for each kind of service, with C(services), C(image), and C(replicas). The key
+      C(own) marks a kind that has its own environment or command.
     type: list
     elements: dict
     default: []
@@ -84,7 +84,7 @@ options:
     type: str
     default: localhost
   marks:
-    description: Caveats of the run, as in M(warren.load.judge).
+    description: Caveats on the results, such as V(simulator). See the option of the same name in M(warren.load.judge).
     type: list
     elements: str
     choices: [simulator, hollow, shared-host]
@@ -104,7 +104,7 @@ options:
     description: The name of the scenario, if it is not O(scenario).
     type: str
   steps:
-    description: The steps of the run, as role C(load) gives them. By default those of O(scenario).
+    description: The steps of the run, in the format that role C(load) uses. Defaults to the steps of O(scenario).
     type: list
     elements: dict
   create_concurrency:
@@ -129,7 +129,7 @@ options:
     type: int
     default: 1000
   latency_rate:
-    description: Calls per second; the final rate if the rate rises.
+    description: Calls per second while latency is measured. If the rate rises over time, this is the final rate.
     type: float
     default: 16.7
   latency_arrivals:
@@ -138,7 +138,7 @@ options:
     choices: [poisson, constant, ramp, steps]
     default: poisson
   latency_calibration:
-    description: Seconds of calibration calls to a null server before the measurement.
+    description: Seconds of calibration calls to a dummy server on the generator before the measurement.
     type: float
     default: 0.0
   probe_services:
@@ -149,7 +149,7 @@ options:
     type: float
     default: 0.0
   latency_window:
-    description: Minimum length of the measurement, in seconds, that covers the server's periodic work.
+    description: The shortest latency measurement that covers the server's periodic work, in seconds.
     type: float
     default: 60.0
   latency_concurrency:
@@ -186,12 +186,12 @@ options:
     default: 1.0
   real_workers:
     description:
-      - Whether workers run containers. Their start time is estimated from the last runs on O(cluster) in
-        O(results_dir), or assumed if there are none.
+      - Whether the workers run real containers. The start time of those containers is estimated from the latest runs on
+        O(cluster) in O(results_dir). Without earlier runs, a default is assumed.
     type: bool
     default: false
   image_at_hand:
-    description: Whether all worker hosts already have the image. Omit it if that is unknown.
+    description: Whether all worker hosts already have the image. Omit this option if you do not know.
     type: bool
   heartbeats:
     description: Whether heartbeats of the workers carry all their containers, or only changes.
@@ -199,7 +199,7 @@ options:
     choices: [full, changes]
     default: full
   costs:
-    description: The simulator's cost model. V(real) is Warren itself.
+    description: The simulator's cost model. V(real) means that the managers are not simulated.
     type: str
     choices: [ideal, measured, real]
     default: real
@@ -218,7 +218,7 @@ options:
     default: []
   profiles:
     description:
-      - What is profiled. It has the number of C(managers) and C(workers), the C(seconds) of CPU profiling, and the
+      - The profiling settings, with the number of C(managers) and C(workers), the C(seconds) of CPU profiling, and the
         C(interval) of memory profiles. Empty without profiling.
     type: dict
     default: {}
@@ -238,12 +238,12 @@ options:
     description: The settings that differ from their defaults. They are kept for the report of a killed run.
     type: dict
   digests:
-    description: The SHA-256 of each file that shapes the load, also kept for the report of a killed run.
+    description: The SHA-256 of the services, scenario and objectives files. They are kept for the report of a killed run.
     type: dict
 """
 
 EXAMPLES = r"""
-- name: Say what will be done
+- name: Print the plan
   warren.load.plan:
     run_id: 20261123-120102-4f1a
     results_dir: results
@@ -280,17 +280,17 @@ results_path:
   type: str
   sample: /home/me/warren/results/20261123-120102-4f1a
 run_id:
-  description: As O(run_id).
+  description: The value of O(run_id).
   returned: always
   type: str
   sample: 20261123-120102-4f1a
 scale:
-  description: As O(scale).
+  description: The value of O(scale).
   returned: always
   type: str
   sample: small
 scenario:
-  description: O(name), or else O(scenario).
+  description: The value of O(name) if it is set, and otherwise of O(scenario).
   returned: always
   type: str
   sample: load

@@ -13,13 +13,14 @@ short_description: Check that a cluster is ready for a load test
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Fails if no manager is reachable, the TLS handshake fails, there is no leader, too few workers are ready, a listed
-    manager belongs to another cluster, the cluster has foreign services, real workers could never pull the image, or a
-    host lacks disk space or file descriptors. Each message includes a remedy.
+  - Fails if no manager is reachable, the TLS handshake fails, there is no leader, or too few workers are ready.
+  - Also fails if a listed manager belongs to another cluster, or the cluster has services that no load test created.
+  - Also fails if real workers could never pull the image, or a host lacks disk space or file descriptors. Each error
+    message includes a remedy.
   - Non-fatal problems are reported as findings.
-  - With O(run_id) it claims the cluster for that run, and fails if another run has claimed it. The claim is a service
-    without replicas that names the run's owner. Every client of the cluster can see it, and M(warren.load.cleanup)
-    removes it.
+  - With O(run_id), the module claims the cluster for that run, and fails if another run has claimed it. The claim is a
+    service without replicas that names the run's owner. Every client of the cluster can see the claim, and
+    M(warren.load.cleanup) removes it.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.connection
@@ -30,8 +31,8 @@ attributes:
   action:
     description:
       - Has an action plugin that fails the task if the host is unreachable.
-      - It sets O(owner). It also sets O(ended) if a claim's owner ran on this controller and has exited, or if the
-        claim has expired by the clocks of both the leader and the controller.
+      - The action plugin sets O(owner). It also sets O(ended) if a claim's owner ran on this controller and has exited,
+        or if the claim has expired by the clocks of both the leader and the controller.
     support: full
 options:
   run_id:
@@ -52,7 +53,7 @@ options:
     elements: str
     default: []
   methods:
-    description: RPCs that the leader must have. Each is probed with a request that names no service.
+    description: RPCs that the leader must have. Each is tested with a request that names no service, and so changes nothing.
     type: list
     elements: str
     choices: [UpdateService, UpdateServiceImage]
@@ -67,11 +68,12 @@ options:
     elements: str
     default: []
   to_spare:
-    description: How many of O(workers) may be missing; they are named in RV(findings).
+    description: How many of O(workers) may be missing. Missing workers are named in RV(findings).
     type: int
     default: 0
   hollow_prefix:
-    description: The name prefix of hollow workers, which is followed by a number. They pull no image.
+    description: >-
+      The name prefix of hollow workers, which is followed by a number. These workers are excluded from the image check.
     type: str
     default: ""
   listed:
@@ -97,11 +99,13 @@ options:
     type: int
     default: 1
   hold:
-    description: Seconds to hold the load. V(0) if it is not held.
+    description: How many seconds the run will hold the load. V(0) if it has no hold step.
     type: float
     default: 0.0
   hosts:
-    description: The result of M(warren.load.host_info) for each host, or its name with C(unreachable).
+    description: >-
+      The result of M(warren.load.host_info) for each host. For an unreachable host, give its C(name) and C(unreachable)
+      instead.
     type: list
     elements: dict
     default: []
@@ -185,12 +189,12 @@ services_foreign:
   elements: str
   sample: []
 leftovers:
-  description: What earlier runs left, by run id.
+  description: The services and container records that earlier runs left, by run id.
   returned: success
   type: dict
   sample: {20261122-101010-00aa: {services: 0, containers: 150}}
 container_records:
-  description: How many container records there are, those of deleted services included.
+  description: The number of container records, including those of deleted services.
   returned: success
   type: int
   sample: 150
@@ -207,8 +211,8 @@ claims:
   sample: []
 time:
   description: >-
-    The leader's clock as a Unix time, a few seconds behind. V(0) if no node is registered. Also returned if another run
-    has claimed the cluster.
+    The Unix time by the leader's clock. It can be a few seconds old. V(0) if no node is registered. Also returned if
+    another run has claimed the cluster.
   returned: success
   type: float
   sample: 1795430462.1

@@ -16,10 +16,10 @@ description:
   - Sends every manager O(rate) writes, reads and leader lookups per second, on schedule and without waiting for
     replies. The write deletes a secret that does not exist, which is one Raft commit and changes nothing.
   - A write outage is a period in which no manager acknowledges a write. A read outage is a period in which one manager
-    answers no read. C(resolution) gives the precision of both.
+    answers no read. The measurement C(resolution) gives the precision of both kinds of outage.
   - A connection that does not answer is reopened ten times a second.
   - Ends after O(seconds), or as soon as there is a file C(probe-end) in O(work_dir).
-  - To run concurrently with another phase, it needs its own O(work_dir).
+  - To run this module concurrently with another, give it its own O(work_dir).
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -43,7 +43,9 @@ options:
     type: float
     default: 0.2
   shares_host_with:
-    description: What else runs on the generator's host, for the check of the generator's delay.
+    description: >-
+      Names of the other programs that run on the generator's host. They are reported as possible causes if the
+      generator sends calls late.
     type: list
     elements: str
     default: []
@@ -63,13 +65,14 @@ EXAMPLES = r"""
 
 RETURN = r"""
 measurements:
-  description: >-
-    The measurements. Times are Unix times of the generator. C(resolution) is the longest gap between two probes of one
-    kind to one manager. C(within) of each outage is its precision in seconds, which is the longest such gap around it.
-    C(longest_outage) runs from the last answer before the outage to the first after it; its lower bound subtracts twice
-    the precision. Periods in which the generator sent nothing are not outages. An ongoing outage has no C(end), and
-    C(recovered) is false. C(terms) says which manager acknowledged writes in which period. C(views) says when each
-    manager first named another leader.
+  description:
+    - Times are Unix times by the generator's clock.
+    - C(resolution) is the longest gap between two probes of one kind to one manager. Each outage has C(within), its
+      precision in seconds. That is the longest gap between probes around the outage.
+    - C(longest_outage) runs from the last answer before the outage to the first answer after it. Its lower bound is
+      shorter by twice the precision.
+    - Periods in which the generator sent nothing are not outages. An ongoing outage has no C(end), and C(recovered) is false.
+    - C(terms) says which manager acknowledged writes in which period. C(views) says when each manager first named another leader.
   returned: always
   type: dict
   sample:

@@ -13,7 +13,7 @@ author:
 description:
   - Starts a foreground program in its own session, waits until it is ready, and leaves it running after Ansible exits.
   - A pid file identifies the process by its pid and start time.
-  - Warren cannot be restarted on a used data directory, hence O(wipe).
+  - Warren cannot be restarted on a used data directory. Use O(wipe) to delete that directory.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.reaching
@@ -25,9 +25,9 @@ options:
   state:
     description:
       - V(started) starts the program if it does not run.
-      - V(stopped) ends it and removes O(wipe).
-      - V(queried) reports whether it runs, and changes nothing.
-      - V(signalled) sends it O(signal) if it runs.
+      - V(stopped) stops the program and removes the paths in O(wipe).
+      - V(queried) reports whether the program runs, and changes nothing.
+      - V(signalled) sends O(signal) to the program if it runs.
     type: str
     choices: [started, stopped, queried, signalled]
     default: started
@@ -41,7 +41,7 @@ options:
     elements: str
     default: []
   environment:
-    description: Environment variables that the program gets besides the module's own.
+    description: Environment variables to set for the program, in addition to those that it inherits from the module.
     type: dict
     default: {}
   chdir:
@@ -54,7 +54,8 @@ options:
     default: []
   pid_file:
     description:
-      - JSON file with the pid, start time and boot of the process, the hash of its arguments, and O(labels).
+      - A JSON file that records the pid and start time of the process, the host's boot id, a hash of the arguments, and
+        O(labels).
     type: path
     required: true
   log_file:
@@ -63,7 +64,8 @@ options:
     type: path
   identity:
     description: >-
-      Extra text that is compared along with O(argv) to decide whether the running program is the requested one.
+      Extra text, such as a checksum, that identifies the program. A change in this text counts like a change in
+      O(argv).
     type: str
     default: ""
   labels:
@@ -72,13 +74,14 @@ options:
     default: {}
   only_labels:
     description:
-      - With V(stopped), act only if the program was started with all of these labels, even if it has exited.
+      - With V(stopped), do nothing unless the program was started with all of these labels. This also applies to a
+        program that has already exited.
     type: dict
     default: {}
   on_change:
     description:
       - What to do if the program is running with other arguments. A change of the environment alone is ignored.
-      - V(fail) refuses, V(restart) stops and starts it, V(keep) leaves it alone.
+      - V(fail) fails the task, V(restart) restarts the program, and V(keep) leaves it running.
     type: str
     choices: [fail, restart, keep]
     default: fail
@@ -89,14 +92,14 @@ options:
     default: []
   files:
     description:
-      - Small files to write before a start, by path, their contents in base64. Only the caller can read them.
-      - They must be in the directory of O(pid_file).
+      - Small files to write before a start, as a mapping from path to base64 content. Only the task's user can read the files.
+      - The paths must be in the directory of O(pid_file).
     type: dict
     default: {}
   wipe:
     description:
       - Files and directories to remove before a start and after a stop.
-      - They must be in the directory of O(pid_file). A directory that this module did not create is refused.
+      - The paths must be in the directory of O(pid_file). A directory that this module did not create is refused.
     type: list
     elements: path
     default: []
@@ -109,8 +112,8 @@ options:
     default: []
   wipe_labels:
     description:
-      - If the program was started with all of these labels, O(unused) is also wiped when it is stopped, or restarted
-        after it died.
+      - If the program was started with all of these labels, the directories in O(unused) are also deleted when the
+        program is stopped, or is restarted after it died.
     type: dict
     default: {}
   free_ports:
@@ -149,8 +152,8 @@ options:
     default: []
   ready_timeout:
     description:
-      - Seconds until the program must be ready. Otherwise it is ended and the task fails.
-      - A program that keeps using a tenth of a core or more gets up to ten times as long.
+      - Timeout for the program to become ready, in seconds. On timeout the program is stopped and the task fails.
+      - A program that keeps using a tenth of a core or more gets up to ten times this timeout.
     type: float
     default: 30
   signal:
@@ -167,7 +170,7 @@ attributes:
 """
 
 EXAMPLES = r"""
-- name: A manager runs
+- name: Start a manager
   warren.load.process:
     name: manager-1
     argv: [/usr/local/bin/warren, cluster, init, --node-id, manager-1, --data-dir, /srv/manager-1/data]
@@ -179,7 +182,7 @@ EXAMPLES = r"""
     ready_pattern: gRPC API listening on
     ready_ports: ["127.0.0.1:8080"]
 
-- name: The manager is gone, with what it wrote
+- name: Stop the manager and delete its data
   warren.load.process:
     name: manager-1
     state: stopped
@@ -194,37 +197,37 @@ running:
   type: bool
   sample: true
 pid:
-  description: Its pid.
-  returned: when it runs
+  description: The pid of the program.
+  returned: when the program runs
   type: int
   sample: 4711
 labels:
-  description: The labels it was started with.
-  returned: when it runs
+  description: The labels that the program was started with.
+  returned: when the program runs
   type: dict
   sample: {dialect: containers}
 started:
-  description: Whether this task started it.
+  description: Whether this task started the program.
   returned: always
   type: bool
   sample: true
 stopped:
-  description: Whether this task ended it.
+  description: Whether this task stopped the program.
   returned: always
   type: bool
   sample: false
 killed:
-  description: Whether SIGTERM was not enough.
+  description: Whether the program had to be killed with SIGKILL.
   returned: always
   type: bool
   sample: false
 ready_seconds:
-  description: Seconds from the start until it was ready.
-  returned: when this task started it
+  description: Seconds from the start until the program was ready.
+  returned: when this task started the program
   type: float
   sample: 0.8
 log_tail:
-  description: The last lines of its log, tokens masked.
+  description: The last lines of the program's log, with tokens masked.
   returned: on failure
   type: list
   elements: str

@@ -11,32 +11,36 @@ version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Profiles all Warren managers and workers of a host at once. It runs on their host, because they serve profiles only
-    on loopback.
+  - Profiles all Warren managers and workers of a host at once. Run the module on that host, because Warren serves
+    profiles only on loopback.
   - O(state=taken) captures goroutine, heap, allocation and CPU profiles now, and mutex and block profiles if the
     program has them enabled.
-  - O(state=started) captures a baseline and starts a background collector. O(state=load) tells the collector that the
-    load begins, so it profiles the managers' CPU and the memory of all processes. O(state=settled) captures goroutines
-    and heap after that load is removed. O(state=stopped) waits for the profile in progress, stops the collector,
-    captures the final profiles and returns all of them.
+  - O(state=started) captures a baseline and starts a background collector.
+  - O(state=load) tells the collector that the load begins, so that it profiles the managers' CPU and the memory of all processes.
+  - O(state=settled) captures goroutines and heap after the load has been removed.
+  - O(state=stopped) waits for the profile in progress, stops the collector, captures the final profiles and returns all of them.
   - Incomplete profiles are discarded. Files are stored unchanged, so C(go tool pprof) can open them.
 extends_documentation_fragment:
   - warren.load.attributes
 options:
   state:
-    description: What to do.
+    description: The action to take. The module's description explains each value.
     type: str
     choices: [taken, started, load, settled, stopped]
     default: taken
   dir:
-    description: The profiles' own folder on the host. V(taken) and V(started) recreate it.
+    description: The folder on the host in which the profiles are stored. V(taken) and V(started) recreate it.
     type: path
     required: true
   run_id:
-    description: The run that profiles are taken for. Required for V(started); without it V(stopped) returns nothing.
+    description: >-
+      The run that profiles are taken for. Required for V(started). If it is omitted with V(stopped), no profiles are
+      returned.
     type: str
   processes:
-    description: The processes, in the format of M(warren.load.sampler). Required for V(taken) and V(started).
+    description: >-
+      The processes to profile, in the format of O(warren.load.sampler#module:processes). Required for V(taken) and
+      V(started).
     type: list
     elements: dict
     default: []
@@ -81,12 +85,15 @@ EXAMPLES = r"""
 
 RETURN = r"""
 rows:
-  description: >-
-    One row for each profile, with C(process), C(kind), C(pid), C(moment) (C(baseline), C(load), C(during), C(settled),
-    C(after) or C(now)), C(profile), C(url), C(file), C(bytes), C(began) as a Unix time, and its duration in C(seconds).
-    C(rss_before) and C(rss_after) are the memory of the process in bytes. C(cpu) is the CPU seconds that the process
-    used meanwhile, and C(cost) the part due to profiling, or null if unknown. C(load) has the C(services) and running
-    C(containers) at the start, from the manager's metrics. A fetched profile also has C(top), its largest function.
+  description:
+    - One row for each profile, with C(process), C(kind), C(pid), C(moment) (C(baseline), C(load), C(during),
+      C(settled), C(after) or C(now)), C(profile), C(url), C(file), C(bytes), C(began) as a Unix time, and its duration
+      in C(seconds).
+    - C(rss_before) and C(rss_after) are the resident memory of the process before and after the profile, in bytes.
+      C(cpu) is the CPU seconds that the process used meanwhile, and C(cost) the part due to profiling, or null if
+      unknown.
+    - C(load) has the number of C(services) and running C(containers) when the profile began, from the manager's
+      metrics. A fetched profile also has C(top), its largest function.
   returned: with O(state=taken) and O(state=stopped)
   type: list
   elements: dict

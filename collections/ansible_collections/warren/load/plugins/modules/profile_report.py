@@ -37,16 +37,15 @@ options:
     required: true
   services:
     description: >-
-      How many services were created and deleted between the baseline and the end. With 0, the baseline and final
-      profiles are not compared. Those taken after each round or during a hold are compared in any case.
+      How many services were created and deleted between the baseline and the end. With V(0), the baseline and final
+      profiles are not compared. Profiles taken after each round or during a hold are compared in any case.
     type: int
     default: 0
   held_from:
-    description: >-
-      The Unix time at which holding the load began. Heap profiles from that period are compared with each other.
+    description: The Unix time at which the hold step began. Heap profiles taken during that step are compared with each other.
     type: float
   held_to:
-    description: The Unix time at which holding the load ended.
+    description: The Unix time at which the hold step ended.
     type: float
   held_replaced:
     description: How many services were replaced while the load was held.
@@ -61,8 +60,8 @@ options:
     default: ""
   earlier:
     description:
-      - A folder with earlier heap and goroutine profiles of the same processes, to compare with. For a results folder,
-        its latest run or capture is used. Empty disables the comparison.
+      - A folder with earlier heap and goroutine profiles of the same processes, to compare with. If you give a
+        top-level results folder, its latest run or capture is used. Empty disables the comparison.
     type: path
     default: ""
   show:
@@ -72,7 +71,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: What do they show
+- name: Summarize the profiles
   warren.load.profile_report:
     results: "{{ taken.results }}"
     folder: profiles
@@ -81,19 +80,21 @@ EXAMPLES = r"""
 
 RETURN = r"""
 profiles:
-  description: >-
-    C(captures) has the rows of M(warren.load.profile), with C(host) and C(at), the seconds since the load began.
-    C(overhead) is the profiling cost for each process. C(findings) have C(id), C(sentence) and C(because). C(growth)
-    shows where heaps grew, in KB per created and deleted service, or in KB/h for a held load. C(pages) lists the flame
-    graphs. C(unavailable) has one message for each missing item.
+  description:
+    - C(captures) has the rows of M(warren.load.profile), with C(host) and C(at), the seconds since the load began.
+    - C(overhead) is the profiling cost for each process.
+    - Each of C(findings) has an C(id), a C(sentence), and its evidence in C(because).
+    - C(growth) shows where heaps grew, in KB per created and deleted service, or in KB/h for a held load.
+    - C(pages) lists the flame graphs. C(unavailable) has one message for each missing item.
   returned: always
   type: dict
   sample: {captures: [], overhead: [], findings: [], pages: [], unavailable: []}
 goroutine_stacks:
-  description: >-
-    Up to 50 stacks whose number of goroutines rose. Each has C(process), C(function), the function that they started in
-    (C(begun)), its C(counts) at each capture, the growth C(per_service) created and deleted, and whether it C(grew)
-    enough to be a leak.
+  description:
+    - Up to 50 stacks whose number of goroutines rose. Each has its C(process), its C(function), and the function in
+      which the goroutines started (C(begun)).
+    - C(counts) is the number of goroutines at each capture, and C(per_service) the growth per created and deleted
+      service. C(grew) is true if the growth is a leak.
   returned: always
   type: list
   elements: dict

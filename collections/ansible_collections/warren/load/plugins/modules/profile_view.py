@@ -14,7 +14,7 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Prints the same numbers as C(go tool pprof) with C(-top), C(-top -cum), C(-list) and C(-peek), and can also group by
-    package or stack. It needs neither Go nor the source code, so lines are shown by number.
+    package or stack. The module needs neither Go nor the source code, so it shows line numbers without the source text.
   - A heap profile is a sample, so each figure has a 95 % interval and significant growth is marked. A profile that is
     subtracted from itself shows no change.
   - Runs on the controller, with Python's standard library alone.
@@ -74,10 +74,11 @@ EXAMPLES = r"""
 
 RETURN = r"""
 rows:
-  description: >-
-    All rows of the view, as integers in the unit of the sample type. For heaps, C(low) and C(high) bound C(flat) or
-    C(value), and C(cum_low) and C(cum_high) bound C(cum). When two live heaps are compared, C(significant) says whether
-    C(flat) grew by more than sampling error. View V(stacks) has C(labels).
+  description:
+    - All rows of the view, as integers in the unit of the sample type. For heaps, C(low) and C(high) are the interval
+      of C(flat) or C(value), and C(cum_low) and C(cum_high) are the interval of C(cum).
+    - When two live heaps are compared, C(significant) says whether C(flat) grew by more than sampling error. In the
+      view V(stacks), rows also have the goroutines' C(labels).
   returned: success
   type: list
   elements: dict

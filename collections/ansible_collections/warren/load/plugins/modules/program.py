@@ -11,9 +11,9 @@ version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Copies the program for the host's architecture, unless an identical one is there, and detects its capabilities.
+  - Copies the program for the host's architecture, unless the host already has an identical copy. Detects the program's features.
   - A program that was built for another architecture, or has another checksum, is refused before it runs.
-  - It can also create the cluster's folder and check for a running node, which saves module starts on slow hosts.
+  - The module can also create the cluster's folder and check for a running node. Doing that in one task saves time on slow hosts.
 extends_documentation_fragment:
   - warren.load.attributes
 options:
@@ -24,7 +24,7 @@ options:
     type: dict
     required: true
   dest:
-    description: The folder on the host that the program goes to, under a name with its checksum.
+    description: The destination folder on the host. The program's file name there contains its checksum.
     type: path
     required: true
   in_place:
@@ -38,7 +38,7 @@ options:
     description: The pid file of the node that RV(running) reports on.
     type: path
   arrived:
-    description: Used by the action plugin.
+    description: Internal. The action plugin sets this option.
     type: path
 attributes:
   check_mode:
@@ -55,13 +55,13 @@ EXAMPLES = r"""
     source: /builds/warren-{arch}
   register: source
 
-- name: It is on the host
+- name: Install the program
   warren.load.program:
     files: "{{ source.files }}"
     dest: /var/lib/warren-load/programs
   register: program
 
-- name: What it can do
+- name: Show the program's features
   ansible.builtin.debug:
     var: program.dialect
 """
@@ -73,7 +73,7 @@ path:
   type: str
   sample: /var/lib/warren-load/programs/warren-9f86d081884c
 sha256:
-  description: Its checksum.
+  description: The SHA-256 of the program.
   returned: success
   type: str
   sample: 9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08
@@ -84,12 +84,12 @@ architecture:
   sample: amd64
 dialect:
   description: The API dialect of the program. V(containers) implies TLS.
-  returned: when it is there
+  returned: when the program is on the host
   type: str
   sample: containers
 flags:
-  description: Which of C(--manager-only) and C(--external-containerd) it supports.
-  returned: when it is there
+  description: Which of C(--manager-only) and C(--external-containerd) the program supports.
+  returned: when the program is on the host
   type: list
   elements: str
   sample: [--manager-only, --external-containerd]
@@ -99,14 +99,15 @@ running:
   type: bool
   sample: false
 version:
-  description: The version that it reports. Release builds report C(dev).
-  returned: when it is there
+  description: The version that the program reports. Release builds report C(dev).
+  returned: when the program is on the host
   type: str
   sample: warren version v1.6.0
 writes:
   description: >-
-    Sockets outside the cluster's folder that its managers must create. They exit at once if they lack permission.
-  returned: when it is there
+    Sockets outside the cluster's folder that this program's managers create. A manager exits at once if it lacks
+    permission to create them.
+  returned: when the program is on the host
   type: list
   elements: str
   sample: [/var/run/warren.sock]

@@ -27,7 +27,7 @@ options:
   source:
     description:
       - A file on the controller, or an C(https) or C(http) URL of a program or of a C(.tar.gz) that holds one.
-      - V({arch}) in it stands for the architecture, V(amd64) or V(arm64).
+      - V({arch}) in the path or URL is replaced by the architecture, V(amd64) or V(arm64).
     type: str
     required: true
   sha256:

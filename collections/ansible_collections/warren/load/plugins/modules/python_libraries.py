@@ -11,42 +11,42 @@ version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Finds a recent enough Python on the host. If it lacks the libraries, the controller downloads matching wheels, once
-    for each platform, and copies them to the host in one archive.
+  - Finds a recent enough Python on the host. If that Python lacks the libraries, the controller downloads matching
+    wheels, once for each platform, and copies them to the host in one archive.
   - The host needs no compiler, no package index, no pip and no virtual environment.
-  - Where the host is the controller and the playbook's own Python has the libraries, that one is used.
+  - If the host is the controller and Ansible's own Python has the libraries, that Python is used.
 extends_documentation_fragment:
   - warren.load.attributes
 options:
   requirements:
-    description: The libraries, as pip takes them.
+    description: The libraries to install, as pip requirement specifiers.
     type: list
     elements: str
     required: true
   dest:
-    description: The folder on the host that they are put into, each version into a folder of its own.
+    description: The destination folder on the host. Each version of the libraries gets its own subfolder.
     type: path
     required: true
   cache:
-    description: The folder on the controller that keeps what was fetched.
+    description: The folder on the controller in which downloads are cached.
     type: path
     required: true
   wheels:
     description:
-      - A folder on the controller with the wheels of the libraries and of all that they need.
-      - No package index is asked then.
+      - A folder on the controller with the wheels of the libraries and all their dependencies.
+      - If this option is set, no package index is contacted.
     type: path
   python:
-    description: A Python of the host, by name or path. By default the first one that is new enough.
+    description: The Python to use on the host, by name or path. Defaults to the first one found that is recent enough.
     type: str
   asked:
-    description: Used by the action plugin.
+    description: Internal. The action plugin sets this option.
     type: str
   arrived:
-    description: Used by the action plugin.
+    description: Internal. The action plugin sets this option.
     type: path
   sha256:
-    description: Used by the action plugin.
+    description: Internal. The action plugin sets this option.
     type: str
 attributes:
   check_mode:
@@ -58,14 +58,14 @@ attributes:
 """
 
 EXAMPLES = r"""
-- name: The host can send load
+- name: Install the libraries that send the load
   warren.load.python_libraries:
     requirements: [grpcio, hpack, jmespath, protobuf]
     dest: /var/lib/warren-load/libraries
     cache: ~/.cache/warren-load
   register: libraries
 
-- name: Measure latency from there
+- name: Measure latency from this host
   warren.load.latency:
     managers: [{name: manager-1, api_address: 10.0.0.11:8080}]
     work_dir: /var/lib/warren-load/run
@@ -76,7 +76,7 @@ EXAMPLES = r"""
 RETURN = r"""
 python:
   description: A command that starts Python with the libraries. Use it as the interpreter for modules and programs.
-  returned: when it is there
+  returned: when the libraries are on the host
   type: str
   sample: /var/lib/warren-load/libraries/9f86d081884c7d65/python
 """

@@ -16,11 +16,12 @@ description:
   - Polls nodes and container records from before a fault until every replica runs again, or until recovery is
     impossible because no worker is ready.
   - Containers on a lost worker do not count as running, whatever their records say.
-  - It ends only after the files C(load-over) and C(fault-over) exist in O(beside), and every worker either sends
-    heartbeats or is marked down. It waits 50 s to 240 s after the fault for the workers.
-  - C(fault-over) is JSON, in which C(lost) lists the workers that will not return and C(silent) says whether the
-    targets stopped reporting. The timestamp of a file C(hit-NAME) there is when the fault was injected on that node.
-  - To run concurrently with another phase, it needs its own O(work_dir).
+  - The module ends only after the files C(load-over) and C(fault-over) exist in O(beside). It also waits until every
+    worker either sends heartbeats or is marked down, which takes 50 s to 240 s after the fault.
+  - C(fault-over) is a JSON file. Its key C(lost) lists the workers that will not return, and C(silent) says whether the
+    targets stopped reporting.
+  - If O(beside) has a file C(hit-NAME), its timestamp is the time at which the fault was injected on the node NAME.
+  - To run this module concurrently with another, give it its own O(work_dir).
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -67,13 +68,16 @@ EXAMPLES = r"""
 
 RETURN = r"""
 measurements:
-  description: >-
-    The measurements. Times are Unix times of the generator, accurate to C(resolution) seconds. C(running) of
-    C(expected) containers run. C(settled) is true if all do, and otherwise C(why) says why the phase ended. C(touched)
-    counts services with a container on a worker that went down, and C(restored_at) is when all their containers ran
-    again. C(replaced) counts records beyond the requested replicas, the last of which was seen at C(last_replaced).
-    C(placed_on_lost) counts records that the scheduler placed on a lost worker, counting only those that a poll after
-    the fault had not yet seen. C(changes) lists the status changes of nodes.
+  description:
+    - Times are Unix times by the generator's clock, accurate to C(resolution) seconds.
+    - C(running) is the number of running containers, and C(expected) the number that should run. C(settled) is true if
+      all of them run. Otherwise C(why) says why the phase ended.
+    - C(touched) counts the services that had a container on a worker that went down. C(restored_at) is when all
+      containers of those services ran again.
+    - C(replaced) counts the replacement containers, and C(last_replaced) is when the last one was seen.
+    - C(placed_on_lost) counts the containers that the scheduler placed on a worker after that worker was lost.
+      Containers that the first poll after the fault had already seen are not counted.
+    - C(changes) lists the status changes of nodes.
   returned: always
   type: dict
   sample:
@@ -99,7 +103,7 @@ measurements:
     ready_end: 1
     changes: [{time: 1763900095.1, node: worker-1, status: down}]
 audit:
-  description: Empty. This phase does not check the generator's delay; see M(warren.load.latency).
+  description: Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
   returned: always
   type: dict
   sample: {}

@@ -16,9 +16,10 @@ description:
   - Reads C(results.json) of a run, writes C(report.html), C(report.txt) and C(report.md) beside it, and prints a
     summary, or with C(-v) all of C(report.txt).
   - The verdict comes from the stored results. Nothing is measured or judged again.
-  - For a run that was killed before it had results, they are built from its journal and samples, which are fetched from
-    the task's host. They are marked as incomplete, with the verdict V(error).
-  - Writes C(junit.xml) only if there is none, because the run's own has more information, such as unreachable hosts.
+  - If a run was killed before it wrote its results, the module builds them from the run's journal and samples on the
+    task's host. Such results are marked as incomplete, with the verdict V(error).
+  - Writes C(junit.xml) only if there is none, because the file that the run wrote has more information, such as
+    unreachable hosts.
   - Runs on the controller and needs no cluster. If the run may have been killed, delegate the task to the generator.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -30,8 +31,8 @@ attributes:
 options:
   run:
     description:
-      - The run. Give its id, V(latest), V(previous) (the run before the latest), or the path of its folder or
-        C(results.json).
+      - The run to report. Give a run id, V(latest), V(previous) (the run before the latest), or the path of its folder
+        or C(results.json).
     type: str
     default: latest
   results_dir:

@@ -14,13 +14,14 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Writes C(results.json) (schema in C(docs/results.schema.json)), C(report.html), C(report.txt) and C(report.md) (for
-    a pull request comment) to the run's results folder. It fetches the samples and the journal from the generator,
-    points the link C(latest) at the folder, and prints a summary, or with C(-v) all of C(report.txt). It also writes
-    C(junit.xml), unless the callback P(warren.load.junit#callback) is enabled.
+    a pull request comment) to the run's results folder.
+  - Fetches the samples and the journal from the generator, points the link C(latest) at the folder, and prints a
+    summary. With C(-v), prints all of C(report.txt).
+  - Also writes C(junit.xml), unless the callback P(warren.load.junit#callback) is enabled.
   - Secrets are masked in all files. That covers variables with secret-like names, such as C(ansible_password), and
     anything that looks like a join token, a private key or a password.
   - Results larger than 1 MB are truncated. C(results.json) and a finding say what was cut.
-  - Runs on the controller. It uses the generator only to copy files.
+  - Runs on the controller. The generator is contacted only to fetch files.
   - A failed objective does not fail the task; check RV(green).
 extends_documentation_fragment:
   - warren.load.attributes
@@ -32,9 +33,9 @@ attributes:
 options:
   run:
     description:
-      - The run. V(id) is required. Known keys are V(id), V(cluster), V(scale), V(services), V(replicas), V(image),
-        V(dialect), V(started) and V(finished) (ISO 8601, or seconds since 1970), V(fail_at), V(seed), V(keep),
-        V(profiling), V(scenario). Others are kept.
+      - A description of the run. The key V(id) is required. Known keys are V(id), V(cluster), V(scale), V(services),
+        V(replicas), V(image), V(dialect), V(started) and V(finished) (ISO 8601, or seconds since 1970), V(fail_at),
+        V(seed), V(keep), V(profiling), V(scenario). Other keys are stored unchanged.
     type: dict
     required: true
   results_dir:
@@ -50,7 +51,7 @@ options:
     type: dict
     default: {}
   judgement:
-    description: What M(warren.load.judge) returned. Without it the run counts as not judged.
+    description: What M(warren.load.judge) returned. If this option is omitted, the run counts as not judged.
     type: dict
     default: {}
   environment:
@@ -61,7 +62,7 @@ options:
     type: dict
     default: {}
   marks:
-    description: Caveats of the run, as in M(warren.load.judge).
+    description: Caveats on the results, such as V(simulator). See the option of the same name in M(warren.load.judge).
     type: list
     elements: str
     choices: [simulator, hollow, shared-host]
@@ -83,7 +84,7 @@ options:
     elements: str
     default: []
   records:
-    description: The result of each step by its name. Each is written to C(steps/NAME.json).
+    description: The result of each step, by step name. Each result is written to C(steps/NAME.json).
     type: dict
     default: {}
   work_dir:

@@ -14,10 +14,10 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Returns the results of the phases that finished before the run was killed, so that it can continue with the next
-    one. Run this on the generator.
+    one. Run this module on the generator.
   - Fails if this or another run still holds the cluster, or if the run was killed before all its containers ran or
     after its cleanup began.
-  - Stops any load engine that the run left behind. It does not check that the run's services still exist.
+  - Stops any load engine that the run left behind. The module does not check that the run's services still exist.
 extends_documentation_fragment:
   - warren.load.attributes
 attributes:
@@ -30,7 +30,7 @@ options:
     type: str
     required: true
   runs_dir:
-    description: The folder with the folders of all runs.
+    description: The folder on the generator that contains each run's work folder.
     type: path
     required: true
   lock_file:
@@ -42,7 +42,7 @@ options:
     type: str
     default: load
   steps:
-    description: The steps of the run, as role C(load) gives them. They replace O(scenario).
+    description: The steps of the run, in the format that role C(load) uses. If this option is set, O(scenario) is ignored.
     type: list
     elements: dict
   services:
@@ -54,7 +54,7 @@ options:
     type: int
     required: true
   image:
-    description: Their image.
+    description: The container image of the services.
     type: str
     default: registry.k8s.io/pause:3.9
   kinds:
@@ -64,7 +64,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: What was measured before the run was killed
+- name: Read the results of the killed run
   warren.load.resume:
     run_id: 20261123-120102-4f1a
     runs_dir: /var/lib/warren-load/lab/runs

@@ -13,10 +13,10 @@ short_description: Update the image of a run's services and measure their availa
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Waits until every service of a run has its replicas, starts a rolling update of each with C(UpdateServiceImage), and
-    polls until all replicas are replaced by available ones with the new image.
+  - Waits until all replicas of the run's services are running, then updates each service with C(UpdateServiceImage).
+    Polls until every replica has been replaced by an available one with the new image.
   - Fails if Warren does not have that RPC.
-  - A replica is available while the desired and the actual state of its record on the leader are both running.
+  - A replica counts as available while the leader lists both its desired state and its actual state as running.
   - Writes one row for each poll to C(STEP-samples.csv.gz).
 extends_documentation_fragment:
   - warren.load.attributes
@@ -29,15 +29,19 @@ options:
     type: str
     default: ""
   retag:
-    description: Without O(image), make up a new tag for each service's image. Only hollow workers can run that.
+    description: >-
+      Whether to give each service's image a made-up new tag, if O(image) is not set. Use this only with hollow workers,
+      because real workers cannot pull such an image.
     type: bool
     default: false
   interval:
-    description: Seconds between polls. It grows if polling would take more than a tenth of the time.
+    description: Seconds between polls. The interval is lengthened if polling would take more than a tenth of the time.
     type: float
     default: 0.1
   stop_timeout:
-    description: Seconds to wait, once all services have converged, until the old containers are reported stopped.
+    description: >-
+      Timeout in seconds for the old containers to be reported as stopped. It starts once all services have their new
+      replicas.
     type: float
     default: 30.0
 """
@@ -55,7 +59,7 @@ EXAMPLES = r"""
 RETURN = r"""
 measurements:
   description:
-    - The measurements of M(warren.load.scale). C(updated) counts the available replicas that have been replaced.
+    - The same measurements as M(warren.load.scale) returns. C(updated) counts the available replicas that have been replaced.
     - C(images) lists the new images. C(same_image) is true if a service had its new image already.
   returned: always
   type: dict
@@ -69,12 +73,12 @@ measurements:
     downtime: {value: 8.9, unit: s, low: 8.9, high: 9.1, n: null}
     resolution: {value: 0.12, unit: s, low: null, high: null, n: 1}
 audit:
-  description: Empty. This phase does not check the generator's delay; see M(warren.load.latency).
+  description: Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: Why the phase ended early, or what it could not write.
+  description: The reason why the phase ended early, or the file that it could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed

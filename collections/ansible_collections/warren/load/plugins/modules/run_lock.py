@@ -27,12 +27,14 @@ options:
   run_id:
     description:
       - The run that acquires or releases the lock. Required for V(present).
-      - If it is omitted with V(absent), the lock of any ended run is removed, and the task fails if the lock is in use.
+      - With V(absent) and no O(run_id), the lock is removed if its run has ended. The task fails if that run is still
+        in progress.
     type: str
   runs_dir:
     description:
-      - The folder of the runs' work folders.
-      - Abandoned load engines there are stopped when a stale lock is taken over, and with V(absent) and no O(run_id).
+      - The folder that contains each run's work folder.
+      - The module stops abandoned load engines of those runs when it takes over a stale lock. It does the same with
+        V(absent) and no O(run_id).
     type: path
   expiry:
     description: Seconds after which the lock expires.

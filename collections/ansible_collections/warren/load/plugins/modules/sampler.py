@@ -12,12 +12,13 @@ author:
   - warren.load contributors (@warren-load)
 description:
   - O(state=started) starts a background sampler, which records the memory, CPU, open files, threads and metrics of
-    processes until it is stopped or O(seconds) have passed. It runs independently of Ansible, uses less than 1 % of a
-    core, and replaces the sampler of an earlier run.
-  - O(state=stopped) with O(run_id) stops it and returns a summary whose size does not depend on the duration. The
-    compressed time series stay in O(dir), and are fetched to O(fetch_to) on the controller.
+    processes until it is stopped or O(seconds) have passed. The sampler runs independently of Ansible, uses less than 1
+    % of a core, and replaces the sampler of an earlier run.
+  - O(state=stopped) with O(run_id) stops the sampler and returns a summary. The size of the summary does not depend on
+    how long the sampler ran. The compressed time series stay in O(dir), and are fetched to O(fetch_to) on the
+    controller.
   - A process is found by its pid file or its command line. Exits and restarts are detected.
-  - On Linux it reads C(/proc). Elsewhere it runs C(ps) every 10 s, and open files and threads are unknown.
+  - On Linux the sampler reads C(/proc). Elsewhere it runs C(ps) every 10 s, and open files and threads are unknown.
 extends_documentation_fragment:
   - warren.load.attributes
 options:
@@ -32,7 +33,7 @@ options:
     required: true
   run_id:
     description:
-      - The run that the sampler works for. Required for V(started).
+      - The id of the run that the samples belong to. Required for V(started).
       - With V(stopped), the run whose samples to return. If it is omitted, any sampler is stopped and nothing is
         returned.
     type: str
@@ -51,20 +52,21 @@ options:
         choices: [manager, worker, other]
         default: manager
       pid_file:
-        description: The pid file that M(warren.load.process) keeps, or the C(status.json) of an engine.
+        description: The pid file that M(warren.load.process) keeps, or the C(status.json) of a load engine.
         type: path
       match:
         description: A regular expression that matches the command line of exactly one process.
         type: str
       listens:
         description: >-
-          The listening address of the process, as C(host:port). It decides if several processes match the regular
-          expression.
+          The listening address of the process, as C(host:port). If several processes match the regular expression, the
+          one that listens there is chosen.
         type: str
       metrics_url:
         description:
           - The manager's metrics endpoint. Warren's is C(http://127.0.0.1:9090/metrics).
-          - It provides the goroutine count and Warren's metrics, and is the only source if the process cannot be found.
+          - The endpoint provides the goroutine count and Warren's metrics. If the process cannot be found, all values
+            come from the endpoint.
         type: str
       pprof_url:
         description: >-
@@ -73,7 +75,7 @@ options:
         type: str
       log_file:
         description:
-          - Where the process logs. Without it, the file that its standard output goes to.
+          - The log file of the process. Defaults to the file that its standard output goes to.
         type: path
       transient:
         description: Whether the process starts and exits with the phases of a run, so that its exit is not a crash.
@@ -93,8 +95,8 @@ options:
     default: 3600
   images:
     description:
-      - The images of Warren's containers. If it is set, a C(ctr) process also follows their start and exit events in
-        containerd. Other containers are ignored.
+      - The images of Warren's containers. If this option is set, the sampler also uses C(ctr) to record when containers
+        with these images start and exit. Other containers are ignored.
     type: list
     elements: str
     default: []
@@ -102,17 +104,19 @@ options:
     description: The Unix time at which the load became steady. Memory growth is judged from then on.
     type: float
   steady_to:
-    description: Until when the load was steady.
+    description: The Unix time at which the steady load ended.
     type: float
   shortest:
     description:
-      - Minimum seconds of steady load for a memory trend. Go collects garbage at least every 2 minutes, and fewer than
-        two and a half cycles look like growth.
+      - Minimum seconds of steady load for a memory trend. Go collects garbage at least every 2 minutes, and over fewer
+        than two and a half such cycles, normal garbage can look like growth.
       - Trends of open files and goroutines need 90 s, or this value if it is lower.
     type: float
     default: 300.0
   fetch_to:
-    description: The folder on the controller that the packed series are fetched to. Without it none are.
+    description: >-
+      The folder on the controller to which the compressed time series are fetched. If this option is omitted, nothing
+      is fetched.
     type: path
   label:
     description: A suffix for the names of fetched files, such as the host's name.
@@ -159,24 +163,27 @@ image_at_hand:
   type: bool
   sample: true
 ended:
-  description: The run whose sampler was ended; empty if none ran.
+  description: The id of the run whose sampler was stopped. Empty if no sampler was running.
   returned: always
   type: str
   sample: 20261123-110000-aaaa
 rows:
-  description: >-
-    One row for each process, with C(name), C(kind), C(host), C(pid) and C(source). C(rss) and C(rss_peak) are in MB (1
-    MB = 1 MiB), and C(rss_peak_at) is a Unix time. C(cpu) is the CPU seconds used while it was watched, and
-    C(cpu_share) and C(cpu_share_peak) are in % of a core. C(open_files), C(threads) and C(goroutines) are final values,
-    each also with C(_peak). C(restarts) counts restarts, and C(ended) says whether it is gone. C(log) counts log lines
-    since the start and has the first of each kind, which are C(error), C(warning) and C(refused) (writes that a
-    follower attempted). C(growth), C(open_files_growth) and C(goroutines_growth) are the growth per minute of memory,
-    files and goroutines under steady load, or null if that was too short. Managers have C(metrics) (C(start), C(end)
-    and C(max) by name), C(cpu_wait) (a time series of the next two, for the report),
-    C(disturbed) (ms per second spent waiting for a CPU that other programs used, or null if
-    unknown) and C(stolen) (the same for hypervisor steal time). Workers have C(containers), or null if none ran, with
-    C(count), C(count_peak), and the peak MB of their processes (C(memory_peak)) and of containerd's shims
-    (C(shims_peak)), with shared pages counted once.
+  description:
+    - One row for each process, with C(name), C(kind), C(host), C(pid) and C(source).
+    - C(rss) and C(rss_peak) are in MB (1 MB = 1 MiB), and C(rss_peak_at) is a Unix time. C(cpu) is the CPU seconds used
+      while it was watched, and C(cpu_share) and C(cpu_share_peak) are in % of a core.
+    - C(open_files), C(threads) and C(goroutines) are the last sampled values. Their peaks have the suffix C(_peak).
+      C(restarts) counts restarts, and C(ended) says whether the process has exited.
+    - C(log) has the number of log lines of each kind since the sampler started, and the first such line. The kinds are
+      C(error), C(warning) and C(refused) (writes that a follower attempted).
+    - C(growth), C(open_files_growth) and C(goroutines_growth) are the growth per minute of memory, files and goroutines
+      under steady load, or null if the steady load was too short.
+    - Managers also have C(metrics), with the C(start), C(end) and C(max) value of each metric.
+    - For managers, C(disturbed) is the time spent waiting for a CPU that other programs used, in ms per second, or null
+      if unknown. C(stolen) is the hypervisor's steal time in the same unit. C(cpu_wait) is a time series of both.
+    - Workers also have C(containers), or null if no container ran. It has their number (C(count), C(count_peak)), and
+      the peak memory in MB of their processes (C(memory_peak)) and of containerd's shims (C(shims_peak)). Shared pages
+      are counted once.
   returned: with O(state=stopped) and O(run_id)
   type: list
   elements: dict
@@ -193,12 +200,14 @@ rows:
       restarts: 0
       ended: false
 containerd:
-  description: >-
-    What containerd ran for Warren; null without O(images). C(lives) has container, start, end, exit code and whether it
-    ran out of memory, null where that was not seen; C(silent) has when containerd did not answer (from, to, reason);
-    C(image_at_hand) says whether all images were there at the start. Times are Unix times of the host.
-    C(since) is when the watch began, and C(until) when it ended early; null if it did not. C(unreadable) is like
-    RV(unreadable), for the output of C(ctr).
+  description:
+    - The containers that containerd ran for Warren. Null without O(images). Times are Unix times by the host's clock.
+    - C(lives) has a row for each container, with its id, start, end, exit code and whether it ran out of memory. Values
+      that were not observed are null.
+    - C(silent) lists the periods in which containerd did not answer, each with its start, end and reason.
+    - C(image_at_hand) says whether the host had all images at the start.
+    - C(since) is when the sampler began to follow containerd's events. C(until) is set only if that ended early.
+    - C(unreadable) lists output of C(ctr) that could not be parsed, in the format of RV(unreadable).
   returned: with O(state=stopped) and O(run_id)
   type: dict
   sample:
@@ -210,8 +219,8 @@ containerd:
 sampler:
   description: >-
     The sampler's own cost, with C(samples), C(interval), C(cpu_share), C(rss), C(scrapes), C(scrape_time) and
-    C(scrapes_failed). C(began) and C(ended) are Unix times. C(slowness) is how many times slower this host is than an
-    ordinary one.
+    C(scrapes_failed). C(began) and C(ended) are Unix times. C(slowness) is how many times slower this host is than a
+    typical host.
   returned: with O(state=stopped) and O(run_id)
   type: dict
   sample: {host: node-1, samples: 42, cpu_share: {value: 0.3, unit: "%", low: null, high: null, n: 42}}
@@ -223,20 +232,20 @@ unavailable:
   sample: ["Memory and CPU of manager-2 are not known: the process of /srv/manager-2/pid.json does not run."]
 unreadable:
   description: >-
-    Records that could not be parsed, as rows of C(source), C(process) (empty for the whole host), C(count) and the
-    first as an C(example).
+    Records that could not be parsed, as rows with C(source), C(process) (empty for the whole host), C(count), and the
+    first such record as an C(example).
   returned: with O(state=stopped) and O(run_id)
   type: list
   elements: dict
   sample: []
 files:
-  description: The packed series on the host.
+  description: The paths of the compressed time series on the host.
   returned: with O(state=stopped) and O(run_id)
   type: list
   elements: str
   sample: [/var/lib/warren-load/mine/runs/sampler/resources.csv.gz]
 fetched:
-  description: The packed series on the controller, relative to the run's results.
+  description: The paths of the compressed time series on the controller, relative to the run's results folder.
   returned: with O(fetch_to)
   type: list
   elements: str

@@ -13,9 +13,9 @@ short_description: Scale the services of a run and time their convergence
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Waits until every service of a run has its replicas, sets a new count with C(UpdateService), and polls until each
-    service has exactly that many available replicas.
-  - A replica is available while the desired and the actual state of its record on the leader are both running.
+  - Waits until all replicas of the run's services are running, then sets a new replica count with C(UpdateService).
+    Polls until each service has converged, which means that exactly that many replicas are available.
+  - A replica counts as available while the leader lists both its desired state and its actual state as running.
   - Writes one row for each poll to C(STEP-samples.csv.gz).
 extends_documentation_fragment:
   - warren.load.attributes
@@ -24,15 +24,19 @@ extends_documentation_fragment:
   - warren.load.run
 options:
   to:
-    description: A number of replicas, V(double) for twice the current count, or V(initial) for the count at creation.
+    description: >-
+      The new replica count of each service. Give a number, V(double) for twice the current count, or V(initial) for the
+      count at creation.
     type: str
     default: double
   interval:
-    description: Seconds between polls. It grows if polling would take more than a tenth of the time.
+    description: Seconds between polls. The interval is lengthened if polling would take more than a tenth of the time.
     type: float
     default: 0.1
   stop_timeout:
-    description: Seconds to wait, once all services have converged, until the old containers are reported stopped.
+    description: >-
+      Timeout in seconds for the old containers to be reported as stopped. It starts once all services have their new
+      replicas.
     type: float
     default: 30.0
 """
@@ -51,12 +55,16 @@ RETURN = r"""
 measurements:
   description:
     - C(time) runs from the first request until the last service has converged. C(unconverged) counts the services that
-      never did, and C(refused) the requests that Warren refused, with their C(causes).
-    - C(before), C(desired) and C(running) count the replicas of all services. C(retired) counts the containers that
-      Warren stopped as requested, and C(not_stopped) those of them that it still reports as running.
-    - C(fewest_available), C(most_unavailable) and C(downtime) are those of the worst service. C(services_down) counts
-      the services that had no available replica at some time. Each C(value) is what a poll saw. C(low) and C(high)
-      also cover the time between polls, which was at most C(resolution).
+      did not converge. C(refused) counts the requests that Warren refused, and C(causes) has the error messages.
+    - C(before), C(desired) and C(running) are the total numbers of replicas before the change, requested, and available
+      at the end.
+    - C(retired) counts the old containers that Warren marked for shutdown because of the change. C(not_stopped) counts
+      the retired containers that were still reported as running after O(stop_timeout).
+    - C(fewest_available) is the lowest number of available replicas that any service had, and C(most_unavailable) the
+      most that any service lacked at once. C(downtime) is the longest time that a service had no available replica.
+      C(services_down) counts the services that had no available replica at some time.
+    - In each measurement, C(value) is what the polls saw. The bounds C(low) and C(high) allow for changes between
+      polls, which were at most C(resolution) apart.
   returned: always
   type: dict
   sample:
@@ -68,12 +76,12 @@ measurements:
     time: {value: 9.1, unit: s, low: 9.0, high: 9.1, n: null}
     resolution: {value: 0.12, unit: s, low: null, high: null, n: 1}
 audit:
-  description: Empty. This phase does not check the generator's delay; see M(warren.load.latency).
+  description: Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: Why the phase ended early, or what it could not write.
+  description: The reason why the phase ended early, or the file that it could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed

@@ -23,7 +23,7 @@ extends_documentation_fragment:
   - warren.load.run
 options:
   seconds:
-    description: How long to wait after the last service is gone. O(deadline) should be later.
+    description: How many seconds to wait after the last service is gone. Set O(deadline) higher than this.
     type: float
     required: true
   interval:
@@ -49,11 +49,12 @@ EXAMPLES = r"""
 
 RETURN = r"""
 measurements:
-  description: >-
-    What remains. C(records_left) counts the run's container records, including those of earlier rounds. C(orphans)
-    counts those whose service is gone, C(running) those whose actual and desired state is running, and C(states) all of
-    them by state. C(delete_time) has the latency of the deletes. C(reads) has the ListServices calls that were timed
-    meanwhile, as in M(warren.load.create).
+  description:
+    - What remains. C(records_left) counts the run's container records, including those of earlier rounds.
+    - C(orphans) counts the records whose service is gone, and C(running) the records whose actual and desired state is
+      running. C(states) counts all records by state.
+    - C(delete_time) has the latency of the deletes. C(reads) has the ListServices calls that were timed meanwhile, as
+      in M(warren.load.create).
   returned: always
   type: dict
   sample:
@@ -66,12 +67,12 @@ measurements:
     states: {running: 150}
     duration: 300.4
 audit:
-  description: Empty. This phase does not check the generator's delay; see M(warren.load.latency).
+  description: Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: Why the phase ended early, or what it could not write.
+  description: The reason why the phase ended early, or the file that it could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed

@@ -13,8 +13,8 @@ description:
   - Packs the simulated managers, the hollow workers and their dependencies from this collection into one Python archive
     (C(python warren-simulator.pyz --help)).
   - The same sources always give the same bytes, so a second run changes nothing.
-  - The Python that runs it needs grpcio, protobuf and cryptography; the role P(warren.load.generator#role)
-    provides one.
+  - The Python that runs the archive needs grpcio, protobuf and cryptography. The role P(warren.load.generator#role)
+    provides such a Python.
 extends_documentation_fragment:
   - warren.load.attributes
 attributes:
@@ -41,7 +41,7 @@ options:
       - Deprecated, use M(ansible.builtin.file) afterwards.
     type: str
   content:
-    description: Used by the action plugin.
+    description: Internal. The action plugin sets this option.
     type: str
 seealso:
   - module: warren.load.process

@@ -12,15 +12,15 @@ author:
   - warren.load contributors (@warren-load)
 description:
   - Creates a folder that only the task's user can access, and marks it as created by this collection.
-  - Refuses a folder that another user owns or can write to, and one whose path leads through such a folder or through
-    another user's link.
+  - Fails if another user owns or can write to the folder or any of its parents. Also fails if the path contains another
+    user's symbolic link.
   - Removes only a folder that was created by this collection.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.reaching
 options:
   path:
-    description: The folder.
+    description: The path of the folder.
     type: path
     required: true
   state:
@@ -30,16 +30,16 @@ options:
     default: present
 attributes:
   check_mode:
-    description: Can run in check mode, and refuses what it would refuse otherwise.
+    description: Runs the same checks in check mode, and changes nothing.
     support: full
 """
 
 EXAMPLES = r"""
-- name: The cluster has a folder
+- name: Create the cluster's folder
   warren.load.state_folder:
     path: /var/lib/warren-load/blue
 
-- name: The folder is gone
+- name: Remove the folder
   warren.load.state_folder:
     path: /var/lib/warren-load/blue
     state: absent
@@ -47,7 +47,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 path:
-  description: The folder.
+  description: The path of the folder.
   returned: success
   type: str
   sample: /var/lib/warren-load/blue

@@ -13,14 +13,16 @@ short_description: Measure the throughput of the Warren API
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Runs the API Throughput Test of Warren's load testing guide. It starts with two closed loops. One makes O(calls)
-    calls on one connection, O(concurrency) at a time (the guide's C(ab -n 1000 -c 10)). The other makes O(calls_each)
-    sequential calls on each of O(clients) connections (the guide's shell loop). One or two more loops then raise the
-    concurrency while the rate keeps rising. Each lasts 5 s, the period of the stock scheduler, because a server can
-    exceed its sustained rate briefly. The result is the highest sustained rate and what limited it.
-  - Finally it sends calls on schedule at half that rate, for O(seconds) on one connection.
-  - A closed loop sends less while the server stalls, so its times hide the stall (coordinated omission). They are
-    reported, but objectives judge the response times of the scheduled calls.
+  - Runs the API Throughput Test of Warren's load testing guide.
+  - The test starts with two closed loops, in which each caller waits for a reply before its next call. One loop makes
+    O(calls) calls on one connection, O(concurrency) at a time (the guide's C(ab -n 1000 -c 10)). The other makes
+    O(calls_each) sequential calls on each of O(clients) connections (the guide's shell loop).
+  - One or two more loops then raise the concurrency while the rate keeps rising. Each of those loops lasts 5 s, one
+    period of Warren's scheduler, because a server can briefly exceed its sustained rate. The result is the highest
+    sustained rate and its bottleneck.
+  - Finally the module sends calls on a fixed schedule at half the highest rate, for O(seconds) on one connection.
+  - A closed loop sends less while the server stalls, so its times hide the stall (coordinated omission). The closed
+    loops' times are reported, but objectives judge the response times of the scheduled calls.
   - Failed calls are counted by error message, and excluded from rates and percentiles.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -47,7 +49,7 @@ options:
     type: int
     default: 100
   seconds:
-    description: For how long calls are sent at half of the highest rate.
+    description: How many seconds to send calls at half of the highest rate.
     type: float
     default: 60.0
   planned_calls:
@@ -69,13 +71,15 @@ EXAMPLES = r"""
 
 RETURN = r"""
 measurements:
-  description: >-
-    The measurements. C(highest_rate) is the highest rate that a loop in C(wider) sustained, in answered calls per
-    second. C(limit.of) names the bottleneck, which is the C(generator), the C(server), the C(streams) that the server
-    allows on a connection, or the C(callers) if more of them might reach more. C(generator_cpu) is the generator's use
-    of its single CPU, and C(generator_waited) the share of time that it waited for one. C(planned) is the result of
-    M(warren.load.latency) for the scheduled calls, or null if no call was answered. C(probe_services) counts the probe
-    services that were sent.
+  description:
+    - C(wider) lists the loops with raised concurrency. C(highest_rate) is the highest rate that one of them sustained,
+      in answered calls per second.
+    - C(limit.of) names the bottleneck, which is the C(generator), the C(server), the C(streams) that the server allows
+      on a connection, or the C(callers) if more callers might reach a higher rate.
+    - C(generator_cpu) is the generator's use of its single CPU, and C(generator_waited) the share of time that the
+      generator waited for a CPU.
+    - C(planned) is the result of M(warren.load.latency) for the scheduled calls, or null if no call was answered.
+      C(probe_services) counts the probe services that were sent.
   returned: always
   type: dict
   sample:
