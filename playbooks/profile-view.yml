@@ -1,3 +1,3 @@
 ---
-- name: Show what a profile says
+- name: Print a profile
   ansible.builtin.import_playbook: warren.load.profile_view

@@ -36,13 +36,13 @@ def settings(names: t.Iterable[str]) -> Schema:
 
 def schema() -> Schema:
     repeat = {
-        "description": "How many times. `rounds` is the setting warren_load_rounds.",
+        "description": "How many times to run. `rounds` takes the number from warren_load_rounds.",
         "anyOf": [{"type": "integer", "minimum": 1}, {"const": files.ROUNDS}],
     }
     shared = {
         "id": text("The step's name in the results. By default its phase.", pattern=f"^{files.STEP_ID.pattern}$"),
         "repeat": repeat,
-        "beside": text("The id of the step that this one runs beside."),
+        "beside": text("The id of another step that starts together with this one."),
     }
     phases = [
         mapping(
@@ -53,15 +53,15 @@ def schema() -> Schema:
     tasks = {
         "tasks": text("An Ansible task file, relative to this file."),
         "with": {"description": "Values that the tasks read as load_step.vars.", "type": "object"},
-        "timeout": {"description": "For each task, such as 90 or 15m.", "type": ["number", "string"]},
+        "timeout": {"description": "Timeout of each task, such as 90 or 15m.", "type": ["number", "string"]},
     }
     steps = {"$ref": "#/$defs/steps"}
     kinds = [*phases, mapping(tasks | shared, "tasks"), mapping({"repeat": repeat, "steps": steps}, "steps")]
     top = {
-        "name": text("By default the file's name.", pattern=f"^{files.NAME.pattern}$"),
+        "name": text("The scenario's name. By default the file's name.", pattern=f"^{files.NAME.pattern}$"),
         "description": text("What the scenario is for."),
         "judge_as": text("The built-in scenario whose objectives apply.", enum=list(SCENARIOS)),
-        "settings": {"description": "Defaults for the whole run.", **settings(files.SETTINGS)},
+        "settings": {"description": "Default settings for the whole run.", **settings(files.SETTINGS)},
         "steps": steps,
         "objectives": {
             "description": "Changes to the built-in objectives, and new ones.",

@@ -7,7 +7,7 @@
   gather_facts: false
   tags: [always]
   tasks:
-    - name: Publish the verdict error until there is another
+    - name: Publish error as the preliminary verdict
       ansible.builtin.set_stats:
         aggregate: false
         data:

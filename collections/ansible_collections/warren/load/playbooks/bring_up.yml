@@ -114,7 +114,8 @@
           when: (ansible_failed_result | default({})).unreached | default(false)
         - name: Report the missing worker
           ansible.builtin.debug:
-            msg: "{{ bring_up_missing }} The others go on without it (warren_load_missing_workers)."
+            msg: >-
+              {{ bring_up_missing }} The cluster starts without this worker (warren_load_missing_workers).
           when: bring_up_to_spare | bool
         - name: Continue without the missing worker
           ansible.builtin.meta: end_host
@@ -185,7 +186,7 @@
       {{ ([hollow_workers_start | default({})] + (hollow_workers_start | default({})).results | default([])) | selectattr('labels', 'defined')
          | selectattr('labels.run', 'equalto', 'yes') | list | length > 0 }}
   tasks:
-    - name: Skip the fleet if it needs no start
+    - name: Skip this if no hollow workers need to start
       ansible.builtin.meta: end_host
       when: >-
         bring_up_cluster.hollow_workers == 0 or (ansible_check_mode and bring_up_run | default(false)) or not bring_up_wanted

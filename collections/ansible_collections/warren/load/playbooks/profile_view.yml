@@ -4,7 +4,7 @@
   ansible.builtin.import_playbook: _inventory.yml
   vars: {settings_needs_hosts: false}
 
-- name: Show what a profile says
+- name: Print a profile
   hosts: localhost
   strategy: ansible.builtin.linear
   connection: local

@@ -7,7 +7,7 @@
   tags: [always]
   tasks:
     # A run that is refused or killed keeps these stats and this report.
-    - name: Publish the verdict error until there is another
+    - name: Publish error as the preliminary verdict
       ansible.builtin.set_stats:
         aggregate: false
         data:
@@ -63,7 +63,7 @@
       rescue:
         - *refuse
 
-- name: Start the cluster if it is ours
+- name: Start the cluster if this run manages it
   ansible.builtin.import_playbook: bring_up.yml
   vars: {bring_up_run: true}
 

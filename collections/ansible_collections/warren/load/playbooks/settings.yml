@@ -68,8 +68,8 @@
     - name: Check that --limit includes generator and managers
       warren.load._fail:
         msg: >-
-          --limit {{ ansible_limit }} leaves out {{ settings_left_out[:3] | join(', ') }}{{ ' and others' if settings_left_out | length > 3 else '' }}, and
-          no part of a cluster can be tested, started or stopped without its managers and the host that sends the load: leave out --limit.
+          --limit {{ ansible_limit }} leaves out {{ settings_left_out[:3] | join(', ') }}{{ ' and others' if settings_left_out | length > 3 else '' }}. The
+          playbooks need all managers and the generator: remove --limit.
       run_once: true
       when:
         - ansible_limit is defined

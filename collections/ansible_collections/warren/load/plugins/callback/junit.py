@@ -44,7 +44,8 @@ options:
   case_properties:
     description:
       - Whether each case of an objective carries its value, limit and level as properties.
-      - Without these properties, the report conforms to the strict schema (C(junit-10.xsd)) of the Jenkins xunit plugin.
+      - Without these properties, the report conforms to the strict schema (C(junit-10.xsd)) of the Jenkins xunit
+        plugin.
     type: bool
     default: false
     env:

@@ -48,7 +48,8 @@ options:
     default: 1.0
   calibration:
     description:
-      - Seconds of calls to a dummy server on the generator, before the measurement. Their times show this host's own overhead.
+      - Seconds of calls to a dummy server on the generator, before the measurement. Their times show this host's own
+        overhead.
       - V(0) skips the calibration.
     type: float
     default: 0.0

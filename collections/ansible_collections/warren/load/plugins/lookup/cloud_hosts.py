@@ -33,7 +33,8 @@ options:
     type: list
     elements: str
   refused:
-    description: An error message from a cloud module. The lookup explains the error in the key C(sentence) of its result.
+    description: >-
+      An error message from a cloud module. The lookup explains the error in the key C(sentence) of its result.
     type: str
   where:
     description: The region or project that was searched, as text for messages.

@@ -23,7 +23,8 @@ attributes:
     support: full
 options:
   playbook:
-    description: The playbook that is running. It determines which settings are in use. V(run) stands for all load tests.
+    description: >-
+      The playbook that is running. It determines which settings are in use. V(run) stands for all load tests.
     type: str
     default: ""
   errors:

@@ -23,7 +23,8 @@ attributes:
 options:
   state:
     description:
-      - V(begun) decides whether the step runs. A step with C(beside) first waits until the step that it names has begun.
+      - V(begun) decides whether the step runs. A step with C(beside) first waits until the step that it names has
+        begun.
       - V(recorded) turns O(measurements) into the result of a step with a task file.
       - V(ended) waits for the steps that run beside this one.
       - V(closed) tells the other hosts that this host has finished its steps.

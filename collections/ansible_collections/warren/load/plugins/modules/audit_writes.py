@@ -13,7 +13,8 @@ short_description: Check for lost and duplicated writes
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Compares the creates in the run's journal with the services that the leader lists. Run this module before the cleanup.
+  - Compares the creates in the run's journal with the services that the leader lists. Run this module before the
+    cleanup.
   - An acknowledged create must exist exactly once, and a refused one must not exist. Anything else is a violation.
     Creates with an unknown outcome are counted separately, and so are their duplicates, which a retry may have caused.
   - The module first waits until unanswered writes can no longer take effect. It then makes one write and reads from the
@@ -50,7 +51,8 @@ measurements:
     - C(ambiguous) counts creates with an unknown outcome, split into C(ambiguous_present) and C(ambiguous_absent);
       neither is a violation. C(resent_doubled) counts duplicates that may come from a retry after an unknown outcome,
       so they cannot be blamed on Warren.
-    - If the journal has damaged lines, C(unreadable) counts them and C(broken) is an object with C(value) and C(complete=false).
+    - If the journal has damaged lines, C(unreadable) counts them and C(broken) is an object with C(value) and
+      C(complete=false).
   returned: always
   type: dict
   sample:
@@ -69,7 +71,8 @@ measurements:
     broken: 0
     examples: {}
 audit:
-  description: Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
+  description: >-
+    Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
   returned: always
   type: dict
   sample: {}

@@ -23,7 +23,8 @@ description:
     worse for containers that start then.
   - Each poll reads every container record of the cluster, so polls are spaced to take at most 5 % of the time. The cost
     of polling is reported.
-  - A container that never appears counts in both latencies with the time waited for it. The percentiles are then lower bounds.
+  - A container that never appears counts in both latencies with the time waited for it. The percentiles are then lower
+    bounds.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -65,7 +66,8 @@ options:
     type: str
     default: ""
   clock_factor:
-    description: How many times faster than normal the server's timers run. Probe services are polled faster by the same factor.
+    description: >-
+      How many times faster than normal the server's timers run. Probe services are polled faster by the same factor.
     type: float
     default: 1.0
 """
@@ -87,7 +89,8 @@ measurements:
       expected containers that were not placed or did not run, and C(missing) gives the reasons, if known.
     - C(ticks) is a time series of how many containers were requested, placed on a node, and seen running. Its C(t) is
       in seconds after the first create.
-    - C(scheduler) lists the passes (ticks) of Warren's scheduler, inferred from the creation times of the container records.
+    - C(scheduler) lists the passes (ticks) of Warren's scheduler, inferred from the creation times of the container
+      records.
     - C(poll_time) is the total time of all polls in seconds, C(poll_share) the same as a percentage of the phase, and
       C(poll_cpu_estimate) their estimated cost to the managers in CPU seconds.
     - C(probes) has the results of the probe services, as in M(warren.load.latency).
@@ -131,7 +134,8 @@ job:
   type: str
   sample: /root/.ansible_async/j123.456
 audit:
-  description: Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
+  description: >-
+    Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
   returned: always
   type: dict
   sample: {}

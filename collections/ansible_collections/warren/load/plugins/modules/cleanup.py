@@ -123,7 +123,8 @@ containers:
     - The run's containers, for finding leftovers on the hosts.
     - Each service has the C(ids) of its containers, and the times at which its create was C(sent) and it was
       C(deleted). Its C(running) is a time series of how many of its containers ran.
-    - C(running) at the top level has the containers that Warren reported as running at C(time), before any service was deleted.
+    - C(running) at the top level has the containers that Warren reported as running at C(time), before any service was
+      deleted.
     - C(records) says when each container record appeared (C(came)), when it C(ended), and when it last C(ran).
     - Times are Unix times, or null if unknown. C(unreadable) counts the damaged lines of the run's journal.
   returned: with O(tell_containers)
@@ -140,7 +141,8 @@ containers:
         running: [[1795430412.3, 1]]
     records: {came: {0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e: 1795430405.2}, ended: {}, ran: {}}
 audit:
-  description: Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
+  description: >-
+    Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
   returned: always
   type: dict
   sample: {}

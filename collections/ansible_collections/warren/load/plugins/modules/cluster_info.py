@@ -205,7 +205,8 @@ container_records:
   type: int
   sample: 150
 container_ids:
-  description: The ids of the container records, by run id. Records that belong to no run are listed under the empty string.
+  description: >-
+    The ids of the container records, by run id. Records that belong to no run are listed under the empty string.
   returned: with O(tell_containers)
   type: dict
   sample: {20261122-101010-00aa: [0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e], "": []}

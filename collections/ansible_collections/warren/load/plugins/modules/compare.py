@@ -91,7 +91,8 @@ path:
   type: str
   sample: /home/me/warren/results/20261124-120102-77c0/compare-20261123-120102-4f1a.md
 verdict:
-  description: The verdict of the comparison. One of V(slower), V(faster), V(no change), V(not enough runs), V(fails) or V(error).
+  description: >-
+    The verdict of the comparison. One of V(slower), V(faster), V(no change), V(not enough runs), V(fails) or V(error).
   returned: for sets of runs
   type: str
   sample: slower

@@ -12,7 +12,8 @@ author:
   - warren.load contributors (@warren-load)
 description:
   - Uses C(ctr) to stop and delete containers in Warren's containerd namespace, with their tasks, shims and snapshots.
-  - With O(runs_dir), the module lists the containers of earlier runs from their journals, and does not contact containerd.
+  - With O(runs_dir), the module lists the containers of earlier runs from their journals, and does not contact
+    containerd.
   - Removes only the containers in O(ids). With O(orphans), it also removes containers that are not in O(known). Other
     containerd namespaces are never read.
 extends_documentation_fragment:
@@ -36,7 +37,8 @@ options:
   known:
     description:
       - Containers that have an owner, such as those with a record in the cluster.
-      - Containers in neither this list nor O(ids) count as orphans. If this option is omitted, no container counts as an orphan.
+      - Containers in neither this list nor O(ids) count as orphans. If this option is omitted, no container counts as
+        an orphan.
     type: list
     elements: str
   orphans:

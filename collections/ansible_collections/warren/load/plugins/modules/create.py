@@ -124,7 +124,8 @@ measurements:
     reads: {calls: 6, ok: 6, rate_planned: 25.0, response_time: {p50: {value: 1.9, unit: ms, n: 6}}}
     polls: 0
 audit:
-  description: Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
+  description: >-
+    Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
   returned: always
   type: dict
   sample: {}

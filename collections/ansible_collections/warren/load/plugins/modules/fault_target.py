@@ -43,7 +43,8 @@ options:
     elements: str
     default: []
   anyway:
-    description: Whether to choose a target even if the cluster could not recover. The risk is then described in RV(notes).
+    description: >-
+      Whether to choose a target even if the cluster could not recover. The risk is then described in RV(notes).
     type: bool
     default: false
   beside:

@@ -15,7 +15,8 @@ author: warren.load contributors (@warren-load)
 description:
   - Groups the runs in a results folder that have the same scenario, scale, settings and hosts. In each group, the
     module finds change points, which are lasting changes in a measurement.
-  - The output names the Warren program that was tested before and after each change point. A change point does not fail the task.
+  - The output names the Warren program that was tested before and after each change point. A change point does not fail
+    the task.
   - Prints a summary. Writes an HTML page with charts to the folder C(history) in O(results_dir), and exports the runs
     there as Go benchmark text, OpenMetrics and CSV.
   - Runs on the controller and needs no cluster. The charts need the Python package plotly.

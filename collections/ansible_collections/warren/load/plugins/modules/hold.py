@@ -105,7 +105,8 @@ measurements:
     records_last: 150
     churn: {percent: 10, interval: 60, purge: true, cycles: 14, late: 0, deleted: 70, created: 70, failed: 0, slow: 0}
 audit:
-  description: Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
+  description: >-
+    Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
   returned: always
   type: dict
   sample: {}

@@ -105,7 +105,8 @@ host:
     machine: 5f3a01c2aa10
     clock_offset: {value: 0.012, unit: s, low: -0.12, high: 0.144, n: 1}
 processes:
-  description: The processes that were found. C(disk_free) is the free space on the disk of each process's C(data_dir), in MB.
+  description: >-
+    The processes that were found. C(disk_free) is the free space on the disk of each process's C(data_dir), in MB.
   returned: always
   type: list
   elements: dict

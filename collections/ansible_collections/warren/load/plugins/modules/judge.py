@@ -16,7 +16,8 @@ description:
   - Gives every objective a level and a verdict, and gives the run an overall verdict.
   - The levels are V(target), V(acceptable), V(missed) and V(critical). The verdicts are V(pass), V(fail),
     V(inconclusive), V(invalid) and V(not judged).
-  - The level says where the measured value falls. A value that is worse than acceptable but not yet critical is V(missed).
+  - The level says where the measured value falls. A value that is worse than acceptable but not yet critical is
+    V(missed).
   - The verdict compares the confidence interval of the value with the limit at which the level O(fail_at) begins. The
     objective passes if the whole interval is within that limit, fails if the whole interval is beyond it, and is
     V(inconclusive) otherwise.

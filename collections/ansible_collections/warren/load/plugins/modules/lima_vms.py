@@ -34,7 +34,8 @@ options:
     choices: [present, absent, listed]
     default: present
   mark:
-    description: The owner of the VMs, such as the inventory's path. The mark is stored under C(env) in each VM's C(lima.yaml).
+    description: >-
+      The owner of the VMs, such as the inventory's path. The mark is stored under C(env) in each VM's C(lima.yaml).
     type: str
     required: true
   vms:

@@ -238,7 +238,8 @@ options:
     description: The settings that differ from their defaults. They are kept for the report of a killed run.
     type: dict
   digests:
-    description: The SHA-256 of the services, scenario and objectives files. They are kept for the report of a killed run.
+    description: >-
+      The SHA-256 of the services, scenario and objectives files. They are kept for the report of a killed run.
     type: dict
 """
 

@@ -53,7 +53,8 @@ options:
     elements: str
     default: []
   methods:
-    description: RPCs that the leader must have. Each is tested with a request that names no service, and so changes nothing.
+    description: >-
+      RPCs that the leader must have. Each is tested with a request that names no service, and so changes nothing.
     type: list
     elements: str
     choices: [UpdateService, UpdateServiceImage]

@@ -71,8 +71,10 @@ measurements:
       precision in seconds. That is the longest gap between probes around the outage.
     - C(longest_outage) runs from the last answer before the outage to the first answer after it. Its lower bound is
       shorter by twice the precision.
-    - Periods in which the generator sent nothing are not outages. An ongoing outage has no C(end), and C(recovered) is false.
-    - C(terms) says which manager acknowledged writes in which period. C(views) says when each manager first named another leader.
+    - Periods in which the generator sent nothing are not outages. An ongoing outage has no C(end), and C(recovered) is
+      false.
+    - C(terms) says which manager acknowledged writes in which period. C(views) says when each manager first named
+      another leader.
   returned: always
   type: dict
   sample:

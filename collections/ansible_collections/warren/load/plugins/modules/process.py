@@ -92,7 +92,8 @@ options:
     default: []
   files:
     description:
-      - Small files to write before a start, as a mapping from path to base64 content. Only the task's user can read the files.
+      - Small files to write before a start, as a mapping from path to base64 content. Only the task's user can read the
+        files.
       - The paths must be in the directory of O(pid_file).
     type: dict
     default: {}

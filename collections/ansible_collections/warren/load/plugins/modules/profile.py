@@ -16,9 +16,11 @@ description:
   - O(state=taken) captures goroutine, heap, allocation and CPU profiles now, and mutex and block profiles if the
     program has them enabled.
   - O(state=started) captures a baseline and starts a background collector.
-  - O(state=load) tells the collector that the load begins, so that it profiles the managers' CPU and the memory of all processes.
+  - O(state=load) tells the collector that the load begins, so that it profiles the managers' CPU and the memory of all
+    processes.
   - O(state=settled) captures goroutines and heap after the load has been removed.
-  - O(state=stopped) waits for the profile in progress, stops the collector, captures the final profiles and returns all of them.
+  - O(state=stopped) waits for the profile in progress, stops the collector, captures the final profiles and returns all
+    of them.
   - Incomplete profiles are discarded. Files are stored unchanged, so C(go tool pprof) can open them.
 extends_documentation_fragment:
   - warren.load.attributes

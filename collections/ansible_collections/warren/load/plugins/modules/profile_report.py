@@ -42,7 +42,8 @@ options:
     type: int
     default: 0
   held_from:
-    description: The Unix time at which the hold step began. Heap profiles taken during that step are compared with each other.
+    description: >-
+      The Unix time at which the hold step began. Heap profiles taken during that step are compared with each other.
     type: float
   held_to:
     description: The Unix time at which the hold step ended.

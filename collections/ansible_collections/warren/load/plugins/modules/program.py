@@ -11,9 +11,11 @@ version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Copies the program for the host's architecture, unless the host already has an identical copy. Detects the program's features.
+  - Copies the program for the host's architecture, unless the host already has an identical copy. Detects the program's
+    features.
   - A program that was built for another architecture, or has another checksum, is refused before it runs.
-  - The module can also create the cluster's folder and check for a running node. Doing that in one task saves time on slow hosts.
+  - The module can also create the cluster's folder and check for a running node. Doing that in one task saves time on
+    slow hosts.
 extends_documentation_fragment:
   - warren.load.attributes
 options:

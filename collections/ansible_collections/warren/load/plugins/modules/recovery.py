@@ -103,7 +103,8 @@ measurements:
     ready_end: 1
     changes: [{time: 1763900095.1, node: worker-1, status: down}]
 audit:
-  description: Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
+  description: >-
+    Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
   returned: always
   type: dict
   sample: {}

@@ -42,7 +42,8 @@ options:
     type: str
     default: load
   steps:
-    description: The steps of the run, in the format that role C(load) uses. If this option is set, O(scenario) is ignored.
+    description: >-
+      The steps of the run, in the format that role C(load) uses. If this option is set, O(scenario) is ignored.
     type: list
     elements: dict
   services:

@@ -59,7 +59,8 @@ EXAMPLES = r"""
 RETURN = r"""
 measurements:
   description:
-    - The same measurements as M(warren.load.scale) returns. C(updated) counts the available replicas that have been replaced.
+    - The same measurements as M(warren.load.scale) returns. C(updated) counts the available replicas that have been
+      replaced.
     - C(images) lists the new images. C(same_image) is true if a service had its new image already.
   returned: always
   type: dict
@@ -73,7 +74,8 @@ measurements:
     downtime: {value: 8.9, unit: s, low: 8.9, high: 9.1, n: null}
     resolution: {value: 0.12, unit: s, low: null, high: null, n: 1}
 audit:
-  description: Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
+  description: >-
+    Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
   returned: always
   type: dict
   sample: {}

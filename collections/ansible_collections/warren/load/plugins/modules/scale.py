@@ -76,7 +76,8 @@ measurements:
     time: {value: 9.1, unit: s, low: 9.0, high: 9.1, n: null}
     resolution: {value: 0.12, unit: s, low: null, high: null, n: 1}
 audit:
-  description: Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
+  description: >-
+    Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
   returned: always
   type: dict
   sample: {}

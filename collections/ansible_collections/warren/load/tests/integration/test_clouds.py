@@ -52,7 +52,8 @@ def test_aws_from_up_to_down(aws_cloud: tuple[Cloud, Aws]) -> None:
     unconfirmed = cloud.play("hosts-up", **size)
     assert unconfirmed.returncode == 2
     assert (
-        "4 hosts on AWS cost money until they are removed. Nothing was made: nobody confirmed it." in unconfirmed.output
+        "4 hosts on AWS cost money until they are removed. Nothing was created, because you did not confirm."
+        in unconfirmed.output
     )
     assert account.everything() == before
 
@@ -116,7 +117,7 @@ def test_aws_from_up_to_down(aws_cloud: tuple[Cloud, Aws]) -> None:
 
     another = cloud.play("hosts-up", confirm="yes", warren_load_owner="you.there", **size)
     assert another.returncode == 2
-    assert "belong to me.here, and you are you.there: give yours another name" in another.output
+    assert "belong to me.here, and you are you.there: give your cluster another name" in another.output
 
     (cloud.folder / "home/.ssh/id_ed25519.pub").unlink()
     listed = cloud.play("hosts-list")
@@ -124,7 +125,7 @@ def test_aws_from_up_to_down(aws_cloud: tuple[Cloud, Aws]) -> None:
 
     kept = cloud.play("hosts-down")
     assert kept.returncode == 2
-    assert "Nothing was removed: nobody confirmed it." in kept.output
+    assert "Nothing was removed, because you did not confirm." in kept.output
     down = cloud.follow("aws", "hosts-down")
     assert down.returncode == 0
     assert "Nothing of cluster-1 costs money any more." in down.output
@@ -387,7 +388,7 @@ def test_hetzner_refuses_half_way_and_is_mended(hetzner_cloud: tuple[Cloud, Hetz
     size = {"managers": 1, "workers": 2}
     unconfirmed = cloud.play("hosts-up", **size)
     assert unconfirmed.returncode == 2
-    assert "4 hosts on Hetzner cost money until they are removed. Nothing was made" in unconfirmed.output
+    assert "4 hosts on Hetzner cost money until they are removed. Nothing was created" in unconfirmed.output
     assert counts(api) == {}
 
     refused = cloud.play("hosts-up", confirm="yes", **size)

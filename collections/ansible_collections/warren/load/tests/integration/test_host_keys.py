@@ -136,6 +136,7 @@ def test_silent_hosts_are_named_and_left_out(tmp_path: Path, start_sshd: Callabl
 
     none = Hosts(tmp_path, {**three, "manager-1": ("managers", nobody)}).run("ansible-playbook", playbook)
     assert none.returncode == 2
-    assert "2 of 3 hosts did not answer by SSH, and every manager and at least one worker must" in none.stdout
+    assert "2 of 3 hosts did not answer by SSH: " in none.stdout
+    assert "The cluster needs every manager and at least one worker." in none.stdout
     assert "manager-1, worker-2 (" in none.stdout
     assert "Traceback" not in none.stdout

@@ -98,7 +98,7 @@ def test_up_twice_listed_and_down_twice(lima: Lima) -> None:
 
     refused = lima.play("hosts-down")
     assert refused.returncode == 2
-    assert f"2 Lima VMs with all that is in them would be gone: {', '.join(VMS)}. Nothing was removed" in refused.stdout
+    assert f"2 Lima VMs and all their data will be deleted: {', '.join(VMS)}. Nothing was removed" in refused.stdout
     assert "without a terminal, set -e confirm=yes." in refused.stdout
     assert lima.there() == VMS
 
@@ -106,7 +106,7 @@ def test_up_twice_listed_and_down_twice(lima: Lima) -> None:
     assert (down.returncode, lima.there()) == (0, [])
     twice = lima.play("hosts-down")
     assert twice.returncode == 0
-    assert "No VM of this inventory is there." in twice.stdout
+    assert "This inventory has no VMs." in twice.stdout
     assert "changed=0" in twice.stdout
     assert not list((lima.folder / "state").rglob("*.json"))
 
@@ -170,5 +170,5 @@ def test_two_inventories_with_the_same_names(lima: Lima) -> None:
     other = lima.play("hosts-up", "-e", "managers=1", "-e", "workers=0")
     assert other.returncode == 2
     assert "was made by inventory blue, and is left alone: set lima_hosts_prefix" in other.stdout
-    assert "No VM of this inventory is there." in lima.play("hosts-down", "-e", "confirm=yes").stdout
+    assert "This inventory has no VMs." in lima.play("hosts-down", "-e", "confirm=yes").stdout
     assert lima.there() == ["warren-manager-1"]

@@ -361,7 +361,7 @@ def test_from_hosts_up_to_hosts_down(hosts: Hosts, tmp_path: Path) -> None:
         assert "Host worker-1 is not there: make it with the playbook hosts-up." in said
         said = plays("playbooks/hosts-up.yml")[1]
         assert "0 of them new" in said
-        assert "1 mended" in said
+        assert "1 repaired" in said
 
         code, said = plays("playbooks/hosts-down.yml")
         assert (code, len(hosts.there().hosts)) == (2, 2)

@@ -132,7 +132,7 @@ def test_a_cluster_without_its_managers(sandbox: Sandbox) -> None:
         "ANSIBLE_STRATEGY": "free",
     }
     (told,) = refused(sandbox, "cluster-up", "--limit", "localhost", environment=others)
-    assert told.startswith("--limit localhost leaves out manager-1, and no part of a cluster can be tested, started")
+    assert told.startswith("--limit localhost leaves out manager-1. The playbooks need all managers and the generator")
 
 
 def test_objectives_that_cannot_be_judged_by(sandbox: Sandbox) -> None:

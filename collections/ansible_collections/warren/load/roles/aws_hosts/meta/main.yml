@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: warren.load contributors
-  description: Hosts for a Warren cluster on AWS, made, listed and removed
+  description: Create, list and remove hosts for a Warren cluster on AWS
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   galaxy_tags: [benchmark, loadtest, cloud]

@@ -25,8 +25,8 @@
   vars:
     cluster_question:
       what: >-
-        {{ aws_hosts_found.instances | length }} host{{ 's' if aws_hosts_found.instances | length != 1 else '' }} of {{ aws_hosts_settings.name }}
-        in {{ aws_hosts_settings.place }} and their network go for ever.
+        {{ aws_hosts_found.instances | length }} host{{ 's' if aws_hosts_found.instances | length != 1 else '' }} of {{ aws_hosts_settings.name }} in
+        {{ aws_hosts_settings.place }} and their network will be deleted permanently.
       ask: Remove them
       kept: Nothing was removed
   when: aws_hosts_found.instances | length > 0 or aws_hosts_vpcs.vpcs | default([]) | length > 0

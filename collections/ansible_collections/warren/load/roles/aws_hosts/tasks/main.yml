@@ -27,8 +27,8 @@
   vars:
     cluster_question:
       what: "{{ aws_hosts_plan.total }} host{{ 's' if aws_hosts_plan.total != 1 else '' }} on AWS cost money until they are removed."
-      ask: Make them
-      kept: Nothing was made
+      ask: Create them
+      kept: Nothing was created
   when: aws_hosts_plan.total > 0
 
 - name: Create the missing hosts

@@ -13,8 +13,8 @@
 - name: Check the public address
   ansible.builtin.fail:
     msg: >-
-      {{ aws_hosts_address_url }} did not tell by which address AWS sees this machine: say from where you log in, such as
-      -e warren_load_ssh_from=203.0.113.7.
+      {{ aws_hosts_address_url }} did not return this machine's public address: give the address that you log in from, such as -e
+      warren_load_ssh_from=203.0.113.7.
   when:
     - aws_hosts_settings.ssh_from | length == 0
     - aws_hosts_address.content | default('') | trim is not match('[0-9]+([.][0-9]+){3}$')
@@ -48,8 +48,8 @@
   ansible.builtin.fail:
     msg: >-
       The hosts of {{ aws_hosts_settings.name }} in {{ aws_hosts_settings.place }} belong to {{ aws_hosts_plan.foreign | join(' and ') }}, and you are
-      {{ aws_hosts_settings.owner }}: give yours another name (warren-load-run in the inventory), or say -e warren_load_owner={{ aws_hosts_plan.foreign[0] }}
-      if they are yours too.
+      {{ aws_hosts_settings.owner }}: give your cluster another name (warren-load-run in the inventory), or set -e
+      warren_load_owner={{ aws_hosts_plan.foreign[0] }} if those hosts are yours.
   when: aws_hosts_plan.foreign | length > 0
 
 - name: Check the limits, the Warren version and the load
@@ -60,5 +60,6 @@
 - name: Report surplus hosts
   ansible.builtin.debug:
     msg: >-
-      {{ aws_hosts_plan.extra[item] }} {{ item }}s more are there than were asked for; they stay, and load tests use them: hosts-down removes all.
+      The cluster has {{ aws_hosts_plan.extra[item] }} more {{ item }} hosts than you asked for. They are kept, and load tests use them. Playbook hosts-down
+      removes all hosts.
   loop: "{{ aws_hosts_plan.extra | dict2items | selectattr('value') | map(attribute='key') | list }}"

@@ -11,5 +11,5 @@ argument_specs:
         description: The folder of the cluster in which the node will run. It is created if it is missing.
         type: path
       binary_pid_file:
-        description: That node's pid file. C(binary_found.running) then says whether it runs.
+        description: The pid file of the node. If it is set, C(binary_found.running) says whether the node is running.
         type: path

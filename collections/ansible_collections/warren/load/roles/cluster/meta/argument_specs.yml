@@ -18,24 +18,30 @@ argument_specs:
           address.
         type: str
       warren_load_sandbox:
-        description: Whether the managers run on this machine, on loopback, where playbooks may start and stop them. Boolean.
+        description: >-
+          Whether the managers run on this machine, on loopback addresses. The playbooks may then start and stop the
+          managers. Boolean.
         type: bool
       warren_load_endpoint:
         description: API address, C(host:port), of one manager of a running cluster. The run neither starts nor stops anything there.
         type: str
       warren_load_binary:
         description: >-
-          The Warren program for managers and real workers: a file on the controller or a URL. C({arch}) in it stands for the architecture of each host,
-          V(amd64) or V(arm64). See role P(warren.load.binary#role). Without it the sandbox runs the simulator. V(simulator) also runs the simulator in network
+          The Warren program for managers and real workers: a file on the controller or a URL. C({arch}) in the path or
+          URL is replaced by each host's architecture, V(amd64) or V(arm64). See role P(warren.load.binary#role). If no
+          program is given, the sandbox runs the simulator. Give V(simulator) to run the simulator in network
           namespaces.
         type: str
       warren_load_binary_sha256:
-        description: SHA-256 of C(warren_load_binary), required for a URL. If the URL contains C({arch}), a dictionary with one for each architecture.
+        description: >-
+          SHA-256 of C(warren_load_binary), required for a URL. If the URL contains C({arch}), give a dictionary with
+          one checksum for each architecture.
         type: raw
       warren_load_worker_kind:
         description: >-
-          What runs on hosts in the group C(workers). V(real) runs C(warren_load_binary), which needs containerd and runc. V(hollow) registers with the name and
-          address of the host and runs no containers. It can be set for each host. With the simulator all workers are hollow. One of V(real), V(hollow).
+          What runs on hosts in the group C(workers). V(real) runs C(warren_load_binary), which needs containerd and
+          runc. V(hollow) registers with the name and address of the host and runs no containers. The kind can be set
+          for each host. With the simulator all workers are hollow. One of V(real), V(hollow).
         type: str
         default: real
       warren_load_install_runtime:
@@ -51,19 +57,21 @@ argument_specs:
         default: 10
       warren_load_wipe:
         description: >-
-          Whether C(cluster_down) also deletes data and logs, and C(cluster_up) deletes those of an earlier cluster. Warren cannot start again on a used data
-          directory. Boolean. Short name C(wipe).
+          Whether to delete the nodes' data and logs. C(cluster_down) deletes them after it stops the cluster, and
+          C(cluster_up) deletes those of an earlier cluster. Warren cannot start again on a used data directory.
+          Boolean. Short name C(wipe).
         type: raw
         default: false
       warren_load_managers:
         description: >-
-          Number of managers, V(1), V(3) or V(5). In the sandbox it defaults to the number in the running cluster, or
-          else the scale's. Elsewhere it defaults to all managers of the inventory. Integer, 1 or more.
+          Number of managers, V(1), V(3) or V(5). In the sandbox the default is the number of managers already running,
+          or else the number that C(warren_load_scale) sets. Elsewhere the default is all managers of the inventory.
+          Integer, 1 or more.
         type: raw
       warren_load_workers:
         description: >-
-          Number of hollow workers. Defaults to the scale's number in the sandbox, and to none elsewhere. Integer, 0 or
-          more.
+          Number of hollow workers. In the sandbox, C(warren_load_scale) sets the default. Elsewhere the default is 0.
+          Integer, 0 or more.
         type: raw
       warren_load_provider:
         description: Where C(hosts_up) creates hosts, V(lima), V(netns), V(aws) or V(hetzner). The inventory of the provider sets it.
@@ -92,8 +100,8 @@ argument_specs:
         default: 2
       warren_load_netns_range:
         description: >-
-          Private network for hosts in network namespaces. It must not be in use on the controller, which gets its last
-          address. By default 10.213.0.0/16.
+          Private network for hosts in network namespaces. The controller must not already use this range, and gets the
+          last address in it. By default 10.213.0.0/16.
         type: str
       warren_load_netns_latency:
         description: Delay of everything that a host in a network namespace sends. Needs netem in the kernel. Duration in milliseconds, 0 or more.
@@ -109,11 +117,11 @@ argument_specs:
         default: 1
       warren_load_machine_types:
         description: >-
-          Machine type of cloud hosts, one for all or a dictionary with C(managers), C(workers) and C(generators). By default V(c6i.large) on AWS, with
-          V(t3.medium) for workers, and V(cx23) on Hetzner.
+          Machine type of cloud hosts. Give one type for all hosts, or a dictionary with C(managers), C(workers) and
+          C(generators). By default V(c6i.large) on AWS, with V(t3.medium) for workers, and V(cx23) on Hetzner.
         type: raw
       warren_load_machine_image:
-        description: Image of cloud hosts, on AWS its id. By default the newest Debian 12.
+        description: Machine image of cloud hosts. On AWS, give the AMI id. By default the newest Debian 12.
         type: str
       warren_load_machine_disk:
         description: Disk size of AWS hosts in GB. Integer, 8 or more.
@@ -123,7 +131,7 @@ argument_specs:
         description: Hourly price of each machine type, for when the built-in estimate is missing or wrong.
         type: dict
       warren_load_spot:
-        description: Whether to use AWS spot instances. They cost less, and AWS can take them away during a run. Boolean.
+        description: Whether to use AWS spot instances. They cost less, but AWS can reclaim them during a run. Boolean.
         type: raw
         default: false
       warren_load_expires_after:
@@ -134,10 +142,11 @@ argument_specs:
         default: 8
       warren_load_owner:
         description: >-
-          Owner tag of cloud hosts. By default user and machine name. All hosts of a cluster must have the same owner.
+          Owner tag of cloud hosts. Defaults to your user name and machine name. All hosts of a cluster must have the
+          same owner.
         type: str
       warren_load_answer_deadline:
-        description: How long to wait until new hosts answer by SSH. Duration in seconds, 1 or more.
+        description: How long to wait for new hosts to accept SSH connections. Duration in seconds, 1 or more.
         type: raw
         default: 300
       warren_load_zone:
@@ -204,8 +213,9 @@ argument_specs:
       # Connection and folders
       warren_load_dialect:
         description: >-
-          Names of the RPCs, V(tasks) before Warren v1.1 and V(containers) since then. V(auto) asks the servers. The sandbox by default uses V(containers) with
-          one manager at scale small, and V(tasks) otherwise. One of V(auto), V(tasks), V(containers).
+          Version of Warren's API. V(tasks) is the API before Warren v1.1, and V(containers) the API since then. V(auto)
+          detects the version. The sandbox by default uses V(containers) with one manager at scale small, and V(tasks)
+          otherwise. One of V(auto), V(tasks), V(containers).
         type: str
         default: auto
       warren_load_tls:
@@ -213,7 +223,9 @@ argument_specs:
         type: str
         default: auto
       warren_load_ca_file:
-        description: The CA certificate of the cluster, a file on the generator. Without it the certificate is trusted on first use, and pinned.
+        description: >-
+          The CA certificate of the cluster, a file on the generator. If no CA is given, each manager's certificate is
+          trusted on first use, and pinned.
         type: str
       warren_load_tls_name:
         description: The host name in the certificates of the managers.
@@ -233,18 +245,19 @@ argument_specs:
         default: 17000
       warren_load_state_dir:
         description: >-
-          Folder for the files of clusters and runs, on the controller and on hosts. By default C(/var/lib/warren-load) for root, and
-          C($XDG_STATE_HOME/warren-load) or C(~/.local/state/warren-load) for other users. No other user may have write access. Each remote host uses a
-          subfolder, since hosts may share the folder. C(~/) is the home of the user that tasks run as on each host.
+          Folder for the files of clusters and runs, on the controller and on hosts. By default C(/var/lib/warren-load)
+          for root, and C($XDG_STATE_HOME/warren-load) or C(~/.local/state/warren-load) for other users. No other user
+          may have write access. Each remote host uses a subfolder, since hosts may share the folder. On each host,
+          C(~/) means the home folder of the user that tasks run as.
         type: str
       warren_load_results_dir:
-        description: Folder for results. By default C(results) beside the C(playbooks) of the repository, or else in the current directory.
+        description: Folder for results. Defaults to C(results) in the root of a checkout, or else in the current directory.
         type: str
       # Objectives
       warren_load_fail_at:
         description: >-
           An objective at this level or a worse one fails the run. An objective without a critical limit fails at
-          V(missed) in any case. One of V(acceptable), V(missed), V(critical).
+          V(missed) even if this setting is V(critical). One of V(acceptable), V(missed), V(critical).
         type: str
         default: missed
       warren_load_all_targets:
@@ -267,8 +280,8 @@ argument_specs:
         default: 0
       warren_load_create_deadline:
         description: >-
-          Timeout of the create phase. By default 120 s, plus 2 s for each service or the time that the creates take at
-          the planned rate. Duration in seconds, 1 or more.
+          Timeout of the create phase. By default 120 s plus 2 s for each service. With C(warren_load_create_rate), the
+          default allows for the time that the creates take at that rate. Duration in seconds, 1 or more.
         type: raw
       warren_load_await_deadline:
         description: How long to wait until all containers run. By default 300 s, or 0.1 s for each container if that is more. Duration in seconds, 1 or more.
@@ -284,21 +297,24 @@ argument_specs:
         type: raw
       warren_load_latency_seconds:
         description: >-
-          How long to measure latency. By default 60 s at scale V(small) and 120 s otherwise, divided by C(warren_load_clock_factor). That is four cycles
-          of Warren's 15 s metrics timer at scale V(small), and of its 30 s health check otherwise. A shorter measurement can miss periodic stalls, so its
-          p99 can fail but not pass. Duration in seconds, 1 or more.
+          How long to measure latency. By default 60 s at scale V(small) and 120 s otherwise, divided by
+          C(warren_load_clock_factor). 60 s cover four cycles of Warren's 15 s metrics timer, and 120 s cover four
+          cycles of its 30 s health check. A shorter measurement can miss periodic stalls, so its p99 can fail but not
+          pass. Duration in seconds, 1 or more.
         type: raw
       warren_load_latency_rate:
         description: >-
-          Planned calls per second, instead of C(warren_load_latency_calls) or C(warren_load_latency_seconds). By
-          default it is the number of calls divided by the duration. For the arrivals V(ramp) and V(steps) it is the
-          highest rate. C(api_throughput) finds the rate itself. Number, 0.001 or more.
+          Planned calls per second while latency is measured. Set it instead of C(warren_load_latency_calls) or
+          C(warren_load_latency_seconds). By default it is the number of calls divided by the duration. If
+          C(warren_load_latency_arrivals) is V(ramp) or V(steps), this is the final rate. C(api_throughput) finds the
+          rate itself. Number, 0.001 or more.
         type: raw
       warren_load_latency_arrivals:
         description: >-
-          When calls are sent. V(poisson) is random, like independent users. V(constant) has equal gaps. V(ramp) raises the rate steadily and V(steps) in five
-          equal steps, up to C(warren_load_latency_rate). The report then shows the latency at each rate. It is not judged, because the limits are for one rate.
-          One of V(poisson), V(constant), V(ramp), V(steps).
+          How the measured calls are spaced in time. V(poisson) is random, like independent users. V(constant) has equal
+          gaps. V(ramp) raises the rate steadily and V(steps) in five equal steps, up to C(warren_load_latency_rate).
+          The report then shows the latency at each rate. That latency is not judged, because the limits assume a
+          constant rate. One of V(poisson), V(constant), V(ramp), V(steps).
         type: raw
         default: poisson
       warren_load_latency_warm_up:
@@ -308,7 +324,8 @@ argument_specs:
         type: raw
       warren_load_latency_methods:
         description:
-          - RPCs to call, by their names in dialect V(containers). Weights set the mix, as in V(ListServices:8,GetService:1,UpdateService:1).
+          - RPCs to call, by their names in Warren v1.1 and later. Weights set the mix, as in
+            V(ListServices:8,GetService:1,UpdateService:1).
           - Reads are V(GetClusterInfo), V(GetService), V(ListContainers), V(ListNodes), V(ListSecrets), V(ListServices) and V(ListVolumes).
           - Writes are V(UpdateService), which sets the replicas of a service to their current number, and
             V(DeleteSecret), with an id that does not exist. Each costs one Raft commit and changes nothing. List, or
@@ -331,55 +348,61 @@ argument_specs:
           disables them. By default one for every 3 s, and 40 at most. Integer, 0 to 1000.
         type: raw
       warren_load_seed:
-        description: Random seed for the times of the calls. By default a new one for each run. The results contain it. Integer, 0 or more.
+        description: >-
+          Random seed for the times of the calls. By default a new one for each run. The results record the seed.
+          Integer, 0 or more.
         type: raw
       # Permissions
       warren_load_follow_unlisted:
         description: >-
-          Whether to send the load to a leader that is not in the inventory, or not at C(warren_load_endpoint). Its certificate is trusted on first use only
-          before the load starts. Boolean.
+          Whether to send the load to a leader that is not in the inventory, or not at C(warren_load_endpoint). Such a
+          leader's certificate is trusted on first use only if the run first contacts it before the load starts.
+          Boolean.
         type: raw
         default: false
       warren_load_allow_foreign:
-        description: Whether to test a cluster that has services from outside this collection. Boolean.
+        description: Whether to test a cluster that has services that no load test created. Boolean.
         type: raw
         default: false
       # Profiles
       warren_load_profile:
         description: >-
-          Whether to take profiles of every manager and worker before, during and after the load. The simulator has none. Boolean. Short name C(profile).
+          Whether to take profiles of every manager and worker before, during and after the load. The simulator has no
+          profiles. Boolean. Short name C(profile).
         type: raw
         default: false
       warren_load_profile_seconds:
         description: >-
-          Length of CPU profiles. A run profiles the managers from the start of the load, C(capture_profiles) all processes. Duration in seconds, 1 or more.
+          Length of CPU profiles. A load test profiles the managers' CPU from the start of the load. The playbook
+          C(capture_profiles) profiles the CPU of all processes. Duration in seconds, 1 or more.
         type: raw
         default: 30
       warren_load_profile_interval:
         description: >-
-          Time between heap and goroutine profiles during a load. The first three come after 4, 8 and 16 s, and the interval doubles after every ten. V(0) takes
-          none during the load. Duration in seconds, 0 or more.
+          Time between heap and goroutine profiles during a load. The first three profiles come after 4, 8 and 16 s, and
+          the interval doubles after every ten profiles. V(0) disables these profiles. Duration in seconds, 0 or more.
         type: raw
         default: 30
       warren_load_memory_profile_rate:
         description:
           - Heap sampling rate of the managers and workers that the playbooks start. Go samples one allocation per this
             many bytes. V(0) keeps the default of Go, 512 KB.
-          - V(4096) finds leaks as small as 100 kB, instead of 10 MB, and costs about 10 % more CPU. Use it to look for
-            leaks, not to measure latency. V(65536) finds leaks as small as 1.3 MB, at no measurable cost.
+          - V(4096) finds much smaller leaks than the default, but costs CPU, so do not use it to measure latency.
+            V(65536) is a compromise that costs little. C(docs/figures.md) has the numbers.
           - C(leak_detection) uses V(4096) for a sandbox that it starts. A running cluster keeps its rate. Integer, 0 or more.
         type: raw
         default: 0
       # Scaling and rolling updates
       warren_load_scale_to:
         description: >-
-          Replicas of each service after a C(scale) step. A number, V(double) for twice the current count, or V(initial) for the count at creation.
+          Replica count of each service after a C(scale) step. Give a number, V(double) for twice the current count, or
+          V(initial) for the count at creation.
         type: str
         default: double
       warren_load_update_image:
         description: >-
-          Image that a rolling update rolls out, with its registry. By default each service's own image, which gets a made-up tag in a sandbox with only
-          hollow workers.
+          Image that a rolling update rolls out, with its registry. By default each service is redeployed with its
+          current image. In a sandbox with only hollow workers, that image gets a made-up tag.
         type: str
       # Soak and leak detection
       warren_load_hold:
@@ -396,8 +419,8 @@ argument_specs:
         default: 60
       warren_load_churn_purge:
         description: >-
-          Whether churn also removes the container records that Warren keeps for deleted services. Otherwise they add up, and workers keep running their
-          containers. Boolean.
+          Whether churn also removes the container records that Warren keeps for deleted services. Otherwise the records
+          accumulate, and workers keep running those containers. Boolean.
         type: raw
         default: true
       warren_load_settle:
@@ -408,9 +431,8 @@ argument_specs:
         default: 1800
       warren_load_rounds:
         description: >-
-          How many times C(leak_detection) creates and deletes its services. A confidence interval needs two rounds. Six
-          rounds find a leak that adds five times the normal variation of the heap in each round. Integer, 1 or more.
-          Short name C(rounds).
+          How many times C(leak_detection) creates and deletes its services. A confidence interval needs two rounds.
+          More rounds find smaller leaks. Integer, 1 or more. Short name C(rounds).
         type: raw
         default: 6
       # Faults
@@ -423,10 +445,10 @@ argument_specs:
         default: kill
       warren_load_fault_target:
         description: >-
-          Target of the fault, the V(leader), a V(follower), or the V(worker) with the most containers. It is chosen
-          when the fault is due. By default V(leader) for C(leader_loss) and V(worker) for C(worker_loss). If it is passed to
-          C(cluster_up), it gives the sandbox at least 3 managers, and with V(worker) one process for each worker. One of
-          V(leader), V(follower), V(worker).
+          Target of the fault, the V(leader), a V(follower), or the V(worker) with the most containers. The node is
+          chosen when the fault is due. By default V(leader) for C(leader_loss) and V(worker) for C(worker_loss). If you
+          pass this setting to C(cluster_up), the sandbox gets at least 3 managers. With V(worker), each of its workers
+          also gets a separate process. One of V(leader), V(follower), V(worker).
         type: str
       warren_load_fault_after:
         description: Time from the first create to the fault. By default 30 s for a manager and 60 s for a worker. Duration in seconds, 0 or more.
@@ -450,8 +472,9 @@ argument_specs:
         default: false
       warren_load_fault_anyway:
         description: >-
-          Whether to inject faults that are refused otherwise, because the cluster cannot recover (such as killing the only manager), or because they affect the
-          whole machine (V(clock_step) and V(memory_pressure) where hosts share its clock and memory). Boolean.
+          Whether to inject faults that are normally refused. Those are faults that the cluster cannot recover from,
+          such as killing the only manager, and V(clock_step) and V(memory_pressure) on hosts that share one machine.
+          Boolean.
         type: raw
         default: false
       warren_load_fault_loss:
@@ -468,7 +491,7 @@ argument_specs:
         type: raw
         default: 0
       warren_load_fault_memory:
-        description: Memory in MB that fault V(memory_pressure) takes. Integer, 0 or more.
+        description: Memory in MB that fault V(memory_pressure) allocates. Integer, 0 or more.
         type: raw
         default: 0
       warren_load_fault_disk_rate:
@@ -481,8 +504,8 @@ argument_specs:
         default: 0
       warren_load_probe_rate:
         description: >-
-          Probes per second of each kind (write, read, leader lookup) to each manager during a fault run. Number, 10 or
-          more.
+          How many writes, reads and leader lookups each manager gets per second during a fault run, to measure outages.
+          Number, 10 or more.
         type: raw
         default: 20
       # Start and end of a run
@@ -492,9 +515,9 @@ argument_specs:
         default: false
       warren_load_resume:
         description: >-
-          Id of a killed run to continue. It starts with the first phase that has no result, on the same services. Use
-          the same playbook and settings. This works only if all containers ran and the cleanup had not started. Short
-          name C(resume).
+          Id of a killed run to continue. The run keeps its services, and continues with the first phase that has no
+          result. Use the same playbook and settings. Resuming works only if all containers ran and the cleanup had not
+          started. Short name C(resume).
         type: str
       warren_load_confirm:
         description: Whether to skip confirmation prompts, such as before removing hosts or stopping a cluster in use. Boolean. Short name C(confirm).
@@ -547,13 +570,19 @@ argument_specs:
         default: full
       # For single hosts, in the inventory
       warren_load_api_address:
-        description: API address of this manager. By default the address of the host with port 8080, in the sandbox the first port of the node.
+        description: >-
+          API address of this manager. Defaults to the host's address with port 8080. In the sandbox it is the first of
+          the node's ten ports.
         type: str
       warren_load_raft_address:
-        description: Raft address of this manager. By default the address of the host with port 7946, in the sandbox the second port of the node.
+        description: >-
+          Raft address of this manager. Defaults to the host's address with port 7946. In the sandbox it is the second
+          of the node's ten ports.
         type: str
       warren_load_http_address:
-        description: Address of the metrics of this manager. By default C(127.0.0.1:9090), in the sandbox the third port of the node.
+        description: >-
+          Address of the metrics of this manager. Defaults to C(127.0.0.1:9090). In the sandbox it is the third of the
+          node's ten ports.
         type: str
       warren_load_log_file:
         description: >-
@@ -564,19 +593,21 @@ argument_specs:
         description: IP address of this host for the other Warren nodes. By default C(ansible_host).
         type: str
       warren_load_host_id:
-        description: Identity that the SSH key of this host is pinned to, since addresses are reused. The inventory of a cloud sets it.
+        description: >-
+          The id under which this host's SSH key is pinned. An id is needed because clouds reuse addresses. The
+          inventory of a cloud sets it.
         type: str
   status:
     short_description: Print tables of managers, leader, nodes and containers
     description:
       - Prints tables of managers (leader, memory, version) and nodes (role, status, heartbeat age, memory, containers
-        by state). They include the host data from entry point C(look).
+        by state). The tables include the host data from entry point C(look).
     options: {}
   look:
     short_description: Inspect a host of the cluster
     description:
       - Inspects the processes, logs, ports and disk of this host, for the entry points C(status) and C(diagnose).
-      - With C(cluster_evidence_dir) it also fetches logs, metrics, goroutines and disk state, with secrets masked.
+      - With C(cluster_evidence_dir), also fetches logs, metrics, goroutines and disk state, with secrets masked.
     options: {}
   diagnose:
     short_description: Diagnose the problems of the cluster
@@ -592,7 +623,8 @@ argument_specs:
   manager_lock:
     short_description: Take or release the lock on the first manager
     description:
-      - Passes C(state), C(run_id), C(expiry) and C(force) of C(cluster_locking) to M(warren.load.run_lock) on the first manager.
+      - Passes the keys C(state), C(run_id), C(expiry) and C(force) of the variable C(cluster_locking) to
+        M(warren.load.run_lock) on the first manager.
       - Fails if another run holds the lock, unless C(refuse) is false.
     options: {}
   unused:
@@ -608,12 +640,12 @@ argument_specs:
   wiped:
     short_description: Remove the sandbox's directory
     description:
-      - Remove the sandbox's directory.
+      - Removes the directory of a stopped sandbox.
     options: {}
   stopped:
     short_description: Report nodes that may still be running
     description:
-      - After processes were stopped, fails if some could not be, or if a host could not be reached.
+      - Fails if a process could not be stopped or a host could not be reached. Run it after stopping the cluster.
     options: {}
   foreign:
     short_description: Report a cluster that somebody else started

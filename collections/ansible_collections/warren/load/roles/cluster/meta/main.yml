@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: warren.load contributors
-  description: The settings of a Warren cluster, checked, and its status
+  description: Check the settings of a Warren cluster and show its status
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   galaxy_tags: [benchmark, loadtest, orchestration]

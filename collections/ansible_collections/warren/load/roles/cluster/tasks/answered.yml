@@ -3,8 +3,9 @@
 - name: Check that enough hosts answer
   ansible.builtin.fail:
     msg: >-
-      {{ cluster_silent | length }} of {{ ansible_play_hosts_all | length }} hosts did not answer by SSH, and every manager and at least one worker must:
-      {{ cluster_silent | join(', ') }} ({{ cluster_reason }}). Check ansible_user, your key and warren_load_ssh_from, then run hosts-up again.
+      {{ cluster_silent | length }} of {{ ansible_play_hosts_all | length }} hosts did not answer by SSH: {{ cluster_silent | join(', ') }}
+      ({{ cluster_reason }}). The cluster needs every manager and at least one worker. Check ansible_user, your key and warren_load_ssh_from, then run
+      hosts-up again.
   vars: &silent
     cluster_silent: >-
       {{ ansible_play_hosts_all | map('extract', hostvars) | selectattr('hosts_answer_host.elapsed', 'defined')

@@ -11,8 +11,8 @@
 - name: Check the confirmation
   ansible.builtin.fail:
     msg: >-
-      {{ cluster_question.what }} {{ cluster_question.kept }}: nobody confirmed it. Answer the question with yes, or, without a terminal,
-      set -e confirm=yes.
+      {{ cluster_question.what }} {{ cluster_question.kept }}, because you did not confirm. Answer yes at the prompt or, without a terminal, set -e
+      confirm=yes.
   when:
     - not lookup('warren.load.hosts').confirm
     - not ansible_check_mode

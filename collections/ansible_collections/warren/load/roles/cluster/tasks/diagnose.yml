@@ -41,6 +41,6 @@
 - name: Check that no problem was found
   ansible.builtin.fail:
     msg: >-
-      {{ cluster_diagnosis.findings | length }} problem{{ 's' if cluster_diagnosis.findings | length > 1 else '' }}, the first:
+      {{ cluster_diagnosis.findings | length }} problem{{ 's' if cluster_diagnosis.findings | length > 1 else '' }} found. The first:
       {{ cluster_diagnosis.findings[0].what }}
   when: cluster_diagnosis.findings | length > 0

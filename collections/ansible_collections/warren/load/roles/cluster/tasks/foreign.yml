@@ -18,7 +18,7 @@
 - name: Report the cluster that still runs
   ansible.builtin.debug:
     msg: >-
-      The cluster at {{ cluster_foreign | join(', ') }} still runs, and is left alone: neither cluster-up nor a load test from here started it.
+      The cluster at {{ cluster_foreign | join(', ') }} still runs, and is left alone: it was not started by cluster-up or a load test on this controller.
   vars:
     cluster_foreign: "{{ cluster_answers.results | selectattr('msg', 'defined') | map(attribute='cluster_address') }}"
   when: cluster_foreign | length > 0

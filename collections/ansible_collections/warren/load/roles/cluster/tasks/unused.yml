@@ -37,6 +37,6 @@
   vars:
     cluster_question:
       what: "{{ cluster_lock.msg | default(cluster_claimed.in_use) | default(cluster_manager_lock.msg) }}"
-      ask: Take it down all the same
-      kept: It was not taken down
+      ask: Stop the cluster anyway
+      kept: The cluster was not stopped
   when: cluster_lock.msg is defined or cluster_claimed.in_use is defined or cluster_manager_lock.holder is defined

@@ -2,8 +2,8 @@
 - name: Check that the image archive exists
   ansible.builtin.fail:
     msg: >-
-      warren_load_image_archive is {{ containerd_archive }}, which is no file here: write one with docker save, podman save or
-      ctr images export, or leave it out.
+      warren_load_image_archive is {{ containerd_archive }}, which is not a file on the controller: create the archive with docker save, podman save or ctr
+      images export, or remove the setting.
   run_once: true
   when:
     - containerd_archive != ''
@@ -35,8 +35,8 @@
     - name: Check that containerd and runc are installed
       ansible.builtin.fail:
         msg: >-
-          Real workers need the programs containerd and runc, and this machine lacks {{ containerd_missing | join(' and ') }}: install them (on Debian
-          and Ubuntu, apt install containerd runc), or take hollow workers (hosts-up with workers=0, then warren_load_workers).
+          Real workers need the programs containerd and runc, and this machine lacks {{ containerd_missing | join(' and ') }}: install them (on Debian and
+          Ubuntu, apt install containerd runc), or use hollow workers (hosts-up with workers=0, then warren_load_workers).
       vars:
         containerd_missing: "{{ lookup('ansible.builtin.pipe', 'for one in containerd runc; do command -v $one >/dev/null || echo $one; done').split() }}"
       run_once: true

@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: warren.load contributors
-  description: A Python on the generator with what sending load takes
+  description: Install the Python libraries of the load generator
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   galaxy_tags: [benchmark, loadtest, orchestration]

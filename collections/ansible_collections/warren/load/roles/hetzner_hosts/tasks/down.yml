@@ -25,7 +25,8 @@
     hetzner_hosts_count: "{{ hetzner_hosts_found.hcloud_server_info | length }}"
     cluster_question:
       what: >-
-        {{ hetzner_hosts_count }} host{{ 's' if hetzner_hosts_count | int != 1 else '' }} of {{ hetzner_hosts_settings.name }} and their network go for ever.
+        {{ hetzner_hosts_count }} host{{ 's' if hetzner_hosts_count | int != 1 else '' }} of {{ hetzner_hosts_settings.name }} and their network will be
+        deleted permanently.
       ask: Remove them
       kept: Nothing was removed
   when: hetzner_hosts_found.hcloud_server_info | length > 0 or hetzner_hosts_networks.hcloud_network_info | default([]) | length > 0

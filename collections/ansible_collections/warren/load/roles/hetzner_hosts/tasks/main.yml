@@ -23,8 +23,8 @@
   vars:
     cluster_question:
       what: "{{ hetzner_hosts_plan.total }} host{{ 's' if hetzner_hosts_plan.total != 1 else '' }} on Hetzner cost money until they are removed."
-      ask: Make them
-      kept: Nothing was made
+      ask: Create them
+      kept: Nothing was created
   when: hetzner_hosts_plan.total > 0
 
 - name: Create the missing hosts

@@ -27,8 +27,8 @@
 - name: Check the public address
   ansible.builtin.fail:
     msg: >-
-      {{ hetzner_hosts_address_url }} did not tell by which IPv4 address Hetzner sees this machine: say from where you log in, such as
-      -e warren_load_ssh_from=203.0.113.7.
+      {{ hetzner_hosts_address_url }} did not return this machine's public IPv4 address: give the address that you log in from, such as -e
+      warren_load_ssh_from=203.0.113.7.
   when:
     - hetzner_hosts_settings.ssh_from | length == 0
     - hetzner_hosts_own_address is not match('[0-9]+([.][0-9]+){3}$')
@@ -76,8 +76,8 @@
   ansible.builtin.fail:
     msg: >-
       The hosts of {{ hetzner_hosts_settings.name }} in this project belong to {{ hetzner_hosts_plan.foreign | join(' and ') }}, and you are
-      {{ hetzner_hosts_settings.owner }}: give yours another name (warren-load-run in the inventory), or say
-      -e warren_load_owner={{ hetzner_hosts_plan.foreign[0] }} if they are yours too.
+      {{ hetzner_hosts_settings.owner }}: give your cluster another name (warren-load-run in the inventory), or set -e
+      warren_load_owner={{ hetzner_hosts_plan.foreign[0] }} if those hosts are yours.
   when: hetzner_hosts_plan.foreign | length > 0
 
 - name: Check the limits, the Warren version and the load
@@ -88,5 +88,6 @@
 - name: Report surplus hosts
   ansible.builtin.debug:
     msg: >-
-      {{ hetzner_hosts_plan.extra[item] }} {{ item }}s more are there than were asked for; they stay, and load tests use them: hosts-down removes all.
+      The cluster has {{ hetzner_hosts_plan.extra[item] }} more {{ item }} hosts than you asked for. They are kept, and load tests use them. Playbook
+      hosts-down removes all hosts.
   loop: "{{ hetzner_hosts_plan.extra | dict2items | selectattr('value') | map(attribute='key') | list }}"

@@ -6,16 +6,18 @@ argument_specs:
       - Starts one process with C(warren_load_workers) hollow workers and waits until all have registered.
     options:
       hollow_workers_for_run:
-        description: V(yes) if a run starts the workers for itself and stops them when it ends.
+        description: Set to V(yes) if the workers are started only for one run, which stops them when it ends.
         type: str
         default: ""
       hollow_workers_ready_timeout:
-        description: Timeout for all of them to register, in seconds or such as V(2m). By default 60 s plus 1 s for each.
+        description: >-
+          Timeout for all hollow workers to register, in seconds or as a duration such as V(2m). By default 60 s plus 1
+          s for each worker.
         type: raw
   host:
     short_description: Start a hollow worker on this host
     description:
-      - Starts a hollow worker on this host, with its name and address.
+      - Starts a hollow worker on this host, with the host's name and address.
     options: {}
   stopped:
     short_description: Stop the hollow workers
@@ -23,6 +25,6 @@ argument_specs:
       - Stops the hollow workers.
     options:
       hollow_workers_keep_log:
-        description: Whether to keep their log.
+        description: Whether to keep the log of the hollow workers.
         type: bool
         default: false

@@ -12,8 +12,8 @@ argument_specs:
     options:
       lima_hosts_limactl:
         description: >-
-          The program, as a path or a name. As in the inventory, it defaults to E(WARREN_LOAD_LIMACTL), or else
-          C(limactl).
+          The C(limactl) program, as a path or a name. As in the inventory, it defaults to E(WARREN_LOAD_LIMACTL), or
+          else C(limactl).
         type: str
       lima_hosts_prefix:
         description: The prefix of the VM names. It must match the inventory file.
@@ -22,7 +22,9 @@ argument_specs:
       lima_hosts_image:
         description:
           - The operating system of the VMs, V(ubuntu-24.04), V(ubuntu-26.04), V(debian-12) or V(debian-13).
-          - "Or a list as in C(images) of a C(lima.yaml), such as V([{location: /srv/images/mine.qcow2}])."
+          - >-
+            To use your own image, give a list in the format of C(images) in C(lima.yaml), such as V([{location:
+            /srv/images/mine.qcow2}]).
         type: raw
         default: ubuntu-24.04
       lima_hosts_vm_type:
@@ -67,7 +69,7 @@ argument_specs:
         type: int
         default: 5
       lima_hosts_start_timeout:
-        description: Timeout for the start of one VM, in seconds or such as V(10m).
+        description: Timeout for the start of one VM, in seconds or as a duration such as V(10m).
         type: raw
         default: 600
       lima_hosts_emulation:
@@ -75,7 +77,7 @@ argument_specs:
         type: bool
         default: false
       lima_hosts_disk_used:
-        description: Expected disk use of one VM on this machine, for the check before any is created.
+        description: Expected disk use of one VM on this machine, for the free space check.
         type: str
         default: 3GiB
   down:

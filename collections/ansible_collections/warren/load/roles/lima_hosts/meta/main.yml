@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: warren.load contributors
-  description: Lima VMs as hosts for a Warren cluster
+  description: Create, list and remove Lima VMs for a Warren cluster
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   galaxy_tags: [benchmark, loadtest, orchestration]

@@ -9,7 +9,7 @@
 
 - name: Report that there is no VM
   ansible.builtin.debug:
-    msg: No VM of this inventory is there.
+    msg: This inventory has no VMs.
   when: lima_hosts_there.vms | selectattr('mine') | list | length == 0
 
 - name: Confirm and remove the VMs
@@ -24,8 +24,8 @@
         lima_hosts_names: "{{ lima_hosts_there.vms | selectattr('mine') | map(attribute='name') }}"
         cluster_question:
           what: >-
-            {{ lima_hosts_names | length }} Lima VM{{ 's' if lima_hosts_names | length > 1 else '' }} with all that is in
-            {{ 'them' if lima_hosts_names | length > 1 else 'it' }} would be gone: {{ lima_hosts_names | join(', ') }}.
+            {{ lima_hosts_names | length }} Lima VM{{ 's' if lima_hosts_names | length > 1 else '' }} and all
+            {{ 'their' if lima_hosts_names | length > 1 else 'its' }} data will be deleted: {{ lima_hosts_names | join(', ') }}.
           ask: Remove {{ 'them' if lima_hosts_names | length > 1 else 'it' }}
           kept: Nothing was removed
 

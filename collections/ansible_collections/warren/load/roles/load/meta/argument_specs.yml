@@ -8,15 +8,15 @@ argument_specs:
     options: {}
   beforehand:
     short_description: Check the scenario, the objectives file and the disk space
-    description: Check the scenario, the objectives file and the disk space.
+    description: Checks the scenario, the objectives file and the disk space on the controller.
     options: {}
   begin:
     short_description: Check the objectives and lock the cluster
-    description: Check the objectives and lock the cluster.
+    description: Validates the objectives, and locks the cluster for this run.
     options: {}
   hosts:
     short_description: Gather facts about a host of the test
-    description: Gather facts about a host of the test.
+    description: Gathers facts about this host and its Warren processes.
     options: {}
   watch:
     short_description: Start the resource samplers
@@ -67,7 +67,7 @@ argument_specs:
     options: {}
   audited:
     short_description: Collect the errors of all steps
-    description: Collect the errors of all steps.
+    description: Collects the errors of all steps for the verdict.
     options: {}
   restorable:
     short_description: Check whether nodes need restoring after a fault
@@ -113,7 +113,7 @@ argument_specs:
   capture:
     short_description: Take the profiles of this host's managers and workers now
     description:
-      - Take the profiles of this host's managers and workers now, and fetch them to C(load_capture_dir).
+      - Takes profiles of this host's managers and workers now, and fetches them to C(load_capture_dir).
     options: {}
   captured:
     short_description: Report the profiles of all hosts
@@ -133,7 +133,7 @@ argument_specs:
   swept:
     short_description: Remove the containers of earlier runs from this host
     description:
-      - Stops and removes the containers of earlier runs on a worker's host, and finds those of unknown origin.
+      - Stops and removes the containers of earlier runs on a worker's host, and finds containers of unknown origin.
     options: {}
   owners:
     short_description: Look for the owners of unknown containers
@@ -149,5 +149,5 @@ argument_specs:
   leftovers:
     short_description: Remove what earlier runs left in the cluster
     description:
-      - Removes services that carry a run's name, and their container records. Run entry point C(ended) first.
+      - Removes services whose name contains a run id, and their container records. Run entry point C(ended) first.
     options: {}

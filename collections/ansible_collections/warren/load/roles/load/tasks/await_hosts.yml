@@ -22,7 +22,7 @@
   rescue:
     - name: Report that the hosts did not answer
       ansible.builtin.debug:
-        msg: await      the workers' hosts cannot be asked what they do
+        msg: await      the workers' hosts did not report the progress of containerd
 
 - name: Continue to wait for the containers
   ansible.builtin.include_tasks: step_module.yml

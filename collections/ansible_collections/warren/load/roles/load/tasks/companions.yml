@@ -15,7 +15,7 @@
       no_log: true
       loop: "{{ lookup('warren.load._run', 'schedule.companions') | dict2items }}"
 
-    - name: Remember that there are companions
+    - name: Remember that companion hosts were added
       ansible.builtin.set_fact:
         load_companions: true
 

@@ -37,8 +37,8 @@
       ansible.builtin.debug:
         msg: >-
           {{ load_live | map(attribute='run_id') | join(' and ') }} {{ 'is' if load_live | length == 1 else 'are' }} still running
-          ({{ load_live | map(attribute='owner') | join(', ') }}), so nothing of {{ 'it' if load_live | length == 1 else 'them' }} was removed.
-          If {{ 'it is' if load_live | length == 1 else 'they are' }} dead, run this playbook with -e confirm=yes.
+          ({{ load_live | map(attribute='owner') | join(', ') }}), so {{ 'its' if load_live | length == 1 else 'their' }} services were kept. If
+          {{ 'it is' if load_live | length == 1 else 'they are' }} dead, run this playbook with -e confirm=yes.
       when: load_live | length > 0
 
     - name: Remove services and container records
@@ -68,8 +68,8 @@
           ansible.builtin.fail:
             msg: >-
               {{ load_left.services_left }} services and {{ load_left.containers_left }} container records of earlier runs are still there:
-              {{ load_cleanup.stopped or 'the reason is unknown' }}; see that a majority of the managers runs, and run this playbook again{{
-              ', or take the sandbox down (playbook cluster-down)' if load_cluster.sandbox else '' }}.
+              {{ load_cleanup.stopped or 'the reason is unknown' }}. Check that a majority of the managers is running, and run this playbook
+              again{{ ', or take the sandbox down (playbook cluster-down)' if load_cluster.sandbox else '' }}.
           vars:
             load_left: "{{ load_cleanup.measurements }}"
           when:

@@ -1,6 +1,6 @@
 ---
 # A run that is refused or killed keeps these stats and this report.
-- name: Publish the verdict error until there is another
+- name: Publish error as the preliminary verdict
   ansible.builtin.set_stats:
     aggregate: false
     data:

@@ -34,5 +34,5 @@
       ansible.builtin.fail:
         msg: >-
           {{ 'containerd does not answer: ' ~ load_swept.silent ~ '; start it, and run this playbook again.' if load_swept.silent else
-             '%d containers cannot be removed: see what containerd logs on this host.' | format(load_swept.left + load_orphans.left | default(0)) }}
+          '%d containers cannot be removed: check the log of containerd on this host.' | format(load_swept.left + load_orphans.left | default(0)) }}
       when: load_swept.silent != '' or load_swept.left + load_orphans.left | default(0) > 0

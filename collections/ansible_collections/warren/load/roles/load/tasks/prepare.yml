@@ -37,7 +37,7 @@
     - name: Check that the services of the resumed run exist
       ansible.builtin.fail:
         msg: >-
-          Run {{ load_run_id }} cannot go on, as {{ load_there }} of its {{ load_created_before }} services are left: start a new run.
+          Run {{ load_run_id }} cannot be resumed, because only {{ load_there }} of its {{ load_created_before }} services are left: start a new run.
       when: load_cluster.resume != '' and load_there | int < load_created_before | int
       vars:
         load_phase: preflight

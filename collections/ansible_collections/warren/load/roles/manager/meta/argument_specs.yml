@@ -7,7 +7,7 @@ argument_specs:
       - The settings determine the program, ports, dialect and certificates; see role P(warren.load.cluster#role).
     options:
       manager_for_run:
-        description: V(yes) if a run starts the manager for itself and stops it when it ends.
+        description: Set to V(yes) if the manager is started only for one run, which stops it when it ends.
         type: str
         default: ""
   stopped:

@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: warren.load contributors
-  description: Managers of a Warren cluster, simulated or real, running or gone
+  description: Start and stop simulated or real Warren managers
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   galaxy_tags: [benchmark, loadtest, orchestration]

@@ -1,7 +1,7 @@
 ---
 - name: Check that a manager runs
   ansible.builtin.fail:
-    msg: "No manager of the cluster runs, so {{ inventory_hostname }} cannot join."
+    msg: No manager of the cluster is running, so {{ inventory_hostname }} cannot join.
   when:
     - manager_running | length == 0
     - not ansible_check_mode

@@ -16,7 +16,8 @@
     rolespec_validate: false
   vars:
     cluster_question:
-      what: "{{ netns_hosts_found.removed | length }} hosts of network {{ netns_hosts_name }} would end, with all that runs and lies in them."
+      what: >-
+        {{ netns_hosts_found.removed | length }} hosts of network {{ netns_hosts_name }} will be removed, with all their processes and files.
       ask: Remove them
       kept: Nothing was removed
   when: netns_hosts_found.removed | length > 0

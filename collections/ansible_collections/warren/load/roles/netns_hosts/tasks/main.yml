@@ -17,7 +17,7 @@
     msg: >-
       Network {{ netns_hosts_name }} has {{ netns_hosts_up.hosts | length }} hosts, {{ netns_hosts_groups.managers | default([]) | length }} for managers
       and {{ netns_hosts_groups.workers | default([]) | length }} for workers, {{ netns_hosts_up.made | length }} of them
-      new{{ ' and ' ~ netns_hosts_up.repaired | length ~ ' mended' if netns_hosts_up.repaired else '' }}.
+      new{{ ' and ' ~ netns_hosts_up.repaired | length ~ ' repaired' if netns_hosts_up.repaired else '' }}.
   vars:
     netns_hosts_groups: "{{ dict(netns_hosts_up.hosts | groupby('group')) }}"
   when: not ansible_check_mode

@@ -1,7 +1,7 @@
 ---
 galaxy_info:
   author: warren.load contributors
-  description: Real Warren workers, running or gone
+  description: Start and stop real Warren workers
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
   galaxy_tags: [benchmark, loadtest, orchestration]

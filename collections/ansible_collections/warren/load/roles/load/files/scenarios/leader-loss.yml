@@ -1,6 +1,6 @@
 ---
 # yaml-language-server: $schema=../../../../docs/scenario.schema.json
-description: Loses the leader while services are created, then looks for lost writes.
+description: Injects a fault on the leader while services are created, then looks for lost writes.
 judge_as: leader-loss
 settings: {fault_target: leader}
 steps:

@@ -1,6 +1,6 @@
 ---
 # yaml-language-server: $schema=../../../../docs/scenario.schema.json
-description: Loses a worker while services are created, then looks for lost writes.
+description: Injects a fault on a worker while services are created, then looks for lost writes.
 judge_as: worker-loss
 settings: {fault_target: worker}
 steps:

@@ -61,7 +61,7 @@
 
     - name: Report the fault
       ansible.builtin.debug:
-        msg: "Fault {{ load_cluster.fault.kind }} of {{ load_victim }}. {{ load_fault_choice.notes | join(' ') }}"
+        msg: Injected fault {{ load_cluster.fault.kind }} on {{ load_victim }}. {{ load_fault_choice.notes | join(' ') }}
 
     - name: Keep the fault active
       warren.load.fault:
