@@ -15,8 +15,9 @@ author: warren.load contributors (@warren-load)
 description:
   - Writes one test case for every objective and every phase of a load test, for every task that failed outside of
     them, and for every host that could not be reached.
-  - A missed objective is a failure. Anything that could not be measured or done is an error. An objective that was not
-    judged or is inconclusive is a skipped case. Case names are the same in every run.
+  - A missed objective is reported as a JUnit failure. Anything that could not be measured or done is reported as an
+    error. An objective that was not judged or is inconclusive is reported as skipped. Case names are the same in every
+    run.
   - The file is rewritten after every change, so even an interrupted run has a report. The report contains an error
     until the playbook ends. That error stays if a load test ends without a verdict, because C(--limit), C(--tags) or
     C(--start-at-task) skipped the load.

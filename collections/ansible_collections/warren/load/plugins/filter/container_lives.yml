@@ -63,8 +63,8 @@ RETURN:
       - C(left_running) and C(left_stopped) count the containers that Warren left on the hosts. C(left) counts those
         that remain after the cleanup.
       - C(silent) lists the periods in which containerd did not answer, and C(silent_hosts) counts the affected hosts.
-      - C(cold) has the hosts that ran containers and lacked the image before the load. C(warm) has those that already
-        had the image.
+      - C(cold) has the hosts that ran containers and lacked the image before the load. C(warm) has the hosts that
+        already had the image.
       - C(create_to_process) is the time in seconds from the create of a service to the start of a container's process,
         by the generator's clock.
       - Each row of C(deaths) also says how many of the deaths Warren recorded and how many containers it replaced, and

@@ -12,7 +12,8 @@ author:
 description:
   - Use this lookup in C(ansible_ssh_common_args) of inventories whose hosts are recreated with new keys. Each inventory
     has its own file of keys.
-  - A host's first key is accepted and stored below C(warren_load_state_dir). A different key is refused later.
+  - A host's first key is accepted and stored below C(warren_load_state_dir). Later connections fail if the host
+    presents a different key.
   - Creates the folder of the key file, because ssh cannot pin keys if the folder is missing.
 options:
   _terms:

@@ -10,7 +10,8 @@ version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Packs the same file as M(warren.load.simulator_archive), for the option O(warren.load.process#module:files).
+  - Returns the simulator archive that M(warren.load.simulator_archive) installs, so that you can pass it to the option
+    O(warren.load.process#module:files).
 options:
   _terms:
     description: This lookup takes no terms.

@@ -17,7 +17,8 @@ description:
   - Scheduling latency is the time from the creation of a service to the creation of its container records. Both
     timestamps come from the leader, so the latency does not depend on the generator's clock.
   - The time from create to running starts when the create was sent, and ends with the first poll that sees the
-    container running. Polls by M(warren.load.create) count too; this module reads them from the journal.
+    container running. M(warren.load.create) already polls while it creates the services, and this module reads those
+    earlier polls from the journal.
   - C(create_to_running_resolution) is the median resolution of those times in seconds, and
     C(create_to_running_resolution_max) the worst. Nothing polls while Ansible starts this module, so the resolution is
     worse for containers that start then.
@@ -51,7 +52,9 @@ options:
     description: The RV(job) of an earlier task, to continue waiting for it.
     type: str
   first:
-    description: Number of the first service to wait for, as passed to M(warren.load.create).
+    description: >-
+      The sequence number of the first service to wait for. Use the value that M(warren.load.create) got as its option
+      C(first).
     type: int
     default: 1
   probes:

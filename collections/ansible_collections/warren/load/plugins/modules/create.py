@@ -60,7 +60,9 @@ options:
     type: float
     default: 0.0
   first:
-    description: Number of the first service. It is greater than V(1) if the run has already created services.
+    description: >-
+      The sequence number in the name of the first service. Set it higher than V(1) if the run has already created
+      services.
     type: int
     default: 1
   service_deadline:

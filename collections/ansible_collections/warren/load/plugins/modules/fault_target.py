@@ -37,8 +37,8 @@ options:
     default: 1
   hit:
     description:
-      - Nodes that earlier faults targeted. They are not chosen again, and killed ones count as down even if the cluster
-        still lists them as ready.
+      - Nodes that earlier faults targeted. These nodes are not chosen again. Killed nodes count as down even if the
+        cluster still lists them as ready.
     type: list
     elements: str
     default: []

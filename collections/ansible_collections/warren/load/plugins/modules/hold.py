@@ -56,7 +56,7 @@ options:
     type: bool
     default: true
   interval:
-    description: Minimum seconds between checks.
+    description: The minimum time between checks, in seconds.
     type: float
     default: 5.0
   hollow_workers:

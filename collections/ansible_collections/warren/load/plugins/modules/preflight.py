@@ -105,8 +105,8 @@ options:
     default: 0.0
   hosts:
     description: >-
-      The result of M(warren.load.host_info) for each host. For an unreachable host, give its C(name) and C(unreachable)
-      instead.
+      The result of M(warren.load.host_info) for each host. For an unreachable host, give a dictionary with its C(name)
+      and C(unreachable=true).
     type: list
     elements: dict
     default: []

@@ -73,8 +73,8 @@ measurements:
       shorter by twice the precision.
     - Periods in which the generator sent nothing are not outages. An ongoing outage has no C(end), and C(recovered) is
       false.
-    - C(terms) says which manager acknowledged writes in which period. C(views) says when each manager first named
-      another leader.
+    - C(terms) says which manager acknowledged writes in which period. C(views) says when each manager first reported a
+      new leader.
   returned: always
   type: dict
   sample:

@@ -131,7 +131,7 @@ options:
     elements: path
     default: []
   port_remedies:
-    description: Extra advice to append to the error message if one of these addresses is in use.
+    description: Extra advice for the error message, by address. The advice is shown if that address is already in use.
     type: dict
     default: {}
   unit:

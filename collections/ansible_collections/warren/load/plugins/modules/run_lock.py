@@ -51,10 +51,12 @@ options:
     type: bool
     default: false
   controller:
-    description: The C(ansible-playbook) process that requests the lock. The action plugin sets it.
+    description: The C(ansible-playbook) process that requests the lock. The action plugin sets this option.
     type: dict
   dead:
-    description: A run whose owner has ended. The action plugin sets it.
+    description: >-
+      The id of a run whose C(ansible-playbook) process has exited, so that its lock can be taken over. The action
+      plugin sets this option.
     type: str
   state:
     description: Whether to acquire or release the lock.
