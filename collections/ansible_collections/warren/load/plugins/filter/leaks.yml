@@ -43,8 +43,8 @@ RETURN:
       - C(grew) marks a row of C(held) as a leak. A leak is growth that continues to the last round and is significant
         after correcting for the number of processes.
       - C(heap), C(goroutines), C(open_files), C(database) and C(containers) are each the largest growth of any process.
-        Their upper bounds hold for all processes. Their lower bound, C(low), is above 0 only if C(held) has a leak.
-        They are null if there is no interval, for example after a single round.
+        The upper bound of each, C(high), is valid for every process. The lower bound, C(low), is above 0 only if
+        C(held) has a leak. A value is null if there is no interval, for example after a single round.
       - C(goroutine_stacks) is the value of O(goroutine_stacks).
       - C(unavailable) has one message for each value that is not available.
     type: dict

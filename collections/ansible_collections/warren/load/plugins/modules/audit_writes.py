@@ -51,8 +51,8 @@ measurements:
     - C(ambiguous) counts creates with an unknown outcome, split into C(ambiguous_present) and C(ambiguous_absent);
       neither is a violation. C(resent_doubled) counts duplicates that may come from a retry after an unknown outcome,
       so they cannot be blamed on Warren.
-    - If the journal has damaged lines, C(unreadable) counts them and C(broken) is an object with C(value) and
-      C(complete=false).
+    - If the journal has damaged lines, C(unreadable) counts them. C(broken) is then a dictionary, with the count in
+      C(value) and with C(complete=false).
   returned: always
   type: dict
   sample:
