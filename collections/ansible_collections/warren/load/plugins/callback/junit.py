@@ -170,7 +170,7 @@ class CallbackModule(CallbackBase):
             handler(*args)
         except Exception as error:
             self.disabled = True
-            self._display.warning(f"warren.load.junit writes no more: {type(error).__name__}: {error}")
+            self._display.warning(f"warren.load.junit stopped writing: {type(error).__name__}: {error}")
 
     def _start(self, playbook: t.Any) -> None:
         if MISSING:
@@ -189,7 +189,7 @@ class CallbackModule(CallbackBase):
             name=f"{name or 'playbook'} runs to its end",
             state="error",
             kind="interrupted",
-            message="The run was interrupted, or is still going on.",
+            message="The run was interrupted, or is still running.",
         )
         plays = playbook.get_plays()
         self._load_test = any(_has_plan(play.tasks) or LOAD_ROLE in map(str, play.roles) for play in plays)
@@ -385,7 +385,7 @@ def _without_verdict() -> str:
     given = [
         option for name, option in options.items() if context.CLIARGS.get(name) not in (None, [], (), ["all"], ("all",))
     ]
-    why = f": {' and '.join(given)} left out what sends the load" if given else ""
+    why = f": {' and '.join(given)} skipped the tasks that send the load" if given else ""
     return f"No load was sent, so nothing was tested{why}."
 
 

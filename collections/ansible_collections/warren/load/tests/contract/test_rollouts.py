@@ -102,7 +102,7 @@ def test_a_scale_that_never_converges_ends_at_the_deadline(tmp_path):
         measured = run_phase(world, scale, scale.Options(run_id), tmp_path, deadline=3.0).measurements
     assert (measured["unconverged"], measured["running"], measured["time"]["at_least"]) == (2, 6, True)
     assert (
-        "6 replicas were available, and 12 were asked for" in findings("scale", measured)["unconverged-scale"].sentence
+        "6 replicas were available, and 12 were requested" in findings("scale", measured)["unconverged-scale"].sentence
     )
 
 

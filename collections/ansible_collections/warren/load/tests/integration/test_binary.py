@@ -70,8 +70,8 @@ def test_refused_before_anything_is_started(sandbox: Sandbox, program: Path) -> 
     run = sandbox.play("cluster-up", warren_load_binary=str(program), warren_load_managers=3)
     assert run.rc == 2
     assert (
-        "A cluster of 3 managers cannot be started in dialect containers: there `manager join` never succeeds and "
-        "can cost the first manager its quorum." in " ".join(run.stdout.split())
+        "A cluster of 3 managers cannot be started in dialect containers: in that dialect `manager join` never "
+        "succeeds and can cost the first manager its quorum." in " ".join(run.stdout.split())
     )
     assert "Traceback" not in run.stdout
     assert sandbox.processes() == {}

@@ -130,7 +130,7 @@ def test_what_runs_on_without_its_worker_or_its_containerd(hosts: Hosts, tmp_pat
         (busy,) = [host for host, tasks in here.items() if hosts.run(host, tasks)]
         assert hosts.run(busy, "pkill -KILL -x containerd") == ""
         plays.end(play, code=2)
-        assert f"containerd on {busy} did not answer to the end" in plays.report()
+        assert f"containerd on {busy} did not answer until the end of the run" in plays.report()
         told = json.loads((plays.folder / "results/latest/results.json").read_text())["measurements"]["containers"]
         assert (told["silent_hosts"], told["left"], told["left_running"]) == (1, 4, 4)
         assert f"containerd on {busy} does not answer" in plays.run("diagnose", code=2)

@@ -121,7 +121,7 @@ def test_a_leader_is_killed_and_comes_back(up: Sandbox) -> None:
     assert {phases[name] for name in ("create", "probe", "faults", "recovery", "audit_writes")} == {"ok"}
     said = " ".join((up.results / "latest/report.txt").read_text(encoding="utf-8").split())
     assert f"{was}: kill, " in said
-    assert f"{was} runs again, joined again with a clean directory under the old name" in said
+    assert f"{was} runs again (rejoined under the old name, with an empty data directory)" in said
     assert f"After the loss of {was} all 2 workers went down" in said
     assert "New Leader: " in (up.results / "latest/report.md").read_text(encoding="utf-8")
 

@@ -25,7 +25,7 @@ def test_the_playbook_finds_a_regression_and_its_page_draws_it_offline(sandbox, 
 
     done = sandbox.play_unattended("history", warren_load_results_dir=str(home))
     assert done.returncode == 0, done.stdout
-    assert "History: 21 runs in 2 groups of like runs, 1 change point." in done.stdout
+    assert "History: 21 runs in 2 groups of comparable runs, 1 change point." in done.stdout
     assert "API latency p50: 2.1 ms → 3.1 ms, +48 %, worse" in done.stdout
     assert "{{7*7}}" in done.stdout
 

@@ -114,7 +114,7 @@ def test_up_twice_listed_and_down_twice(lima: Lima) -> None:
 def test_without_hosts_a_load_test_says_how_to_make_them(lima: Lima) -> None:
     done = lima.play("load-small")
     assert done.returncode == 2
-    assert "None of this inventory's managers is there: playbook hosts-up makes its hosts" in done.stdout
+    assert "None of this inventory's managers exists: create the hosts with hosts-up" in done.stdout
 
 
 def test_in_check_mode_it_says_what_it_would_do(lima: Lima) -> None:

@@ -147,9 +147,9 @@ def test_three_managers_and_what_is_wrong_with_them(there: Hosts, tmp_path: Path
     there.run("worker-1", "kill $(pgrep -f hollow-workers)")
     there.run("manager-2", "kill -KILL $(pgrep -f 'manager join')")
     said = plays("diagnose", code=2)
-    assert "The worker of worker-1 does not run." in said
-    assert "The manager of manager-2 does not run." in said
-    assert "manager-2 is not reached at the API port." in said
+    assert "The worker on worker-1 is not running." in said
+    assert "The manager on manager-2 is not running." in said
+    assert "manager-2 is not reachable on the API port." in said
     archive = re.findall(r"disk state: (\S+\.tar\.gz)", said)[0]
     with tarfile.open(archive) as packed:
         names = [Path(name).name for name in packed.getnames()]
@@ -184,7 +184,7 @@ def test_a_port_that_is_taken_and_a_name_for_an_address(there: Hosts, tmp_path: 
     )
     assert re.search(taken, " ".join(said.split()))
     said = plays("cluster-up", code=2, warren_load_node_address="manager-1.internal")
-    assert "Warren needs an address there, not a name: set warren_load_node_address" in said
+    assert "Warren needs an IP address, not a host name: set this host's warren_load_node_address" in said
     assert there.run("manager-1", "ls /var/lib/warren-load/host 2>/dev/null | grep -c data").strip() == "0"
 
 

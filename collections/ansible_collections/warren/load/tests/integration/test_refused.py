@@ -95,8 +95,8 @@ def test_wrong_settings(sandbox: Sandbox) -> None:
         "warren_load_tls is 'yes please': choose one of auto, plaintext, tls.",
         "warren_load_services is 'x': it must be a whole number, 1 or more.",
         "warren_load_replicas is '0': it must be a whole number, 1 or more.",
-        "warren_load_services_file /nowhere.yml is no file here: give one with a list of services, such as "
-        "- {image: docker.io/library/nginx:alpine, replicas: 3}.",
+        "warren_load_services_file /nowhere.yml is not a file on the controller: give a file with a list of services, "
+        "such as - {image: docker.io/library/nginx:alpine, replicas: 3}.",
     ]
     assert fault.startswith("warren_load_fault is 'explode': choose one of kill, pause, cut, ")
 
@@ -109,7 +109,9 @@ def test_what_the_controller_alone_can_tell(sandbox: Sandbox) -> None:
     first, second = refused(sandbox, warren_load_results_dir=where, warren_load_objectives_file=str(nowhere))
     assert first.startswith(f"warren_load_results_dir is {where}, but nothing can be written to")
     assert first.endswith("choose another folder, or make that one writable.")
-    assert second == (f"warren_load_objectives_file is {nowhere}, which is no file: correct the path, or leave it out.")
+    assert second == (
+        f"warren_load_objectives_file is {nowhere}, which is not a file: correct the path, or leave it out."
+    )
 
 
 def test_a_run_that_would_send_no_load(sandbox: Sandbox) -> None:

@@ -64,4 +64,4 @@ def test_a_burst_is_told_tick_by_tick_and_a_late_scheduler_is_found(sandbox: San
     assert "latency" not in {phase["name"] for phase in results["run"]["phases"]}
     for name in ("report.txt", "report.md"):
         assert "Scheduler Burst:" in (sandbox.results / "latest" / name).read_text(encoding="utf-8")
-    assert any("gave each container a node" in fact["text"] for fact in results["plan"]["facts"])
+    assert any("each container's time until it is scheduled" in fact["text"] for fact in results["plan"]["facts"])

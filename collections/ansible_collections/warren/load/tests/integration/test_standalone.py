@@ -132,7 +132,7 @@ def test_load_small_without_an_inventory(alone: Path) -> None:
     for line in ("Create Latency: p50 ", "Where the Time Goes: create ", "Warm-Up: "):
         assert f"\n  {line}" in report
     markdown = (empty / "results/latest/report.md").read_text(encoding="utf-8")
-    assert "Calls to a dummy server on its own host took: p50 " in markdown
+    assert "Calibration (calls to a dummy server on the generator's host): p50 " in markdown
     assert "| Step | | Takes | Timer |" in markdown
     rc = 0 if results["judgement"]["green"] else 2
     assert report.strip() in run(alone, "ansible-playbook", "warren.load.report", "-v", cwd=empty, rc=rc)

@@ -211,7 +211,7 @@ def audit_reasons(audit: t.Any) -> list[str]:
 
 def shortfalls(audit: t.Any) -> list[str]:
     """Why less was offered than planned: ``shortfall`` of every part of the audit that says ``offered: false``."""
-    return _told(audit, "offered", "shortfall", "the generator did not offer what was planned")
+    return _told(audit, "offered", "shortfall", "the generator sent less load than planned")
 
 
 def samples_needed(statistic: str, direction: str = "below") -> int:
@@ -334,7 +334,7 @@ def _judge_row(
         return judgement
     if verdict == "pass" and not measured.complete:
         judgement |= {"verdict": "not judged", "level": None, "failing": False}
-        judgement["note"] = f"{judgement['shown']}: what was not seen may be worse"
+        judgement["note"] = f"{judgement['shown']}: the data is incomplete, so the true value may be worse"
         return judgement
     judgement["note"] = _note(row, judgement, measured, verdict)
     void = _void(row, measurements, audit, side, measured, verdict)
@@ -411,7 +411,7 @@ def _void(row: Row, measurements: dict[str, t.Any], audit: t.Any, side: _Side, m
         audit = {}  # it is about the calls of the latency phase
     if verdict == "pass":
         less = shortfalls(audit) if row.best else []
-        return f"less was offered than planned: {'; '.join(less)}" if less else ""
+        return f"less load was sent than planned: {'; '.join(less)}" if less else ""
     if isinstance(best, str):  # not known how much of it is the generator's
         reasons = audit_reasons(audit) if side.fails(measured.value) else []
         return "the generator was not fit to measure: " + "; ".join(reasons) if reasons else ""
@@ -420,7 +420,7 @@ def _void(row: Row, measurements: dict[str, t.Any], audit: t.Any, side: _Side, m
         return ""
     if verdict == "inconclusive" and (without != "pass" or not side.fails(measured.value)):
         return ""
-    told = f"without what the generator can have added to it, it is {_shown(row, best)}"
+    told = f"without the generator's possible delay, the value is {_shown(row, best)}"
     return "; ".join([told, *audit_reasons(audit), *shortfalls(audit)])
 
 
@@ -483,7 +483,7 @@ def _note(row: Row, judgement: Judgement, measured: Measured, verdict: str) -> s
     if verdict == "pass" and measured.largest is not None and measured.high is None and _is_sampled(row, measured):
         worth = f"{measured.n} {row.samples}, worth {measured.effective} independent ones"
         return (
-            f"{worth}, give {row.statistic} no bound, but the largest of them is {quantity(measured.largest, row.unit)}"
+            f"{worth}, are too few to bound {row.statistic}, but the largest is {quantity(measured.largest, row.unit)}"
         )
     return ""
 
@@ -497,9 +497,12 @@ def _more_samples(row: Row, judgement: Judgement, measured: Measured) -> str:
     count = measured.n or 0
     shown = quantity(limit, row.unit)
     if measured.at_least and row.direction == "above" and judgement["failing"]:
-        return f"it is only known to be at least {quantity(measured.value, row.unit)}"
+        return f"the value is only known to be at least {quantity(measured.value, row.unit)}"
     if measured.at_least and row.direction == "below":
-        return f"it is only known to be at least {quantity(measured.value, row.unit)}: longer than that was not waited"
+        return (
+            f"the value is only known to be at least {quantity(measured.value, row.unit)}, because the run stopped "
+            "waiting"
+        )
     if (measured.high if row.direction == "below" else measured.low) is None:
         needed = samples_needed(row.statistic, row.direction)
         worth = ""
@@ -507,7 +510,7 @@ def _more_samples(row: Row, judgement: Judgement, measured: Measured) -> str:
             needed = _round_up(math.ceil(needed * count / measured.effective))
             worth = f", worth {measured.effective} independent ones,"
         missing = needed - count
-        reason = f"{count} {row.samples}{worth} give {row.statistic} no bound on the side of the limit of {shown}"
+        reason = f"{count} {row.samples}{worth} are too few to bound {row.statistic} against the limit of {shown}"
         return f"{reason}; needs about {missing} more {row.samples}" if missing > 0 else reason
     ends = [quantity(end, row.unit) if end is not None else "?" for end in (measured.low, measured.high)]
     reason = f"the interval {ends[0]} to {ends[1]} spans the limit of {shown}"
@@ -518,7 +521,7 @@ def _more_samples(row: Row, judgement: Judgement, measured: Measured) -> str:
     value, wall, end = known
     distance, width = abs(wall - value), abs(end - value)
     if not count or not width or distance * 30 < width:
-        return f"{reason}; the value is too close to it for more {row.samples} to tell" if count else reason
+        return f"{reason}; the value is too close to the limit for more {row.samples} to decide" if count else reason
     wanted = math.ceil(count * (width / distance) ** 2 * 1.1)
     more = _round_up(max(wanted - count, 1))
     return f"{reason}; needs about {more} more {row.samples}"
@@ -533,7 +536,7 @@ def _make_advisory(judgement: Judgement) -> None:
             judgement["limit"], judgement["unit"], judgement["direction"], inclusive=judgement["inclusive"]
         )
         outcome = {"pass": "meets", "fail": "misses"}.get(verdict, "may or may not meet")
-        note = f"{judgement['shown']} {outcome} {limit}; it counts with warren_load_all_targets=true"
+        note = f"{judgement['shown']} {outcome} {limit}; set warren_load_all_targets=true to judge it"
         judgement.update(verdict="not judged", level=None, failing=False, note=note, advice=[])
 
 
@@ -548,13 +551,13 @@ def _judge_size(judgement: Judgement, others: list[Judgement]) -> None:
     missed = [entry["label"] for entry in others if entry["verdict"] == "fail" or entry["level"] in LEVELS[2:]]
     undecided = [entry["label"] for entry in others if entry["verdict"] in ("inconclusive", "invalid")]
     if missed:
-        note = f"the run did not hold at {size}: {some(missed, 1)}"
+        note = f"the run missed objectives at {size}: {some(missed, 1)}"
     elif undecided:
-        note = f"that the run held at {size} is not proven: {some(undecided, 1)}"
+        note = f"the run is undecided at {size}: {some(undecided, 1)}"
     elif not any(entry["verdict"] == "pass" for entry in others):
         note = f"nothing else was judged at {size}"
     elif judgement["verdict"] == "fail":
-        note = f"held at {size}; more not tried"
+        note = f"passed at {size}; larger sizes were not tested"
     else:
         return
     judgement.update(verdict="not judged", level=None, failing=False, note=note, advice=[])
@@ -576,8 +579,8 @@ def _measured(found: t.Any, row: Row) -> Measured | str:
     if factor is None:
         return f"was measured in {given.get('unit')}, not in {row.unit}"
     if value < 0 and row.statistic not in _SIGNED and dimension(row.unit) != "growth":
-        what = "a clock was set, or two clocks differ" if dimension(row.unit) == "time" else "it was not measured right"
-        return f"{quantity(float(value) * factor, row.unit)} cannot be: {what}"
+        what = "a clock was set, or two clocks differ" if dimension(row.unit) == "time" else "the measurement is faulty"
+        return f"{quantity(float(value) * factor, row.unit)} is impossible: {what}"
 
     def scaled(name: str) -> float | None:
         end = given.get(name)
@@ -654,9 +657,9 @@ def _summary(verdict: str, judgements: t.Sequence[Judgement], counts: dict[str, 
     worst.sort(key=lambda entry: not causes.is_root(entry))
     shown = some([_failure(entry) for entry in worst], 3, "; ")
     if verdict == "invalid":
-        return f"invalid: something other than Warren may have made the difference: {shown}"
+        return f"invalid: something other than Warren may have affected the result: {shown}"
     if verdict == "inconclusive":
-        return f"inconclusive: the samples cannot tell: {shown}"
+        return f"inconclusive: more samples are needed: {shown}"
     return f"{verdict}: {shown}"
 
 

@@ -671,13 +671,13 @@ def _field(within: Shape, name: str) -> Shape:
         if name in within.of:
             return within.of[name]
         near = difflib.get_close_matches(name, within.of, 1)
-        hint = f"did you mean '{near[0]}'?" if near else f"there is {', '.join(within.of)}"
+        hint = f"did you mean '{near[0]}'?" if near else f"available: {', '.join(within.of)}"
         raise UnknownPath(f"there is no '{name}' in the measurements ({hint})")
     if isinstance(within, Each):
         return within.of
     if isinstance(within, Leaf) and within.unit and name in _PARTS_OF_A_NUMBER:
         return Leaf(within.unit) if name in ("value", "low", "high") else Leaf("" if name == "unit" else "1")
-    raise UnknownPath(f"'{name}' is asked of {'a list' if isinstance(within, Items) else 'a single value'}")
+    raise UnknownPath(f"'{name}' cannot be read from {'a list' if isinstance(within, Items) else 'a single value'}")
 
 
 def _element(within: Shape) -> Shape:
@@ -685,4 +685,4 @@ def _element(within: Shape) -> Shape:
         return None
     if isinstance(within, Items):
         return within.of
-    raise UnknownPath("it treats as a list what is none")
+    raise UnknownPath("it uses a list operation on a value that is not a list")

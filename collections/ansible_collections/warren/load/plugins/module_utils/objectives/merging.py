@@ -39,7 +39,7 @@ def merge(rows: t.Sequence[t.Any], changes: t.Any) -> list[t.Any]:
             raise _error(change, f"Objective number {position} has no 'id': write '- id: ...' and what changes.")
         name = change["id"]
         if name in seen:
-            raise _error(change, f"Objective '{name}' is there twice{seen[name]}: put both changes under one id.")
+            raise _error(change, f"Objective '{name}' appears twice{seen[name]}: put both changes under one id.")
         seen[name] = f", first in {change['origin']}" if "origin" in change else ""
         disabled = change.get("disabled", False)
         if not isinstance(disabled, bool):
@@ -62,9 +62,11 @@ def _check_new(name: str, entry: dict[str, t.Any], built_in: list[str], *, disab
     if not missing and not disabled:
         return
     near = difflib.get_close_matches(name, built_in, 1)
-    hint = f"did you mean '{near[0]}'?" if near else f"there are {', '.join(built_in)}"
-    remedy = "correct its id" if disabled else f"correct its id, or add {', '.join(missing)} for a row of your own"
-    raise _error(entry, f"Objective '{name}' is none of the built-in ones ({hint}): {remedy}.")
+    hint = f"did you mean '{near[0]}'?" if near else f"available: {', '.join(built_in)}"
+    remedy = (
+        "correct its id" if disabled else f"correct its id, or add {', '.join(missing)} to define your own objective"
+    )
+    raise _error(entry, f"Objective '{name}' is not a built-in objective ({hint}): {remedy}.")
 
 
 def _converted(row: dict[str, t.Any], change: dict[str, t.Any]) -> dict[str, t.Any]:

@@ -180,7 +180,7 @@ def load_rows(raw: t.Any, steps: t.Iterable[t.Mapping[str, t.Any]] = ()) -> list
     for position, entry in enumerate(raw, 1):
         row = _row(entry, position, shape)
         if any(row.id == other.id for other in rows):
-            raise ObjectiveError(f"Objective '{row.id}' is there twice: give each an id of its own.")
+            raise ObjectiveError(f"Objective '{row.id}' appears twice: give each a unique id.")
         rows.append(row)
     if all(row.disabled for row in rows):
         raise ObjectiveError("Every objective is switched off: a run that judges nothing cannot pass.")
@@ -190,9 +190,7 @@ def load_rows(raw: t.Any, steps: t.Iterable[t.Mapping[str, t.Any]] = ()) -> list
 def compile_path(path: str) -> t.Any:
     """A compiled JMESPath expression; raises ValueError (jmespath's own text) if it is none."""
     if jmespath is None:
-        raise ObjectiveError(
-            "The Python package jmespath is missing here: install it, or let the role generator do so."
-        )
+        raise ObjectiveError("The Python package jmespath is missing here: install it, or run the generator role.")
     try:
         return jmespath.compile(path)
     except jmespath.exceptions.JMESPathError as error:
@@ -215,13 +213,13 @@ def _row(entry: t.Any, position: int, shape: Fields) -> Row:
     name = f"{entry['origin']}: {name}" if "origin" in entry else name
     for key in entry:
         if key not in _KEYS:
-            raise ObjectiveError(f"{name} has the unknown key '{key}': known are {', '.join(_KEYS)}.")
+            raise ObjectiveError(f"{name} has the unknown key '{key}': the valid keys are {', '.join(_KEYS)}.")
     for key in REQUIRED:
         if key not in entry:
             raise ObjectiveError(f"{name} has no '{key}': add it.")
     for key in _TEXTS:
         if key in entry and not (isinstance(entry[key], str) and entry[key].strip()):
-            raise ObjectiveError(f"{name}: '{key}' must be a text, not {entry[key]!r}.")
+            raise ObjectiveError(f"{name}: '{key}' must be a string, not {entry[key]!r}.")
     for key in _FLAGS:
         if key in entry and not isinstance(entry[key], bool):
             raise ObjectiveError(f"{name}: '{key}' must be true or false, not {entry[key]!r}.")
@@ -251,7 +249,7 @@ def _row(entry: t.Any, position: int, shape: Fields) -> Row:
     not_judged_with = _mapping(name, "not_judged_with", entry.get("not_judged_with"), MARKS)
     advice = entry.get("advice") or []
     if not isinstance(advice, (str, list)):
-        raise ObjectiveError(f"{name}: 'advice' must be a text or a list of texts, not {advice!r}.")
+        raise ObjectiveError(f"{name}: 'advice' must be a string or a list of strings, not {advice!r}.")
     marks = _words(name, "marks", entry.get("marks"), MARKS)
     timers = _number(entry.get("timers", 0))
     if not 0 <= timers < math.inf:
@@ -342,7 +340,7 @@ def _limits(
     numbers = [whole[level] for level in _LIMITS if isinstance(whole.get(level), float)]
     if numbers != sorted(numbers, reverse=entry["direction"] == "above"):
         order = "rise" if entry["direction"] == "below" else "fall"
-        raise ObjectiveError(f"{name}: {key} must {order} from target over acceptable to critical.")
+        raise ObjectiveError(f"{name}: {key} must {order} from target to acceptable to critical.")
     return limits
 
 

@@ -30,7 +30,7 @@ LEADER_PATIENCE = 10.0  # seconds
 LOAD_PATIENCE = 120.0  # seconds for the first create to be sent
 LOOK = 0.1  # seconds between two looks at the journal
 WORKERS_LEFT = 1
-ANYWAY = "set warren_load_fault_anyway to true to do it all the same"
+ANYWAY = "set warren_load_fault_anyway to true to inject the fault anyway"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -105,12 +105,12 @@ def _manager(found: Mapping[str, t.Any], options: Options) -> Choice:
     majority = len(voters) // 2 + 1
     if not alone and silent and left < majority:
         said = (
-            f"Fault {options.kind} of {all_of(targets)} leaves {left} of {len(voters)} managers, and {majority} are "
-            "the least that can elect a leader"
+            f"Fault {options.kind} of {all_of(targets)} leaves {left} of {len(voters)} managers, but electing a "
+            f"leader needs {majority}"
         )
         if fatal:
             refusals.append(
-                f"{said}: the cluster could never be written again, as killed managers stay voters for ever; start "
+                f"{said}: the cluster would never accept writes again, because killed managers remain voters; start "
                 f"more managers, or {ANYWAY}."
             )
         else:
@@ -140,8 +140,8 @@ def _worker(found: Mapping[str, t.Any], options: Options) -> Choice:
     ranked = sorted(held.keys() - set(options.hit), key=lambda name: (-held[name], name))
     if len(ranked) < options.count:
         raise ValueError(
-            f"a fault of {_workers(options.count)} needs as many that are ready, and there are {len(ranked)}"
-            f"{_more(options)}: start more workers (workers), or set warren_load_fault_count to less"
+            f"a fault of {_workers(options.count)} needs as many that are ready, and there are "
+            f"{len(ranked)}{_more(options)}: start more workers (-e workers=N), or set warren_load_fault_count to less"
         )
     targets, refusals, notes = ranked[: options.count], [], []
     # In a later turn, those of who was hit before may be nowhere yet.
@@ -151,7 +151,7 @@ def _worker(found: Mapping[str, t.Any], options: Options) -> Choice:
     if options.kind in SILENCING and left < WORKERS_LEFT:
         refusals.append(
             f"Not enough workers are left: fault {options.kind} of {all_of(targets)} leaves {left} of {len(held)}, so "
-            f"their containers can go nowhere; start more workers (workers), or {ANYWAY}."
+            f"the containers cannot be rescheduled; start more workers (-e workers=N), or {ANYWAY}."
         )
     if len(held) > 1 and held[targets[0]] == sum(held.values()) > 0:
         notes.append(f"{targets[0]} holds all {held[targets[0]]} containers, as Warren's scheduler places them.")

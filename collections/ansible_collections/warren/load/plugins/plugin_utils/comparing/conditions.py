@@ -37,11 +37,11 @@ _RECORDED = (
     ("number of measured calls", "measurements.latency.calls", ("latency_calls",)),
     ("planned rate", "measurements.latency.rate_planned", ("latency_rate",)),
     ("arrivals", "measurements.latency.arrivals", ("latency_arrivals",)),
-    ("time of measuring latency", "measurements.latency.window.seconds", ("latency_seconds",)),
-    ("time of holding the load", "measurements.hold.seconds", ("hold",)),
+    ("latency measurement time", "measurements.latency.window.seconds", ("latency_seconds",)),
+    ("hold time", "measurements.hold.seconds", ("hold",)),
     ("churn", "measurements.hold.churn.percent", ("churn",)),
     ("rounds", "measurements.leaks.rounds", ("rounds",)),
-    ("level from which on a run fails", "run.fail_at", ("fail_at",)),
+    ("level at which a run fails", "run.fail_at", ("fail_at",)),
     ("warren.load", "environment.controller.collection", ()),
 )
 # After a throughput step these follow from what it found, so they are results.
@@ -99,7 +99,7 @@ def _recorded(document: Document) -> dict[str, str]:
 def _sentence(name: str, before: str, after: str) -> str:
     only = f"Only the {'base' if before == 'on' else 'new run'}"
     if name == "profiles":
-        return f"{only} took profiles, which slow down what is measured."
+        return f"{only} took profiles, which slows Warren down."
     if name == "image pull":
         return f"{only} had to pull the image, which delays its containers."
     return f"Not the same {name}: {before}, now {after}." + (" Repeat the older run." if name == _METHOD else "")

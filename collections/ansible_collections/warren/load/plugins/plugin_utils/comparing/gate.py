@@ -104,7 +104,7 @@ def _listed(found: Sequence[Change]) -> str:
 
 def _undecided(unknown: Sequence[Change]) -> str:
     more = [one.more_runs for one in unknown if one.more_runs]
-    needed = f": about {max(more)} more a side would tell" if more else ""
+    needed = f": about {max(more)} more per side are needed" if more else ""
     return f"Not enough runs for {all_of([one.measure.label for one in unknown])}{needed}."
 
 

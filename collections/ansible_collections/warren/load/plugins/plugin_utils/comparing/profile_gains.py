@@ -126,16 +126,16 @@ def _comparable(
     most = max(run.processes for run in runs)
     base, new = ([run for run in side if run.processes == most] for side in (base, new))
     if partial := len(runs) - len(base) - len(new):
-        notes.append(f"Left out: {many(partial, 'run')} with profiles of fewer than {most} {process}.")
+        notes.append(f"Skipped {many(partial, 'run')} in which not all {most} {process} were profiled.")
     if not base or not new:
         notes.append(f"No comparison of the {process}' {kind}: the {'new' if base else 'base'} runs have no profiles.")
     elif min(len(base), len(new)) < 2:
         notes.append(
-            f"No function is named for the {process}' {kind}: that takes two or more runs a side. "
-            "The colours of the flame graph may be chance."
+            f"The {process}' {kind} cannot be compared by function with fewer than two runs per side. The colors of "
+            "the flame graph may be noise."
         )
     elif min(len(base), len(new)) < FEW_RUNS:
-        notes.append(f"With fewer than {FEW_RUNS} runs a side, profiles show only very large gains.")
+        notes.append(f"With fewer than {FEW_RUNS} runs per side, profiles show only very large increases.")
     if kind == CPU and (missing := sum(run.misses_latency for run in runs)):
         notes.append(
             f"In {missing} of {many(len(runs), 'run')}, the CPU profile covers little or none of the latency step: "

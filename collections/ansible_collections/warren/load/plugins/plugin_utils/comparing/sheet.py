@@ -89,7 +89,7 @@ def remarks(sides: Mapping[str, RunSet]) -> Iterator[str]:
         kind = f"{side} run".strip()
         if runs.errors:
             reasons = some([error.rstrip(".") for error in runs.errors], 2, "; ")
-            yield f"Left out {many(len(runs.errors), kind)} that ended with an error: {reasons}."
+            yield f"Skipped {many(len(runs.errors), kind)} that ended with an error: {reasons}."
         if failed := [f"{label} ({count})" for (label, _exact), count in failed_objectives(runs).most_common()]:
             yield f"Objectives that failed in {kind}s, and how often: {some(failed)}."
     marks = {mark for runs in sides.values() for one in runs.documents for mark in one["run"].get("marks") or ()}

@@ -25,11 +25,13 @@ if t.TYPE_CHECKING:
 
 CHANGES, GATE = "warren.load.changes", "warren.load.gate"
 METHOD = (
-    "Values are geometric means. Changes in API p50 and CPU allow for the host's speed. "
-    "All intervals hold together with 95 % confidence. "
-    "(+N): about N more runs a side would decide."
+    "Values are geometric means. Changes in API p50 and CPU are adjusted for the host's speed. The 95 % confidence "
+    "applies to all intervals jointly. (+N) means that about N more runs per side are needed."
 )
-APART = "The two sides ran at different times, so a busier machine looks like a slower program. ab.yml alternates them."
+APART = (
+    "The two sides ran at different times, so a busier machine can look like a slower program. ab.yml alternates the "
+    "runs to avoid this."
+)
 _TIMES = ("ms", "s", "1/s", "1/min")
 
 
@@ -42,7 +44,7 @@ def sheet(base: RunSet, new: RunSet, threshold: float, *, error: str = "", same_
         f"The {side} runs tested several programs." for side, runs in sides.items() if len(programs(runs)) > 1
     ]
     if differing and not (same_settings or error):
-        error = "These runs differ in more than what was tested, so their values cannot be compared."
+        error = "These runs had different test conditions, so their values cannot be compared."
     gate = decide(base, new, threshold, error)
     notes = [*differing, *remarks(sides), *([] if same_settings or _alternate(base, new) else [APART])]
     found = Sheet(

@@ -58,8 +58,8 @@ def find(source: str, digests: t.Any, folder: Path, opener: Opener, only_look: b
         found[built if name == ANY else name] = {"path": str(path), "sha256": digest}
     if not found:
         raise SourceError(
-            f"warren_load_binary is {untrusted.address(source)!r}, which is no file here: give the path of a "
-            "Warren program on this machine, or a URL with warren_load_binary_sha256."
+            f"warren_load_binary is {untrusted.address(source)!r}, which is not a file on the controller: give the "
+            "path of a Warren program on this machine, or a URL with warren_load_binary_sha256."
         )
     return found
 

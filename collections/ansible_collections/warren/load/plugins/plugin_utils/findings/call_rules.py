@@ -35,7 +35,7 @@ TIMERS = (
     (HEALTH_CHECK, "container health checks"),
 )
 SLOW_READ, TIMES_SLOWER = 50.0, 5.0  # ms, and factor over the latency phase, from which reads during writes are slow
-_OMISSION = "While the server stalls, a closed loop asks less, so that its times hide the stall (coordinated omission)."
+_OMISSION = "A closed loop sends fewer calls while the server stalls, which hides the stall (coordinated omission)."
 
 
 def audit_void(evidence: Evidence) -> Iterator[Finding]:
@@ -44,20 +44,21 @@ def audit_void(evidence: Evidence) -> Iterator[Finding]:
             "audit-void",
             "warning",
             f"The generator was not fit to measure: {'; '.join(reason.rstrip('.') for reason in reasons)}",
-            "A latency fails only if it misses its limit without this delay, too. Use a generator with an idle CPU.",
+            "A latency objective fails only if it would also fail without the generator's delay. Use a generator with "
+            "an idle CPU.",
         )
     if less := shortfalls(evidence.audit):
         yield Finding("less-offered", "warning", f"The generator sent less than planned: {'; '.join(less)}")
     if disturbance := lookup(evidence.audit, "managers.disturbance"):
         stolen, waited = (value_of(lookup(evidence.audit, f"managers.{name}")) or 0 for name in ("stolen", "disturbed"))
-        remedy = "Let other programs run elsewhere, or later."
+        remedy = "Move other programs to another host, or run them later."
         if 2 * stolen > waited:
             remedy = "Give the managers dedicated cores."
         yield Finding(
             "manager-disturbed",
             "warning",
             f"The host was busy: {disturbance}",
-            f"A time that misses its limit only because of that is invalid. {remedy}",
+            f"An objective that misses its limit only because of the busy host is marked invalid. {remedy}",
         )
 
 
@@ -89,7 +90,7 @@ def latency(evidence: Evidence) -> Iterator[Finding]:
         own = value_of(lookup(evidence.audit, "generator.send_lag_p99_ms"))
         whose = "the generator's own send lag"
         if own is not None and own < 0.5 * lag:
-            whose = "send lag: calls waited for a new connection, or until the server took more at the same time"
+            whose = "send lag: calls waited for a new connection, or for the server to accept more concurrent calls"
         yield Finding(
             "send-lag", "warning", f"{number(lag)} of the {number(response)} ms response time at p99 are {whose}"
         )
@@ -120,7 +121,7 @@ def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
             yield Finding(
                 f"reads-slow-{phase}",
                 "warning",
-                f"ListServices took {number(median)} ms in the median while services were {verb}{later}",
+                f"ListServices took {number(median)} ms (median) while services were {verb}{later}",
                 "Check whether reads wait for a lock that writes hold.",
             )
 
@@ -134,8 +135,8 @@ def floor(evidence: Evidence) -> Iterator[Finding]:
             yield Finding(
                 "host-floor",
                 "warning",
-                f"Most of the {name} of {number(response)} ms comes from the generator's host: just before, calls "
-                f"to a dummy server there took {number(alone)} ms",
+                f"Most of the {name} of {number(response)} ms comes from the generator's host: during calibration, "
+                f"calls to a dummy server on that host took {number(alone)} ms",
             )
             return
 
@@ -147,12 +148,12 @@ def regular_stalls(evidence: Evidence) -> Iterator[Finding]:
         return
     period, slower = float(stalls["period"]), value_of(stalls.get("slower"))
     took = f"took {number(slower)} times longer" if slower else "had to wait"
-    sentence = f"Every {number(period)} s, calls due within {number(float(stalls['length']))} s {took}"
+    sentence = f"Every {number(period)} s, calls planned within a window of {number(float(stalls['length']))} s {took}"
     because = _matching_timers(evidence, period)
     started, first = value_of(evidence.get("latency.started")), value_of(stalls.get("first"))
     if started is not None and first is not None:
         began = datetime.datetime.fromtimestamp(started + first, datetime.UTC)
-        because += f" The first time was at {began:%H:%M:%S}.{began.microsecond // 100_000} UTC."
+        because += f" The first stall was at {began:%H:%M:%S}.{began.microsecond // 100_000} UTC."
     yield Finding("periodic-stall", "warning", f"{sentence}, in {stalls['seen']} of {stalls['cycles']} cycles", because)
 
 
@@ -172,13 +173,13 @@ def _matching_timers(evidence: Evidence, period: float) -> str:
     if assumed:
         names.append(f"{' and '.join(assumed)} in v1.6.0")
     if names:
-        return f"That matches the period of {', and of '.join(names)}; a period alone does not prove the cause."
+        return f"The stalls match the period of {', and of '.join(names)}; a period alone does not prove the cause."
     hint = "every minute, such as cron jobs" if matches(MINUTE) else "with that period"
-    return f"That matches no known timer. Check what Warren or its hosts do {hint}."
+    return f"The period matches no known timer. Check what Warren or its hosts do {hint}."
 
 
 def throughput(evidence: Evidence) -> Iterator[Finding]:
-    for part, what in (("ab", "with several outstanding"), ("parallel", "by parallel clients")):
+    for part, what in (("ab", "sent concurrently"), ("parallel", "by parallel clients")):
         if errors := evidence.count(f"throughput.{part}.error_count"):
             causes = listed(evidence.counts(f"throughput.{part}.errors"))
             calls = evidence.count(f"throughput.{part}.calls")
@@ -189,7 +190,7 @@ def throughput(evidence: Evidence) -> Iterator[Finding]:
             "throughput",
             "note" if limit == "server" else "warning",
             f"The server answered up to {highest_rate_text(evidence.get('throughput'))}",
-            f"Objectives judge the planned calls at half of that rate, and no closed loop. {_OMISSION}",
+            f"Latency objectives judge open-loop calls at half of that rate, not the closed-loop calls. {_OMISSION}",
         )
 
 

@@ -35,9 +35,11 @@ def creations(evidence: Evidence) -> Iterator[Finding]:
             f"The outcome of {many(ambiguous, 'create')} is unknown: no answer came, and the name was not found",
         )
     if left_out := evidence.count("create.left_out"):
-        yield Finding("create-left-out", "problem", f"{left_out} of {services} creates were not sent any more")
+        yield Finding("create-left-out", "problem", f"{left_out} of {services} creates were never sent")
     if found := evidence.count("create.found"):
-        yield Finding("create-found", "note", f"{many(found, 'service')} whose create got no answer had been created")
+        yield Finding(
+            "create-found", "note", f"{many(found, 'service')} had been created although the create call got no reply"
+        )
     if retries := evidence.count("create.retries"):
         yield Finding(
             "create-retries", "note", f"{many(retries, 'create')} had to be sent again, to another manager or later"
@@ -55,9 +57,9 @@ def running(evidence: Evidence) -> Iterator[Finding]:
     after = f" after {number(duration)} s" if duration is not None else ""
     because = ""
     if evidence.count("hollow.missed_deadlines"):
-        because = "Workers missed heartbeat deadlines, so the managers may not have learned what runs."
+        because = "Workers missed heartbeat deadlines, so the managers may not know which containers are running."
     elif not evidence.count("await.nodes_ready"):
-        because = "No node was ready to run them."
+        because = "No node was ready to run the containers."
     if seen := evidence.rows("await.missing"):
         because = " ".join([*map(str, seen), *([because] if because.startswith("Workers missed") else [])])
     yield Finding(
@@ -69,14 +71,14 @@ def running(evidence: Evidence) -> Iterator[Finding]:
     # Only a worker's log tells why a container does not start.
     complaints = {row.get("name"): lookup(row, "log.first_error") for row in evidence.processes("workers")}
     for name, line in [(name, line) for name, line in complaints.items() if line][:MOST_DEATHS]:
-        yield Finding(f"not-running-{name}", "problem", f"{name} logged first: {line}")
+        yield Finding(f"not-running-{name}", "problem", f"First error logged by {name}: {line}")
 
 
 def containers_died(evidence: Evidence) -> Iterator[Finding]:
     """What containerd saw, and Warren may not have said."""
     for row in evidence.rows("containers.deaths")[:MOST_DEATHS]:
         how = "out of memory" if row["out_of_memory"] else f"with exit code {row['exit_code']}"
-        how = "in a way that nobody saw" if row["exit_code"] is None else how
+        how = "with an unknown exit code" if row["exit_code"] is None else how
         one = row["count"] == 1
         age = f", {number(row['age'])} s after {'it' if one else 'they'} began" if row["age"] is not None else ""
         because = f"Warren did not replace {'it' if one else 'them'}."
@@ -84,22 +86,22 @@ def containers_died(evidence: Evidence) -> Iterator[Finding]:
             which = "it after" if one else f"{row['replaced']} of them after a median of"
             because = f"Warren replaced {which} {number(row['replaced_after'])} s."
         if row["noticed"]:
-            because += f" Its records showed the death after {number(row['noticed_after'])} s."
+            because += f" Warren's records showed the exit after {number(row['noticed_after'])} s."
         sentence = f"{many(row['count'], 'container')} on {row['host']} ended {how}{age}"
         yield Finding(f"containers-died-{row['host']}-{row['exit_code']}", "problem", sentence, because)
     if evidence.get("containers.deaths") is None and (died := evidence.count("containers.died")):
         yield Finding(
             "containers-died",
             "problem",
-            f"Warren's records of {many(died, 'container')} ended before the cleanup, and "
-            f"{evidence.count('containers.came')} new ones came",
-            "Why they ended, only the workers' hosts could tell.",
+            f"According to Warren's records, {many(died, 'container')} ended before the cleanup, and "
+            f"{evidence.count('containers.came')} new ones were created",
+            "The cause is unknown without access to the workers' hosts.",
         )
     if unnoticed := evidence.count("containers.unnoticed"):
         yield Finding(
             "deaths-unnoticed",
             "problem",
-            f"Warren reported {many(unnoticed, 'container')} as running that had ended more than 10 s before",
+            f"Warren reported {many(unnoticed, 'container')} as running more than 10 s after exit",
             "In v1.6.0 a worker checks its containers every 5 s, and reports them every 5 s.",
         )
 
@@ -167,7 +169,7 @@ def burst(evidence: Evidence) -> Iterator[Finding]:
     placed = evidence.count("await.expected") - evidence.count("await.unscheduled")
     sentence = f"The scheduler placed {many(placed, 'container')} in {many(ticks, 'tick')}"
     if ticks > 1:
-        sentence += f", {largest} of them in the largest"
+        sentence += f", {largest} of them in the busiest tick"
     yield Finding("burst", "note", sentence)
     longest = max(float(row["duration"]) for row in rows)
     period, source = _scheduler_period(evidence)
@@ -176,8 +178,8 @@ def burst(evidence: Evidence) -> Iterator[Finding]:
             "burst-long-tick",
             "warning",
             f"A tick of the scheduler took {number(longest)} s, more than its period ({number(period)} s {source})",
-            "In v1.6.0 a tick scans every container once for every service, and commits each new record by itself; "
-            "ticks that are due meanwhile are dropped.",
+            "In v1.6.0 a tick scans every container once for every service, and commits each new record separately. "
+            "Ticks that fall due in the meantime are dropped.",
         )
 
 
@@ -187,8 +189,8 @@ def clocks(evidence: Evidence) -> Iterator[Finding]:
             "impossible-times",
             "warning",
             f"{many(impossible, 'container time')} cannot be right: negative, or longer than the run waited",
-            "Check whether a clock was set during the run, and whether managers stamp their records. The other times "
-            "can fail an objective but not pass it.",
+            "Check whether a clock was set during the run, and whether the managers timestamp their records. The "
+            "remaining times can fail an objective but not pass it.",
         )
 
 
@@ -198,12 +200,12 @@ def heartbeats(evidence: Evidence) -> Iterator[Finding]:
             "heartbeats-missed",
             "problem",
             f"Hollow workers missed {many(missed, 'heartbeat deadline')}",
-            "Check whether the managers are overloaded. A hollow worker allows a heartbeat 5 s, and v1.6.0 commits "
-            "once for every container in it.",
+            "Check whether the managers are overloaded. A hollow worker's heartbeat times out after 5 s, and v1.6.0 "
+            "commits once for every container in a heartbeat.",
         )
     if errors := evidence.counts("hollow.errors"):
         yield Finding(
-            "worker-errors", "warning", f"Hollow workers met {many(sum(errors.values()), 'error')}{listed(errors)}"
+            "worker-errors", "warning", f"Hollow workers reported {many(sum(errors.values()), 'error')}{listed(errors)}"
         )
 
 
@@ -213,5 +215,6 @@ def polling(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "polling",
             "warning",
-            f"Looking for running containers took {number(spent)} of {number(duration)} s: it was a load of its own",
+            f"Polling for running containers took {number(spent)} of {number(duration)} s, so the polling itself "
+            "added load",
         )

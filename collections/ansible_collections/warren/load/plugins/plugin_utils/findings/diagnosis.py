@@ -88,7 +88,7 @@ def _alike(check: str, known: t.Mapping[str, str], one: str, several: str, remed
 def _last_words(row: dict[str, t.Any]) -> str:
     """What the log of a process that ended shows last, or why nothing runs."""
     words = " / ".join(row.get("last_words") or [])
-    return f"Its last words: {words}" if words else f"{row.get('why') or 'no such process runs there'}.".capitalize()
+    return f"Last log line: {words}" if words else f"{row.get('why') or 'no such process runs there'}.".capitalize()
 
 
 def _quoted(sign: dict[str, t.Any]) -> str:
@@ -106,7 +106,11 @@ def hosts_answer(picture: Picture) -> t.Iterator[Finding]:
     silent = {host: seen["error"] for host, seen in picture.hosts.items() if seen.get("error")}
     if silent:
         first, reason = min(silent.items())
-        make = "playbook hosts-up starts and mends them" if picture.provider else "see that it runs and lets you in"
+        make = (
+            "run hosts-up to start or repair the hosts"
+            if picture.provider
+            else "check that the host is running and that you can log in"
+        )
         yield Finding(
             "hosts",
             f"{_names(silent)} cannot be reached.",
@@ -122,21 +126,25 @@ def managers_run(picture: Picture) -> t.Iterator[Finding]:
         if row["pid"]:
             continue
         signs = row.get("signs", {})
-        remedy = "Playbook cluster-up starts it"
+        remedy = "Start it with cluster-up"
         if "bootstrap" in signs:
-            remedy = "Warren cannot start on a used data directory: cluster-down -e wipe=true, then cluster-up"
+            remedy = "Warren cannot start on a used data directory: run cluster-down -e wipe=true, then cluster-up"
         elif "in_use" in signs:
             remedy = (
-                "Another program has one of its ports (Warren then ends with exit code 0): stop that, then cluster-up"
+                "Another program uses one of the manager's ports (Warren then exits with code 0): stop that program, "
+                "then run cluster-up"
             )
         elif "disk" in signs:
-            remedy = "Make room on its disk, then cluster-down -e wipe=true and cluster-up"
+            remedy = "Free disk space on the host, then run cluster-down -e wipe=true and cluster-up"
         elif "panic" in signs:
-            remedy = "Its log has the stack trace; cluster-down -e wipe=true and cluster-up create a new cluster"
+            remedy = (
+                "The manager's log has the stack trace. To create a new cluster, run cluster-down -e wipe=true, then "
+                "cluster-up"
+            )
         stopped.setdefault(remedy, {})[host] = _last_words(row)
     for remedy, known in stopped.items():
-        several = "{count} managers do not run: {who}."
-        yield from _alike("managers", known, "The manager of {who} does not run.", several, f"{remedy}.")
+        several = "{count} managers are not running: {who}."
+        yield from _alike("managers", known, "The manager on {who} is not running.", several, f"{remedy}.")
 
 
 def workers_run(picture: Picture) -> t.Iterator[Finding]:
@@ -144,18 +152,18 @@ def workers_run(picture: Picture) -> t.Iterator[Finding]:
     dead = [host for host in picture.workers for _h, row in picture.rows() if _h == host and not row["pid"]]
     stopped: dict[str, dict[str, str]] = {}
     for name, row in ((host, row) for host, row in picture.rows() if host in dead and row["name"] in dead):
-        remedy = "Playbook cluster-up starts it"
+        remedy = "Start it with cluster-up"
         signs = row.get("signs", {})
         if "containerd" in signs:
-            remedy = "It needs containerd and runc on its host: install them, then cluster-up"
+            remedy = "The worker needs containerd and runc: install them on its host, then run cluster-up"
         elif "certificate" in signs:
-            remedy = "It has certificates of another cluster: cluster-down -e wipe=true, then cluster-up"
+            remedy = "The worker has another cluster's certificates: run cluster-down -e wipe=true, then cluster-up"
         elif "not_leader" in signs:
-            remedy = "It knew a manager that does not lead: cluster-up starts it at the leader"
+            remedy = "The worker's manager is not the leader: run cluster-up to connect the worker to the leader"
         stopped.setdefault(remedy, {})[name] = _last_words(row)
     for remedy, known in stopped.items():
-        several = "{count} workers do not run: {who}."
-        yield from _alike("workers", known, "The worker of {who} does not run.", several, f"{remedy}.")
+        several = "{count} workers are not running: {who}."
+        yield from _alike("workers", known, "The worker on {who} is not running.", several, f"{remedy}.")
     if "node_list" not in picture.cluster:
         return
     nodes = {node["name"]: node["status"] for node in picture.cluster["node_list"]}
@@ -174,8 +182,8 @@ def workers_run(picture: Picture) -> t.Iterator[Finding]:
             "workers",
             "No worker is registered.",
             "The cluster lists no node.",
-            "Start workers with cluster-up, real ones on the hosts of the group workers, or hollow ones with "
-            "-e warren_load_workers=5.",
+            "Start workers with cluster-up: real ones on the hosts in the workers group, or hollow ones with -e "
+            "warren_load_workers=5.",
         )
 
 
@@ -183,7 +191,10 @@ def leader_there(picture: Picture) -> t.Iterator[Finding]:
     """The guide's "hangs during service creation": nobody commits."""
     if picture.cluster.get("msg"):
         yield Finding(
-            "leader", "The cluster does not answer.", str(picture.cluster["msg"]), "See which managers run, above."
+            "leader",
+            "The cluster does not answer.",
+            str(picture.cluster["msg"]),
+            "Check the state of the managers above.",
         )
         return
     managers = picture.cluster.get("managers", [])
@@ -194,28 +205,28 @@ def leader_there(picture: Picture) -> t.Iterator[Finding]:
             "leader",
             "The cluster has no leader, so nothing is created or deleted.",
             f"{len(answering)} of {len(voters)} voters answer, and none leads.",
-            "A majority of the voters must run and reach each other on port 7946; if it is lost, only "
-            "cluster-down -e wipe=true and cluster-up help.",
+            "A majority of the voters must run and reach each other on port 7946; if the majority is lost for good, "
+            "run cluster-down -e wipe=true, then cluster-up.",
         )
     down = [row["name"] for row in managers if not row["reachable"]]
     if down and picture.cluster.get("leader"):
         yield Finding(
             "leader",
-            f"{_names(down)} {_is_are(down)} not reached at the API port.",
+            f"{_names(down)} {_is_are(down)} not reachable on the API port.",
             f"{len(answering)} of {len(managers)} managers answer; dead ones still count as voters.",
-            "Playbook cluster-up has them join again.",
+            "Run cluster-up to rejoin them.",
         )
     yield from _alike(
         "leader",
         {
-            name: f"{sign['count']} times, its log says: {_quoted(sign)}"
+            name: f"Logged {sign['count']} times: {_quoted(sign)}"
             for name, sign in picture.signs("leader_changes", "manager")
             if sign["count"] > FEW
         },
         "{who} lost and regained the leadership repeatedly.",
         "{count} managers lost and regained the leadership repeatedly: {who}.",
-        "In v1.6.0 a stall of 250 ms is enough: give managers idle CPUs, a quick disk and network. Its workers do "
-        "not follow a leader; cluster-up takes hollow ones there.",
+        "In v1.6.0 a stall of 250 ms is enough: give managers idle CPUs, a fast disk and a fast network. Workers do "
+        "not follow a new leader; cluster-up reconnects hollow workers to it.",
     )
 
 
@@ -224,10 +235,10 @@ def managers_keep_up(picture: Picture) -> t.Iterator[Finding]:
     busy = {row["name"]: row["cpu_share"] for _host, row in picture.rows("manager") if row.get("cpu_share")}
     yield from _alike(
         "load",
-        {name: f"It uses {share:.0f} % of a core now." for name, share in busy.items() if share >= BUSY},
+        {name: f"The process is using {share:.0f} % of a core." for name, share in busy.items() if share >= BUSY},
         "{who} is short of CPU.",
         "{count} managers are short of CPU: {who}.",
-        "In v1.6.0 the scheduler's work grows with services times containers: use fewer of them, or a faster CPU.",
+        "In v1.6.0 the scheduler's work grows with services times containers: use a smaller load or a faster CPU.",
     )
     yield from _alike(
         "disk",
@@ -238,14 +249,14 @@ def managers_keep_up(picture: Picture) -> t.Iterator[Finding]:
         },
         "The disk of {who} is nearly full.",
         "The disks of {count} hosts are nearly full: {who}.",
-        "Raft stops without room: remove what is not needed; cluster-down -e wipe=true frees Warren's own.",
+        "Raft stops when the disk is full: free some space. cluster-down -e wipe=true deletes Warren's data.",
     )
     yield from _alike(
         "disk",
         {name: f"Its log: {_quoted(sign)}" for name, sign in picture.signs("disk")},
         "The disk of {who} was full.",
         "The disks of {count} processes were full: {who}.",
-        "Make room there.",
+        "Free some disk space.",
     )
 
 
@@ -255,12 +266,12 @@ def memory_in_limits(picture: Picture) -> t.Iterator[Finding]:
         yield from _alike(
             "memory",
             {
-                row["name"]: f"It has {row['rss'] / (1 << 20):.0f} MB."
+                row["name"]: f"The process uses {row['rss'] / (1 << 20):.0f} MB."
                 for _host, row in picture.rows(kind)
                 if (row.get("rss") or 0) > limit
             },
-            f"{{who}} has more memory than the guide's {limit >> 20} MB for a {kind}.",
-            f"{{count}} {kind}s have more memory than the guide's {limit >> 20} MB: {{who}}.",
+            f"{{who}} uses more memory than the guide's {limit >> 20} MB for a {kind}.",
+            f"{{count}} {kind}s use more memory than the guide's {limit >> 20} MB: {{who}}.",
             "Leaked container records are the usual reason: playbook cleanup removes them.",
         )
 
@@ -279,23 +290,25 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
         yield Finding(
             "nodes",
             f"{_names(each['name'] for each in late)} sent no heartbeat for too long.",
-            f"The oldest is {max(ages, default=0):.0f} s old; v1.6.0 marks a node as down after {HEARTBEAT:.0f} s.",
-            "In v1.6.0 a worker's one manager must be the leader, and a heartbeat of too many containers misses "
-            "its deadline of 5 s. Restart them (cluster-down, cluster-up), or run fewer containers.",
+            f"The oldest heartbeat is {max(ages, default=0):.0f} s old; v1.6.0 marks a node as down after "
+            f"{HEARTBEAT:.0f} s.",
+            "In v1.6.0 a worker reports to one manager, which must be the leader, and a heartbeat with too many "
+            "containers misses its 5 s deadline. Restart the workers (cluster-down, cluster-up), or run fewer "
+            "containers.",
         )
     ahead = [each["name"] for each in cluster["node_list"] if (each["heartbeat_age"] or 0) < -SKEW]
     if ahead:
         yield Finding(
             "clock",
-            f"Heartbeats of {_names(ahead)} come from the future.",
+            f"Heartbeats of {_names(ahead)} have timestamps in the future.",
             "The managers' clocks are ahead of this machine's.",
-            "Set the clocks by NTP: the leader's clock decides when a node is down.",
+            "Synchronize the clocks with NTP: the leader's clock decides when a node is down.",
         )
     if cluster.get("services") and not ready:
         yield Finding(
             "scheduler",
             f"There are {cluster['services']} services and no ready worker, so no container is placed.",
-            "The scheduler makes no records without a ready node.",
+            "The scheduler creates no container records without a ready node.",
             "See the workers above.",
         )
     counts = [sum(each["containers"].values()) for each in cluster["node_list"]]
@@ -310,7 +323,7 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
         yield Finding(
             "orphans",
             f"{cluster['orphans']} container records belong to services that are deleted.",
-            "In v1.6.0 DeleteService leaves them.",
+            "In v1.6.0 DeleteService does not remove container records.",
             "Playbook cleanup removes them.",
         )
     ended = cluster.get("ended", {})
@@ -319,9 +332,9 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
         (
             "pull",
             "cannot pull its image",
-            "Name it in full (docker.io/library/nginx:alpine), and see that the host gets there",
+            "Use the full image name (docker.io/library/nginx:alpine), and check that the host can reach the registry",
         ),
-        ("start", "cannot start containers", "See that containerd and runc work there: ctr run"),
+        ("start", "cannot start containers", "Test containerd and runc on the host with ctr run"),
     ):
         # A line that names no container of a present service is an old one.
         lines = [(name, told["last"], _age(told["last"], ended)) for name, told in picture.signs(sign)]
@@ -331,8 +344,8 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
             name, line, age = seen[0]
             yield Finding(
                 "containers",
-                f"{_names(each[0] for each in seen)} {what}; {_many(ended)} ended or never began.",
-                f"{name}, of a container that is {age:.0f} s old: {line}",
+                f"{_names(each[0] for each in seen)} {what}; {_many(ended)} exited or never started.",
+                f"{name}, for a container created {age:.0f} s ago: {line}",
                 f"{remedy}; v1.6.0 replaces each failed container within 10 s, again and again.",
             )
     young = [age for age in ended.values() if age < LOOP]
@@ -340,8 +353,9 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
         yield Finding(
             "containers",
             f"Containers keep ending: {len(young)} that are less than {LOOP:.0f} s old have ended.",
-            f"The latest was made {min(young):.0f} s ago.",
-            "The program of the image must go on running, as v1.6.0 ignores a service's command: try it with ctr run.",
+            f"The latest was created {min(young):.0f} s ago.",
+            "The image's default command must keep running, because v1.6.0 ignores a service's command: test the "
+            "image with ctr run.",
         )
     fine = {each["name"] for each in cluster["node_list"] if each not in late}
     beats = [(name, told) for name, told in picture.signs("heartbeat") if name not in fine]
@@ -360,7 +374,7 @@ def _age(line: str, ended: dict[str, float]) -> float | None:
 
 
 def _many(ended: dict[str, float]) -> str:
-    return f"{many(len(ended), 'container')} of present services"
+    return f"{many(len(ended), 'container')} of existing services"
 
 
 def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
@@ -372,11 +386,12 @@ def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
         {host: f"{one['silent']}." for host, one in seen.items() if one.get("silent")},
         "containerd on {who} does not answer.",
         "containerd does not answer on {count} hosts: {who}.",
-        "Start it there; in v1.6.0 the worker goes on without it, and reports what it ran before.",
+        "Start containerd on the host. In v1.6.0 the worker keeps running without containerd, and reports stale "
+        "container states.",
     )
     yield from _alike(
         "containerd",
-        {host: f"It printed: {one['unreadable']}" for host, one in seen.items() if one.get("unreadable")},
+        {host: f"ctr printed: {one['unreadable']}" for host, one in seen.items() if one.get("unreadable")},
         "The output of ctr on {who} cannot be parsed.",
         "The output of ctr cannot be parsed on {count} hosts: {who}.",
         "Report this as a bug, with the output of ctr version.",
@@ -387,8 +402,8 @@ def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
         {host: f"containerd has {one['stopped']}." for host, one in told.items() if one["stopped"] >= PILE},
         "Stopped containers pile up on {who}.",
         "Stopped containers pile up on {count} hosts: {who}.",
-        "v1.6.0 never deletes a container that ended by itself, and many of them mean that an image does not go on "
-        "running. Playbook cleanup removes those of load tests.",
+        "v1.6.0 never deletes a container that exited on its own. Many stopped containers suggest an image that exits "
+        "early. Playbook cleanup removes the containers of load tests.",
     )
     unknown, missing = {}, {}
     groups = [([host], [nodes[host]]) for host in sorted(told.keys() & nodes.keys())]
@@ -411,16 +426,16 @@ def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
         unknown,
         "{who} runs containers that Warren does not know.",
         "{count} hosts run containers that Warren does not know: {who}.",
-        "A worker forgets its containers when it is started again. Playbook cleanup removes those of load tests, and "
-        "with -e orphans=remove all that nobody knows.",
+        "A worker forgets its containers when it restarts. Playbook cleanup removes the containers of load tests; add "
+        "-e orphans=remove to remove all unknown containers.",
     )
     yield from _alike(
         "containers",
         missing,
         "{who} runs fewer containers than Warren reports.",
         "{count} hosts run fewer containers than Warren reports: {who}.",
-        "v1.6.0 takes up to 10 s to notice a death, so run this playbook again; if it stays so, see the worker's log, "
-        "and start the worker again.",
+        "v1.6.0 takes up to 10 s to notice that a container exited, so run this playbook again. If the difference "
+        "remains, check the worker's log and restart the worker.",
     )
 
 
@@ -430,26 +445,26 @@ def pages_there(picture: Picture) -> t.Iterator[Finding]:
         yield from _alike(
             "profiles",
             {
-                row["name"]: f"Asked on its host: {row['page']}"
+                row["name"]: f"Result of a request from the same host: {row['page']}"
                 for _h, row in picture.rows(kind)
                 if row["pid"] and row["page"]
             },
-            f"{{who}} gives no profiles and no metrics on port {port}.",
-            f"{{count}} {kind}s give no profiles and no metrics on port {port}: {{who}}.",
-            "Another program may have the port, which Warren does not tell; workers need --enable-pprof, with which "
-            "cluster-up starts them.",
+            f"{{who}} serves no profiles or metrics on port {port}.",
+            f"{{count}} {kind}s serve no profiles or metrics on port {port}: {{who}}.",
+            "Another program may be using the port, which Warren does not report. Workers need --enable-pprof; "
+            "cluster-up sets that flag.",
         )
     managing = {host for host, _row in picture.rows("manager")}
     yield from _alike(
         "ports",
         {
-            host: "It listens on 127.0.0.1, and is not the manager."
+            host: "The process that listens on 127.0.0.1 is not the manager."
             for host, seen in picture.hosts.items()
             if host in managing and seen.get("ports", {}).get("9090") == "other"
         },
         "Port 9090 of {who} belongs to another program.",
         "Port 9090 of {count} hosts belongs to another program: {who}.",
-        "Stop it (Prometheus has that port, too), then cluster-down and cluster-up.",
+        "Stop that program (Prometheus also uses this port), then run cluster-down and cluster-up.",
     )
     if picture.real_workers:
         bare = [host for host in picture.workers if picture.hosts.get(host, {}).get("containerd") is False]
@@ -458,7 +473,7 @@ def pages_there(picture: Picture) -> t.Iterator[Finding]:
                 "containerd",
                 f"{_names(bare)} {_is_are(bare)} without containerd.",
                 "There is no containerd.sock in /run/containerd or /run/warren-containerd.",
-                "Install and start containerd and runc, or take hollow workers (warren_load_worker_kind=hollow).",
+                "Install and start containerd and runc, or use hollow workers (warren_load_worker_kind=hollow).",
             )
 
 

@@ -15,10 +15,10 @@ from .evidence import Evidence, Finding
 
 def writes_kept(evidence: Evidence) -> Iterator[Finding]:
     for defect, text in (
-        ("lost", "acknowledged, and gone after the fault"),
-        ("doubled", "there more than once after the fault"),
-        ("resurrected", "refused, and there after the fault all the same"),
-        ("unasked", "there after the fault, and never asked for"),
+        ("lost", "missing after the fault, although the create was acknowledged"),
+        ("doubled", "duplicated after the fault"),
+        ("resurrected", "present after the fault, although the create was refused"),
+        ("unasked", "present after the fault, although no create was sent"),
     ):
         if count := evidence.count(f"audit_writes.{defect}"):
             verb = "is" if count == 1 else "are"
@@ -26,22 +26,22 @@ def writes_kept(evidence: Evidence) -> Iterator[Finding]:
                 f"writes-{defect}",
                 "problem",
                 f"{many(count, 'service')} {verb} {text}",
-                "Each create in the journal was looked for on the leader; measurements.audit_writes has names.",
+                "Each create in the journal was checked against the leader; measurements.audit_writes lists the names.",
             )
 
 
 def outages(evidence: Evidence) -> Iterator[Finding]:
     if evidence.get("probe.writes.recovered") is False:
-        yield Finding("writes-never-again", "problem", "No write was acknowledged any more after the fault")
+        yield Finding("writes-never-again", "problem", "No write was acknowledged after the fault")
     seconds = evidence.value("failover.write_outage")
     election = evidence.value("failover.election")
     if seconds:
-        elected = "" if election is None else f"; another leader was there after {election:.2f} s"
+        elected = "" if election is None else f"; a new leader was elected after {election:.2f} s"
         sentence = f"After the loss of {evidence.get('failover.was')} nothing was written for {seconds:.2f} s{elected}"
         yield Finding("write-outage", "note", sentence)
     later = evidence.value("failover.later_outage")
     if later and later >= 1:
-        sentence = f"Later nothing was written for {later:.2f} s again, which the fault itself does not explain"
+        sentence = f"A later write outage of {later:.2f} s is not explained by the fault itself"
         yield Finding("later-outage", "warning", sentence)
     if evidence.count("failover.wrong_target"):
         yield Finding(
@@ -57,7 +57,7 @@ def moved(evidence: Evidence) -> Iterator[Finding]:
     was, rows = evidence.get("failover.was"), evidence.rows("faults.faults")
     hit = min((one["start"] for one in rows if one.get("target") == was), default=0.0)
     before = [term for term in terms if not was or term["start"] <= hit]
-    parts = {"before the fault": before, "after another one led": terms[len(before) :]}  # between them the fault's move
+    parts = {"before the fault": before, "after the failover": terms[len(before) :]}  # between them the fault's move
     if not before or before[-1]["leader"] != was:
         parts = {"though the fault did not hit the leader": terms}
     for words, part in parts.items():
@@ -66,9 +66,9 @@ def moved(evidence: Evidence) -> Iterator[Finding]:
             yield Finding(
                 "leader-moved",
                 "warning",
-                f"The leadership moved by itself, from {' to '.join(leaders[:5])}, {words}",
-                "Check the leader's CPU and disk for stalls. In v1.6.0, 250 ms are enough, and workers stay with the "
-                "former leader, so what became of them may not be due to the fault.",
+                f"The leader changed unexpectedly, from {' to '.join(leaders[:5])}, {words}",
+                "Check the leader's CPU and disk for stalls. In v1.6.0, a stall of 250 ms triggers an election, and "
+                "workers stay with the former leader, so lost workers may not be due to the fault.",
             )
 
 
@@ -85,8 +85,8 @@ def lost(evidence: Evidence) -> Iterator[Finding]:
             "workers-lost",
             "problem",
             f"After the loss of {names} all {many(workers, 'worker')} went down, the first after "
-            f"{number(detection or 0)} s, and none came back: {many(evidence.count('loss.missing'), 'container')} ran "
-            f"nowhere in the end{again}",
+            f"{number(detection or 0)} s, and none came back: {many(evidence.count('loss.missing'), 'container')} did "
+            f"not run again{again}",
             "Check whether workers follow the leader. In v1.6.0 a worker knows only one manager, which refuses its "
             "heartbeats once it no longer leads.",
         )
@@ -94,12 +94,10 @@ def lost(evidence: Evidence) -> Iterator[Finding]:
         one = len(hit) < 2
         again = f", and all {'its' if one else 'their'} replicas ran elsewhere " if restored is not None else ""
         again += f"after {number(restored)} s" if restored is not None else ""
-        when = f"was taken for down {number(detection or 0)} s after the fault"
+        when = f"was marked down {number(detection or 0)} s after the fault"
         if not one:
-            when = (
-                f"were hit, and {down} taken for down, at the latest {number(detection or 0)} s after the fault of each"
-            )
-            again += " from the first fault on" if again else ""
+            when = f"were hit, and {down} marked down, each within {number(detection or 0)} s of its fault"
+            again += ", counted from the first fault" if again else ""
         yield Finding("workers-down", "note", f"{names} {when}{again}")
         if missing := evidence.count("loss.missing"):
             sentence = f"{many(missing, 'container')} did not run again ({evidence.get('loss.why') or 'in time'})"
@@ -108,6 +106,6 @@ def lost(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "placed-on-lost",
             "note",
-            f"{many(placed, 'container')} were placed on a worker that was gone already",
+            f"{many(placed, 'container')} were placed on a worker that had already failed",
             "A worker can receive containers until it is marked down.",
         )

@@ -13,29 +13,29 @@ from ansible_collections.warren.load.plugins.module_utils.units import many, num
 from .evidence import MOST_DEATHS, Evidence, Finding
 
 _LEAKED = {
-    "heap": "more on its heap for each service that came and went",
-    "goroutines": "more for each service that came and went",
-    "open_files": "more open for each service that came and went",
-    "database": "more in its database for each service that came and went",
+    "heap": "more on its heap per service created and deleted",
+    "goroutines": "more per service created and deleted",
+    "open_files": "more open per service created and deleted",
+    "database": "more in its database per service created and deleted",
     "containers": "running for each service that was deleted",
     "containers_known": "in containerd for each service that was deleted",
 }
 _WHY_RECORDS = "Check whether DeleteService removes the service's container records; in v1.6.0 it does not."
-_WHY_DATABASE = "The container records that stayed may account for that."
+_WHY_DATABASE = "Leftover container records may explain the growth."
 
 
 def held(evidence: Evidence) -> Iterator[Finding]:
     """What became of a load that was held."""
     if short := evidence.count("hold.short_looks"):
         least = evidence.value("hold.running_least")
-        sentence = f"At {short} of {many(evidence.count('hold.looks'), 'look')} not all containers of the load ran"
-        yield Finding("load-short", "problem", f"{sentence}, {number(least or 0)} % of them at worst")
+        sentence = f"In {short} of {many(evidence.count('hold.looks'), 'poll')}, some containers were not running"
+        yield Finding("load-short", "problem", f"{sentence}; at worst, only {number(least or 0)} % were running")
     churn = evidence.get("hold.churn")
     if not isinstance(churn, dict):
         return
     left, deleted = churn["records_left"], churn["deleted"]
     if left:
-        rest = f"; the run removed {churn['records_purged']}" if churn["purge"] else ", where they stayed"
+        rest = f"; the run removed {churn['records_purged']}" if churn["purge"] else ", still on the cluster"
         yield Finding(
             "churn-records",
             "warning",
@@ -45,7 +45,7 @@ def held(evidence: Evidence) -> Iterator[Finding]:
         )
     if churn["late"]:
         sentence = f"{churn['late']} of {many(churn['cycles'], 'churn')} took longer than the interval between them"
-        yield Finding("churn-late", "note", f"{sentence}: give a longer warren_load_churn_interval")
+        yield Finding("churn-late", "note", f"{sentence}: raise warren_load_churn_interval")
     if churn["slow"]:
         sentence = f"The containers of {many(churn['slow'], 'replaced service')} did not run within 60 s"
         yield Finding("churn-slow", "warning", sentence)
@@ -58,12 +58,12 @@ def leaked(evidence: Evidence) -> Iterator[Finding]:
         return
     if each:
         running = evidence.count("leaks.still_running")
-        still = f", and {running} of them are still to run" if running else ""
+        still = f", and {running} of them still have the desired state running" if running else ""
         yield Finding(
             "leaked-records",
             "problem",
-            f"Warren leaks container records: {churned} services were deleted and {round(each * churned)} records of "
-            f"theirs stayed, {number(each)} for each{still}",
+            f"Warren leaks container records: {churned} services were deleted and {round(each * churned)} of their "
+            f"records remained, {number(each)} per service{still}",
             _WHY_RECORDS,
         )
     elif each == 0:
@@ -76,10 +76,10 @@ def leaked(evidence: Evidence) -> Iterator[Finding]:
             because = _WHY_DATABASE if row["what"] == "database" and each else ""
             yield Finding(f"leaked-{row['what'].replace('_', '-')}", "warning", sentence, because)
         elif row.get("fills") and row["what"] in _LEAKED:
-            sentence = f"The {row['what'].replace('_', ' ')} of {row['process']} fill up, which is no leak"
+            sentence = f"The {row['what'].replace('_', ' ')} of {row['process']} fill up, which is not a leak"
             if row["what"] in ("heap", "database"):
                 sentence = sentence.replace("fill up", "fills up")
-            yield Finding("fills-up", "note", sentence, "It grew less and less from round to round.")
+            yield Finding("fills-up", "note", sentence, "The growth slowed from round to round.")
     for sentence in evidence.rows("leaks.unavailable"):
         yield Finding("leaks-unavailable", "warning", str(sentence))
 
@@ -94,15 +94,16 @@ def containers_left(evidence: Evidence) -> Iterator[Finding]:
             "warning",
             f"Warren left {many(running + stopped, 'container')} of the run on the hosts: {running} ran, {stopped} had "
             f"ended; {removed} {'was' if removed == 1 else 'were'} removed",
-            "In v1.6.0 a restarted worker forgets its containers, and none that ended by itself is deleted.",
+            "In v1.6.0 a restarted worker forgets its containers, and containers that exit on their own are never "
+            "deleted.",
         )
     for row in evidence.rows("containers.silent"):
-        lasted = "to the end" if row["seconds"] is None else f"for {number(row['seconds'])} s"
+        lasted = "until the end of the run" if row["seconds"] is None else f"for {number(row['seconds'])} s"
         yield Finding(
             f"containerd-silent-{row['host']}",
             "problem",
             f"containerd on {row['host']} did not answer {lasted}: {row['reason']}",
-            "In v1.6.0 the worker continues without it, and reports its containers as before.",
+            "In v1.6.0 the worker keeps running without containerd, and reports stale container states.",
         )
     if cold := evidence.get("containers.cold"):
         yield Finding(
@@ -119,8 +120,8 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
         stayed = many(services - evidence.count("cleanup.services_vanished"), "service")
         if evidence.get("settle"):  # which deleted them again
             records = many(evidence.count("settle.records_left"), "container record")
-            stayed = f"{many(evidence.count('settle.services_left'), 'service')} and {records} of deleted ones"
-        yield Finding("kept", "note", f"{stayed} stayed on the cluster as asked (keep)")
+            stayed = f"{many(evidence.count('settle.services_left'), 'service')} and {records} of deleted services"
+        yield Finding("kept", "note", f"{stayed} stayed on the cluster as requested (keep)")
         return
     purged, left = evidence.count("cleanup.containers_purged"), evidence.count("cleanup.containers_left")
     if services := evidence.count("cleanup.services_left"):
@@ -137,8 +138,8 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "records-left",
             "problem",
-            f"{many(left - stuck, 'container record')} of the run {'was' if left - stuck == 1 else 'were'} left when "
-            "the cleanup ended before it was done",
+            f"{many(left - stuck, 'container record')} of the run {'was' if left - stuck == 1 else 'were'} left "
+            "because the cleanup ended early",
             "Run cleanup.yml to remove them.",
         )
     orphans = evidence.count("cleanup.orphans_found")

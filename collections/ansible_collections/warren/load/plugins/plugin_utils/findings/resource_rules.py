@@ -24,9 +24,9 @@ def crashes(evidence: Evidence) -> Iterator[Finding]:
             continue  # that was us
         if row.get("restarts"):
             times = "once" if row["restarts"] == 1 else f"{row['restarts']} times"
-            yield Finding("process-restarted", "problem", f"{row.get('name')} ended and was started again, {times}")
+            yield Finding("process-restarted", "problem", f"{row.get('name')} exited and was restarted {times}")
         if row.get("ended"):
-            yield Finding("process-ended", "problem", f"{row.get('name')} ended while the run went on")
+            yield Finding("process-ended", "problem", f"{row.get('name')} exited during the run")
 
 
 def logs(evidence: Evidence) -> Iterator[Finding]:
@@ -39,9 +39,9 @@ def logs(evidence: Evidence) -> Iterator[Finding]:
             continue
         most, row = told[0]
         lines = many(sum(count for count, _row in told), "refused write" if level == "refused" else level)
-        who = f"{row.get('name')} logged {lines}; the first"
+        who = f"{row.get('name')} logged {lines}; the first was"
         if len(told) > 1:
-            who = f"{len(told)} processes logged {lines}, the most of them ({most}) {row.get('name')}; its first"
+            who = f"{len(told)} processes logged {lines}; {row.get('name')} logged the most ({most}), starting with"
         yield Finding(f"log-{level}", severity, f"{who}: {lookup(row, f'log.first_{level}')}", because)
     if read := [row for row in evidence.processes() if str(lookup(row, "log.place")).startswith("journalctl ")]:
         first = f"For {read[0].get('name')}, see {lookup(read[0], 'log.place')}"
@@ -63,16 +63,16 @@ def memory(evidence: Evidence) -> Iterator[Finding]:
                 "warning" if low >= (PLATEAU if "hold" in evidence.measurements else BOUNDED) else "note",
                 f"The memory of {row.get('name')} grew by {number(rate)} MB a minute ({number(low)} to {number(high)}) "
                 "while the load was steady",
-                "Memory that a file backs is not counted.",
+                "File-backed memory is not counted.",
             )
     # Where the load is not held, no objective asks for it.
     asked = bool({"latency", "hold"} & evidence.measurements.keys())
     if asked and evidence.get("resources.memory_growth") is None:
         for reason, name in list(reasons.items())[:1]:
-            sentence = f"Whether the memory of {name} keeps growing is not known: {reason}"
-            because = "A longer warren_load_latency_seconds lengthens the steady load; soak.yml holds one for that."
+            sentence = f"The memory trend of {name} is unknown: {reason}"
+            because = "To keep the load steady for longer, raise warren_load_latency_seconds or use soak.yml."
             if evidence.get("hold"):
-                because = "A longer warren_load_hold lengthens the steady load."
+                because = "To keep the load steady for longer, raise warren_load_hold."
             yield Finding("memory-unknown", "note", sentence, because)
 
 
@@ -86,8 +86,9 @@ def measuring(evidence: Evidence) -> Iterator[Finding]:
     yield Finding(
         "measuring-was-the-load",
         "warning",
-        f"The managers' peak of {number(most)} MB came while phase {phase} measured{asked}",
-        "The measuring may have been the load: a lower warren_load_latency_rate shows what the services alone take.",
+        f"The managers' peak of {number(most)} MB occurred during phase {phase}{asked}",
+        "The measurement calls may have caused the peak: lower warren_load_latency_rate to see how much memory the "
+        "services alone need.",
     )
 
 
@@ -108,8 +109,10 @@ def sampling(evidence: Evidence) -> Iterator[Finding]:
     where = "" if len(costly) == 1 else f" (on {host})"
     because = ""
     if max(slowness) >= 2:
-        because = f"That is much even for hosts that are up to {number(max(slowness))} times slower than ordinary ones."
-    sentence = f"{who} {number(costly[host])} % of a core{where}: a load in itself"
+        because = (
+            f"This overhead is high even for hosts that are up to {number(max(slowness))} times slower than usual."
+        )
+    sentence = f"{who} {number(costly[host])} % of a core{where}, which adds load"
     yield Finding("sampler-cost", "warning", sentence, because)
 
 
@@ -126,4 +129,4 @@ def profiles(evidence: Evidence) -> Iterator[Finding]:
     for sentence in missing[:3]:
         yield Finding("profile-missing", "warning", sentence)
     if len(missing) > 3:
-        yield Finding("profile-missing", "warning", f"{len(missing) - 3} profiles more are missing, see results.json")
+        yield Finding("profile-missing", "warning", f"{len(missing) - 3} more profiles are missing, see results.json")

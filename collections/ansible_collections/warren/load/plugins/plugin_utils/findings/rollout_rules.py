@@ -28,7 +28,7 @@ def unconverged(evidence: Evidence) -> Iterator[Finding]:
             "problem",
             f"Step {key}: {one['unconverged']} of {many(one['services'], 'service')} had not converged after "
             f"{number(one['time']['value'])} s; {one['running']} replicas were available{replaced}, and "
-            f"{one['desired']} were asked for",
+            f"{one['desired']} were requested",
             because,
         )
 
@@ -43,8 +43,9 @@ def downtime(evidence: Evidence) -> Iterator[Finding]:
                 "problem",
                 f"Step {key}: all replicas were unavailable at once in {number(seen)} of {services}, "
                 f"the longest for at least {number(one['downtime']['value'])} s",
-                f"That is by the leader's container records, polled at most {resolution} s apart. A replica counts "
-                "from when its worker reports it running until Warren marks it for shutdown.",
+                f"The figures come from the leader's container records, polled at most {resolution} s apart. A "
+                "replica counts as available from when its worker reports it running until Warren marks it for "
+                "shutdown.",
             )
         elif possible:
             yield Finding(

@@ -53,8 +53,8 @@ def unreadable_records(evidence: Evidence) -> Iterator[Finding]:
             "warning",
             f"{many(sum(row['count'] for row in rows), 'record')} of {source} could not be parsed{where}; the first: "
             f"{rows[0]['example'] or 'an empty line'}",
-            "An objective that depends on them can fail but not pass. Unless a disk was full, report this as a bug, "
-            "with the version of the program that wrote them.",
+            "An objective that depends on these records can fail but not pass. Unless a disk was full, report this as "
+            "a bug, with the version of the program that wrote them.",
         )
 
 

@@ -11,8 +11,8 @@ def resumed(finished: list[str], when: str) -> list[str]:
     if not finished:
         return []
     return [
-        f"The run was killed after {finished[-1]}, and went on at {when[:19]} UTC: what hosts and processes used was "
-        "seen only from then on."
+        f"The run was killed after {finished[-1]}, and resumed at {when[:19]} UTC. Resource use was sampled only "
+        "after that time."
     ]
 
 
@@ -25,11 +25,11 @@ def after_fault(killed: list[str], role: str, restored: bool, error: str, ours: 
     if restored and error:
         return [f"{names} could not be brought back: {error} Run playbook cluster-up with -e wipe=true."]
     if restored:
-        joined = "" if role == "worker" else ", joined again with a clean directory under the old name"
+        joined = "" if role == "worker" else " (rejoined under the old name, with an empty data directory)"
         return [
             f"{names} {'runs' if one else 'run'} again{joined}, and all workers are connected to the current leader."
         ]
-    why = "was made for this run and ends with it"
+    why = "exists only for this run"
     if not ours:
-        why = "is not ours: start it again as you did, a manager with a clean directory"
+        why = "was not started by these playbooks: restart the node yourself (a manager needs an empty data directory)"
     return [f"{names} {'was' if one else 'were'} not brought back, as the cluster {why}."]

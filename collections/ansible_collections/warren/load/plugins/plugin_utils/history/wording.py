@@ -29,7 +29,7 @@ def overview(runs: Runs, groups: Sequence[Group]) -> str:
     changes = sum(len(group.changes) for group in groups)
     found = f", {many(changes, 'change point') if changes else 'no change point'}"
     searched = any(group.searched for group in groups)
-    return f"{many(len(runs.records), 'run')} in {many(len(groups), 'group')} of like runs{found * searched}."
+    return f"{many(len(runs.records), 'run')} in {many(len(groups), 'group')} of comparable runs{found * searched}."
 
 
 def left_out(runs: Runs) -> str:
@@ -47,7 +47,11 @@ def title(group: Group) -> str:
 
 def outcome(group: Group) -> str:
     """What there is to say of a group without a change."""
-    return "No change point." if group.searched else f"Finding a change point takes {group.needed} like runs."
+    return (
+        "No change point."
+        if group.searched
+        else f"Finding a change point needs at least {group.needed} comparable runs."
+    )
 
 
 def differences(group: Group, groups: Sequence[Group]) -> list[str]:

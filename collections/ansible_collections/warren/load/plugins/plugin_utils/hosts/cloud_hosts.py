@@ -96,7 +96,9 @@ def derive(public: Public, around: Around) -> dict[str, t.Any]:
     key = os.path.abspath(key) if key else ""
     if not key or not around.is_file(key):
         what = (
-            f"warren_load_ssh_public_key is {key!r}, which is no file here" if key else "There is no SSH key in ~/.ssh"
+            f"warren_load_ssh_public_key is {key!r}, which is not a file on the controller"
+            if key
+            else "There is no SSH key in ~/.ssh"
         )
         errors.append(
             f"{what}: give the public half of the key that you log in with, such as "

@@ -146,9 +146,9 @@ def rows_of(results: Iterable[Mapping[str, t.Any]]) -> tuple[list[Row], list[str
             rows += [{**row, "host": host} for row in result["rows"]]
             notes += result.get("unavailable") or []
             continue
-        reason = " ".join(str(result.get("msg") or "it gave no answer").split()).rstrip(".")
+        reason = " ".join(str(result.get("msg") or "the host did not answer").split()).rstrip(".")
         if result.get("unreachable"):
-            reason = "Ansible cannot log in to it"
+            reason = "Ansible cannot log in to the host"
         notes.append(f"There are no profiles of {host}: {reason}.")
     rows.sort(key=lambda row: (row["kind"], row["process"], row["began"]))
     return _at_load(rows), list(dict.fromkeys(notes))

@@ -26,8 +26,8 @@ if t.TYPE_CHECKING:
 
 
 CHANCE = (
-    "With one run a side, every change here may be chance (≈: within the intervals of both values). "
-    "ab.yml repeats the runs and tells."
+    "With one run per side, any change here may be noise (≈: within the intervals of both values). For a verdict, "
+    "repeat the runs with ab.yml."
 )
 LEGEND = ", ".join(f"{SIGNS[verdict]} {verdict}" for verdict in VERDICTS)
 _GONE = "·"  # the objective is not in that run
@@ -90,7 +90,7 @@ def screen_lines(found: Comparison, written: str = "") -> list[Line]:
     lines.append([])
     if found.differences:
         lines += wrapped(
-            "These runs differ in more than what was tested, so their values cannot be compared:", "", style="warning"
+            "These runs had different test conditions, so their values cannot be compared:", "", style="warning"
         )
         for sentence in found.differences:
             lines += wrapped(sentence, "  - ", style="warning")
@@ -113,7 +113,7 @@ def markdown(found: Comparison) -> str:
         )
     lines.append("")
     if found.differences:
-        lines += ["**These runs differ in more than what was tested, so their values cannot be compared:**", ""]
+        lines += ["**These runs had different test conditions, so their values cannot be compared:**", ""]
         lines += [*(f"- {escaped(sentence)}" for sentence in found.differences), ""]
     lines += ["| | Base | New | Change | % | Verdict |", "|---|--:|--:|--:|--:|---|"]
     for row in found.rows:
@@ -190,7 +190,7 @@ def _program(base: dict[str, t.Any], new: dict[str, t.Any]) -> str:
     programs = [document["environment"].get("program") for document in (base, new)]
     hashes = [program.get("sha256") if isinstance(program, dict) else None for program in programs]
     if None in hashes or "" in hashes:
-        return "Whether both runs tested the same program is not known, because the hash of one is missing."
+        return "The runs may have tested different programs: one run has no program hash."
     if hashes[0] == hashes[1]:
         return "Both runs tested the same program."
     return f"The program differs: {program_text(base['environment'])}; now {program_text(new['environment'])}."
@@ -199,7 +199,7 @@ def _program(base: dict[str, t.Any], new: dict[str, t.Any]) -> str:
 def _audits(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[str]:
     for name, document in (("base", base), ("new run", new)):
         if audit_reasons(document.get("audit")):
-            yield f"The generator of the {name} could not keep up, so its latencies say nothing."
+            yield f"The generator of the {name} could not keep up, so its latencies are unreliable."
 
 
 def _remarks(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[str]:
@@ -208,8 +208,8 @@ def _remarks(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[str]:
     rates = [value_of(lookup(measured, "throughput.planned.rate_planned")) for _name, measured in runs]
     if rates[0] and rates[1]:
         yield (
-            f"Latency was measured at {number(rates[0])} calls a second, now at {number(rates[1])}: each at half of "
-            "what its run reached."
+            f"Latency was measured at {number(rates[0])} calls a second, now at {number(rates[1])}. Each run used "
+            "half of its own highest rate."
         )
     for name, measured in runs:
         if lookup(measured, "throughput.limit.of") not in (None, "server"):

@@ -67,7 +67,7 @@ def _head(report: Report) -> list[str]:
     lines += [f"Run `{clean(report.run_id).replace('`', '')}`: {escaped(report.subject)}.", ""]
     lines += [f"Generator: {escaped(trust.audit)}.", ""]
     if trust.calibration:
-        lines += [f"Calls to a dummy server on its own host took: {escaped(trust.calibration)}.", ""]
+        lines += [f"Calibration (calls to a dummy server on the generator's host): {escaped(trust.calibration)}.", ""]
     return [*lines, *(f"> {escaped(mark.text)}" for mark in trust.marks), ""] if trust.marks else lines
 
 

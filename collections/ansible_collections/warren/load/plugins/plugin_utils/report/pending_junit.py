@@ -28,7 +28,7 @@ REGISTERED = "load_junit"
 
 def begin(path: Path) -> None:
     """Write a report that is red until the run replaces it."""
-    _write(path, PENDING, "The run ended without a verdict, or is still going on.")
+    _write(path, PENDING, "The run ended without a verdict, or is still running.")
 
 
 def refuse(path: Path, reason: str) -> None:

@@ -64,7 +64,7 @@ def scheduler_entries(document: dict[str, t.Any]) -> Iterator[Entry]:
     )
     yield Table(("Tick", "Began", "Took", "Services", "Containers", "Running", "On"), cells, (4, 8, 8, 9, 11, 8, 0))
     if found["ticks"] > MOST_TICKS:
-        yield Note(f"  and {int(found['ticks']) - MOST_TICKS} ticks more, see results.json", "dim")
+        yield Note(f"  and {int(found['ticks']) - MOST_TICKS} more ticks, see results.json", "dim")
 
 
 def _nodes(placed: dict[str, int], most: int = 3) -> str:
@@ -119,9 +119,9 @@ def hold_entries(document: dict[str, t.Any]) -> Iterator[Entry]:
         yield fact("Fewest Containers Running", f"{number(least)}% of {held['containers']}")
     churn = held["churn"]
     if churn:
-        text = f"{churn['deleted']} deleted, {churn['created']} created in {churn['cycles']} times"
+        text = f"{churn['deleted']} deleted, {churn['created']} created in {churn['cycles']} cycles"
         yield fact("Services Replaced", text + (f", {churn['failed']} failed" if churn["failed"] else ""))
-        yield fact("Records They Left", f"{churn['records_left']}, {churn['records_purged']} of them purged")
+        yield fact("Records Left Behind", f"{churn['records_left']}, {churn['records_purged']} of them purged")
         yield from percentiles("Create Time", churn["create_time"], "p50 p95 max")
         yield from percentiles("Create to Running", churn["to_running"], "p50 p95 max")
     resources = document["measurements"].get("resources") or {}
@@ -140,7 +140,7 @@ def hold_entries(document: dict[str, t.Any]) -> Iterator[Entry]:
 
 _HELD_NAMES = {
     "heap": "heap",
-    "private": "memory of its own",
+    "private": "private memory",
     "rss": "resident memory",
     "goroutines": "goroutines",
     "open_files": "open files",
@@ -161,7 +161,7 @@ def leaks_entries(document: dict[str, t.Any]) -> Iterator[Entry]:
     yield f"Left by Each of {found['churned']} Deleted Services, in {rounds}"
     records, still = value_at(found, "container_records") or 0.0, found["still_running"]
     yield fact("Services", number(value_at(found, "service_records") or 0.0))
-    yield fact("Container Records", number(records) + (f"; {still} of them should run, and do" if still else ""))
+    yield fact("Container Records", number(records) + (f"; {still} of them are still running" if still else ""))
     name = max((len(clean(row["process"])) for row in found["held"]), default=0)
     for row in found["held"]:
         figure = row["per_service"]
@@ -200,7 +200,7 @@ def faults_entries(document: dict[str, t.Any]) -> Iterator[Entry]:
         if one["end"] is not None:
             lasted = f"for {one['end'] - one['start']:.1f}s"
         else:
-            lasted = "for good" if one["kind"] in FATAL else "nobody could tell for how long"
+            lasted = "for good" if one["kind"] in FATAL else "duration unknown"
         text = f"{one['kind']}, {when}, {lasted}" + (f" ({one['outcome']})" if one["end"] is not None else "")
         yield fact(f"{one['target']}", text)
     yield from _failover(measured)
@@ -212,7 +212,7 @@ def faults_entries(document: dict[str, t.Any]) -> Iterator[Entry]:
             f"{audit['lost']} lost, {audit['doubled']} duplicated, {audit['resurrected'] + audit['unasked']} unexpected"
         )
         if audit.get("resent_doubled"):
-            found += f", {audit['resent_doubled']} twice after they were sent twice"
+            found += f", {audit['resent_doubled']} duplicated by a retry"
         yield fact("Creates", f"{counts}: {found}")
 
 

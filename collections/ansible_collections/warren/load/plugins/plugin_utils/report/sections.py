@@ -240,7 +240,7 @@ def _memory(document: dict[str, t.Any]) -> Iterator[Entry]:
     taken = value_at(resources, "container_memory")
     if taken is not None:
         count = resources["container_memory"]["n"]
-        yield fact("Containers", f"{taken:.0f}MB for {count} with their shims, apart from Warren's own")
+        yield fact("Containers", f"{taken:.0f}MB for {count} with their shims, excluding Warren's processes")
     if not any_shown:
         yield fact("Manager", "not measured")
     for entry in document["judgement"]["objectives"]:

@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import dimension
 MARK_SENTENCES = {
     "simulator": "The managers are simulated: latency and memory are not those of Warren.",
     "hollow": "The workers are hollow: they report containers but run none.",
-    "shared-host": "The generator shares the CPU of its host with what it measures.",
+    "shared-host": "The generator shares its host's CPU with the cluster under test.",
 }
 SIGNS = {"pass": "✓", "fail": "✗", "inconclusive": "?", "invalid": "!", "not judged": "–", "error": "✗"}
 FINDING_SIGNS = {"problem": "✗", "warning": "!", "note": "-"}
@@ -88,10 +88,10 @@ def rate_text(arrivals: t.Any, rate: float) -> str:
 
 
 _LIMITS = {
-    "generator": "perhaps the limit of the generator, not of the server",
+    "generator": "possibly the generator's limit, not the server's",
     "server": "the limit of the server",
     "streams": "the limit of one connection",
-    "callers": "perhaps not the limit",
+    "callers": "possibly below the server's limit",
 }
 
 
@@ -110,7 +110,7 @@ def calibration_text(document: t.Mapping[str, t.Any]) -> str:
     times = [(name, found["response_time"][name]["value"]) for name in ("p50", "p99")]
     told = [f"{name} {number(value)} ms" for name, value in times if value is not None]
     share, longest = (number(found[name]["value"]) for name in ("stalled", "stall_max"))
-    stalls = f"it stood still for {share} % of the time, {longest} ms at most"
+    stalls = f"the host stalled for {share} % of the time (longest stall {longest} ms)"
     return "; ".join([", ".join(told), stalls]) if told else ""
 
 
@@ -157,7 +157,7 @@ def program_text(environment: t.Mapping[str, t.Any]) -> str:
     if program.get("version"):
         parts[0] += f" {program['version']}"
     elif not program.get("simulator"):
-        parts.append("which says no version")
+        parts.append("version unknown")
     if program.get("sha256"):
         parts.append(f"sha256 {str(program['sha256'])[:_HASH_SHOWN]}")
     return ", ".join(parts)

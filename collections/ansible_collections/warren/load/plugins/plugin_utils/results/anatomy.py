@@ -26,12 +26,12 @@ STEPS = ("commit", "scheduler tick", "assignment", "worker poll", "start", "hear
 WORST_RESOLUTION = "create_to_running_resolution_max"  # older results lack it
 MEANING = {
     "commit": "the create is sent, committed and acknowledged",
-    "scheduler tick": "it waits for the scheduler",
-    "assignment": "the scheduler places the containers before it",
+    "scheduler tick": "the service waits for the next scheduler tick",
+    "assignment": "the scheduler places the containers ahead in the queue",
     "worker poll": "the worker asks for its containers",
-    "start": "the image is pulled and the process begins",
-    "heartbeat": "the worker reports it",
-    "look": "this run looks again",
+    "start": "the image is pulled and the process starts",
+    "heartbeat": "the worker reports the container as running",
+    "look": "the load test's next poll sees the container",
 }
 
 

@@ -195,7 +195,9 @@ def _by_clocks(spread: dict[str, Number], within: float | None) -> dict[str, Num
     """Times between two clocks whose difference is known ``within`` s; None: it is not known."""
     for one in spread.values():
         if one["value"] is not None:
-            one["coverage"] = "clocks not compared" if within is None else f"clocks known within {number(within)} s"
+            one["coverage"] = (
+                "clocks not compared" if within is None else f"clock offset known to within {number(within)} s"
+            )
             one["low"] = None if one["low"] is None else max(0.0, one["low"] - (within or 0.0))
             one["high"] = None if one["high"] is None else one["high"] + (within or 0.0)
     return spread

@@ -106,7 +106,7 @@ def _clock_set_back(seconds: float) -> dict[str, t.Any]:
         "id": "clock-set-back",
         "severity": "warning",
         "sentence": f"The controller's clock was set back by {seconds:.0f} s or more during the run.",
-        "because": "So it is not known how long the run took, and its times of day do not fit together.",
+        "because": "The run's duration is therefore unknown, and its timestamps are inconsistent.",
     }
 
 
@@ -161,7 +161,7 @@ def load(path: Path, *, masked: bool = True) -> dict[str, t.Any]:
     kinds = {"run": dict, "environment": dict, "measurements": dict, "findings": list, "judgement": dict}
     missing = [name for name, kind in kinds.items() if not isinstance(document.get(name), kind)]
     if missing or not isinstance(document["judgement"].get("objectives"), list):
-        raise ResultsError(f"{path} lacks {', '.join(missing or ['objectives'])}: name a run's whole results.json.")
+        raise ResultsError(f"{path} lacks {', '.join(missing or ['objectives'])}: name a complete results.json.")
     return document
 
 
@@ -198,11 +198,11 @@ def find_run(results_dir: str, wanted: str) -> Path:
     for candidate in candidates:
         if candidate.is_file():
             return candidate.resolve()
-    there = "no run is there yet"
+    there = "the folder has no runs yet"
     if runs:
         shown = ", ".join(reversed(runs[-5:]))
-        there = f"there is {shown}" + (f" and {len(runs) - 5} older" if len(runs) > 5 else "")
-    told = "no run before the latest" if wanted == "previous" else f"no results of the run '{wanted}'"
+        there = f"the folder has {shown}" + (f" and {len(runs) - 5} older" if len(runs) > 5 else "")
+    told = "no results before the latest run" if wanted == "previous" else f"no results of the run '{wanted}'"
     raise ResultsError(f"There are {told} in {home}: {there}; name one of them, latest, previous, or a path.")
 
 
@@ -315,8 +315,9 @@ def _with_cuts(document: dict[str, t.Any], cuts: dict[str, dict[str, t.Any]]) ->
     finding = {
         "id": "truncated",
         "severity": "warning",
-        "sentence": f"The results were too large for one document, and were cut: {some(told)}.",
-        "because": "results.json keeps to 1 MB and lists under truncated what was cut; whole series are in samples/.",
+        "sentence": f"The results were too large for one document, and were truncated: {some(told)}.",
+        "because": "results.json is limited to 1 MB, and its key truncated lists what was cut. The complete series are in "
+        "samples/.",
     }
     return {**document, "findings": [finding, *document["findings"]], "truncated": list(cuts.values())[:50]}
 
@@ -337,8 +338,8 @@ def prepare(folder: Path) -> None:
         folder.mkdir(parents=True, exist_ok=True)
     except OSError as error:
         raise ResultsError(
-            f"The results folder {folder} cannot be made ({error.strerror}): set warren_load_results_dir to a folder "
-            "that can be written."
+            f"The results folder {folder} cannot be created ({error.strerror}): set warren_load_results_dir to a "
+            "folder that can be written."
         ) from error
 
 
@@ -359,8 +360,8 @@ def part_with_earlier(home: Path, *, junit: bool) -> list[str]:
     latest = home / "latest"
     if latest.exists() and not latest.is_symlink():
         raise ResultsError(
-            f"{latest} is no link to the newest run, so what is in it would be taken for the results of this one: move "
-            "it away, or set warren_load_results_dir to another folder."
+            f"{latest} is not a link to the newest run, so its contents could be mistaken for this run's results: "
+            "move it away, or set warren_load_results_dir to another folder."
         )
     removed = []
     for path in (latest, *([home / "junit.xml"] if junit else [])):

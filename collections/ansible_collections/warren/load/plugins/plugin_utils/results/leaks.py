@@ -104,7 +104,9 @@ def leaks(
     for key in dict.fromkeys(key for moment in moments for key in moment):
         seen = [(total, moment[key]) for total, moment in zip(churned, moments, strict=False) if key in moment]
         if len({(row["pid"], row["start"]) for _total, row in seen}) > 1:
-            found["unavailable"].append(f"What {key[1]} kept is not known: it was started again in between.")
+            found["unavailable"].append(
+                f"{key[1]} cannot be checked for leaks: it was restarted between the measurements."
+            )
         else:
             processes[key] = seen
     found["held"] = list(_held(processes))
@@ -133,8 +135,8 @@ def _by_process(results: t.Iterable[t.Mapping[str, t.Any]], notes: list[str]) ->
         item = result.get("item")
         host = str(item["host"]) if isinstance(item, dict) and "host" in item else "a host"
         if "rows" not in result:
-            reason = " ".join(str(result.get("msg") or "it gave no answer").split()).rstrip(".")
-            notes.append(f"What the processes of {host} kept is not known: {reason}.")
+            reason = " ".join(str(result.get("msg") or "the host did not answer").split()).rstrip(".")
+            notes.append(f"The processes on {host} cannot be checked for leaks: {reason}.")
             continue
         rows |= {(host, row["name"]): row for row in result["rows"]}
         notes += result.get("unavailable") or []

@@ -93,7 +93,7 @@ def merged(
         rates[name] = [(row["name"], row.get(f"{name}_growth")) for row in own + lost if row["kind"] not in silent]
         if silent and _growth(rates[name]):
             told["unavailable"].append(
-                f"Growth of {_words(name)} is that of {min(telling)}s alone: no {min(silent)} tells its number."
+                f"Growth of {_words(name)} covers only {min(telling)}s: no {min(silent)} reports this figure."
             )
     for name, each in rates.items():
         told[f"{name}_growth"] = growth = _growth(each)
@@ -162,10 +162,10 @@ def _own(result: t.Mapping[str, t.Any]) -> list[Row]:
 
 def _unanswered(result: t.Mapping[str, t.Any]) -> str:
     host = _host(result) or "a host"
-    reason = " ".join(str(result.get("msg") or "it gave no answer").split()).rstrip(".")
+    reason = " ".join(str(result.get("msg") or "the host did not answer").split()).rstrip(".")
     if result.get("unreachable"):
-        reason = "Ansible cannot log in to it"
-    return f"Nothing is known of the processes on {host}: {reason}."
+        reason = "Ansible cannot log in to the host"
+    return f"There is no process data for {host}: {reason}."
 
 
 def _largest(rows: list[Row], expected: int, kind: str, share: float | None) -> dict[str, t.Any] | None:
@@ -232,7 +232,7 @@ def _growth(rates: list[tuple[str, Row | None]]) -> Row | None:
 
 def _unbounded(what: str, rates: list[tuple[str, Row | None]]) -> str:
     unknown = [name for name, rate in rates if not rate]
-    return f"Growth of {_words(what)} of {some(unknown, 1)} is not known: it may be more than that which is told."
+    return f"Growth of {_words(what)} of {some(unknown, 1)} is unknown, so the true growth may be higher than reported."
 
 
 def _words(name: str) -> str:

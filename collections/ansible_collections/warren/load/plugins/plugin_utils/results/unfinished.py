@@ -80,7 +80,7 @@ def told(folder: Path) -> Document:
         found = untrusted.clean(untrusted.load_json(untrusted.read_file(path), str(path)))
         return {**found, "run": dict(found["run"]), "work_dir": str(found["work_dir"])}
     except (OSError, ValueError, TypeError, KeyError) as error:
-        raise ResultsError(f"{path} is damaged ({error}): nothing more is known of this run.") from error
+        raise ResultsError(f"{path} is damaged ({error}): no further data on this run is available.") from error
 
 
 def _goes_on(folder: Path) -> bool:
@@ -113,14 +113,14 @@ def options(folder: Path) -> Document:
     last = max([status.get("updated") or 0.0, *(float(event.get("t") or 0.0) for event in events)])
     killed = f"the run was killed in phase {step['id']}"
     if status.get("phase") == step["phase"] and step["key"] in began:
-        killed += f", when it was at: {status.get('text')}"
+        killed += f"; last progress: {status.get('text')}"
     found = fold(steps, records, {step["id"]: killed})
     return {
         "run": {**run, "finished": last or None, "incomplete": killed},
         "measurements": found["measurements"],
         "audit": found["audit"],
         "phases": found["phases"],
-        "judgement": {"msg": "what a run measured until it was killed is no result"},
+        "judgement": {"msg": "the run was killed, so its measurements are incomplete"},
         "environment": {},
         "marks": known.get("marks") or [],
         "plan": known.get("plan") or {},

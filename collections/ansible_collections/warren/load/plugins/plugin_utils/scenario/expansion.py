@@ -60,7 +60,9 @@ def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None)
     for entry in _unrolled(scenario, scenario.steps, int(settings.get(ROUNDS) or 1)):
         order += [(entry, None), *((one, entry) for one in scenario.each_step() if one.beside == entry.id)]
         if len(order) > MOST_STEPS:
-            raise scenario.error(entry.source, None, f"that makes more than {MOST_STEPS} steps: repeat less often.")
+            raise scenario.error(
+                entry.source, None, f"the scenario expands to more than {MOST_STEPS} steps: repeat less often."
+            )
     rounds, seen = Counter(entry.id for entry, _anchor in order), Counter[str]()
     steps: dict[str, Step] = {}
     services = _Services(scenario, settings, derive)

@@ -218,7 +218,7 @@ def _assign_ids(scenario: Scenario) -> None:
     steps, taken = list(scenario.each_step()), set[str]()
     for step in (one for one in steps if one.id):
         if not STEP_ID.fullmatch(step.id):
-            problem = "write it with at most 24 lower-case letters, digits and underscores, starting with a letter."
+            problem = "use at most 24 lower-case letters, digits and underscores, starting with a letter."
         elif step.id in taken or step.id in RESERVED or (step.id in PHASES and step.id != step.phase):
             problem = "another step or phase has that name, so choose another one."
         else:

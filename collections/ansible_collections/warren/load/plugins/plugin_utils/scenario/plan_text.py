@@ -48,14 +48,14 @@ def create(options: Options) -> Lines:
         order = f"planned at {number(rate)}/s, {order if at_a_time == 1 else 'at most ' + order}"
     size = f"{options['services']} services x {options['replicas']}"
     if kinds := [f"{kind['services']} of {kind['image']} x {kind['replicas']}" for kind in options["kinds"]]:
-        more = f" and {len(kinds) - MOST_KINDS} kinds more" if len(kinds) > MOST_KINDS else ""
+        more = f" and {len(kinds) - MOST_KINDS} more kinds" if len(kinds) > MOST_KINDS else ""
         size = f"{options['services']} services, {', '.join(kinds[:MOST_KINDS])}{more}"
     yield "Creates", f"{size} = {options['containers']} containers, {order}"
     if 0 < rate <= 1 and not options.get("fault"):
         yield (
             NOTE,
-            f"Services are created at {number(rate)}/s as asked (warren_load_create_rate), which is no more than the "
-            "target of Service creation: plan a higher rate to have it judged.",
+            f"Services are created at {number(rate)}/s (warren_load_create_rate), which does not exceed the target of "
+            "the Service creation objective: set a higher rate to have that objective judged.",
         )
 
 
@@ -64,14 +64,14 @@ def await_containers(options: Options) -> Lines:
         return
     yield (
         "Measures",
-        "when the scheduler gave each container a node, tick by tick, by the leader's clock, and when it was seen "
-        "running",
+        "each container's time until it is scheduled (by the leader's clock, grouped by scheduler tick) and until it "
+        "is seen running",
     )
     if options["create_concurrency"] < options["services"]:
         yield (
             NOTE,
-            f"The creates come {options['create_concurrency']} at a time and not all {options['services']} at once: a "
-            "larger warren_load_create_concurrency makes a steeper burst.",
+            f"Creates are sent {options['create_concurrency']} at a time, not all {options['services']} at once: "
+            "raise warren_load_create_concurrency for a steeper burst.",
         )
 
 
@@ -82,33 +82,33 @@ def latency(options: Options) -> Lines:
     if closed:
         yield (
             NOTE,
-            "Latency is measured in a closed loop (warren_load_latency_concurrency), which hides stalls: it is "
-            "reported, and not judged.",
+            "Latency is measured in a closed loop (warren_load_latency_concurrency), which hides stalls: the latency "
+            "is reported but not judged.",
         )
 
 
 def throughput(options: Options) -> Lines:
     calls = (
         f"{AB_CALLS} calls of {_methods(options)}, {AB_CONCURRENCY} at a time on one connection; {CLIENTS} clients x "
-        f"{CALLS_EACH} calls on connections of their own; then calls planned at half of the rate that is held"
+        f"{CALLS_EACH} calls on separate connections; then open-loop calls at half of the sustained rate"
     )
     return _calls(options, calls, planned=True)
 
 
 def hold(options: Options) -> Lines:
-    text = f"that load for {_time(options['hold'])}"
+    text = f"the load for {_time(options['hold'])}"
     if options["churn"]:
         share = max(1, round(options["churn"] * options["services"] / 100))
         total = replaced(options["services"], options["churn"], options["hold"], options["churn_interval"])
-        text += f", replacing {many(share, 'service')} each {_time(options['churn_interval'])}, {total} in all"
+        text += f", replacing {many(share, 'service')} every {_time(options['churn_interval'])}, {total} in all"
     yield "Holds", text
     if options["hold"] < STEADY:
-        yield _no_trend("Hold it for longer (warren_load_hold).", expected=True)
+        yield _no_trend("Hold the load for longer (warren_load_hold).", expected=True)
     if options["churn"] and not options["churn_purge"]:
         yield (
             NOTE,
-            f"If Warren keeps them, as v1.6.0 does, each replaced service adds {many(options['replicas'], 'record')} "
-            "to the load that is held (warren_load_churn_purge is false).",
+            "If Warren keeps the container records of deleted services, as v1.6.0 does, each replaced service adds "
+            f"{many(options['replicas'], 'record')} to the load (warren_load_churn_purge is false).",
         )
 
 
@@ -116,13 +116,13 @@ def settle(options: Options) -> Lines:
     rounds = options["step"]["rounds"]
     yield (
         "Repeats",
-        f"that {many(rounds, 'time')}: deletes it as a user does, lets the cluster settle for "
-        f"{_time(options['settle'] / rounds)}, and looks what is left",
+        f"the load {many(rounds, 'time')}; each round deletes the services, lets the cluster settle for "
+        f"{_time(options['settle'] / rounds)}, and checks what is left",
     )
     if rounds < 3:
         yield (
             NOTE,
-            "One round shows only a difference. Telling a leak from chance takes at least two, and better three "
+            "One round shows only a difference. Telling a leak from noise needs at least two rounds, preferably three "
             "(warren_load_rounds).",
         )
 
@@ -132,8 +132,8 @@ def faults(options: Options) -> Lines:
     yield "Fault", fault_plans.what(options["fault"])
     yield (
         "Measures",
-        f"writes, reads and the leader of every manager, each {number(rate)} times a second (to within "
-        f"{1000 / rate:.0f} ms); nodes and containers; afterwards every acknowledged create, from "
+        f"writes, reads and the known leader on every manager, {number(rate)} times a second (resolution "
+        f"{1000 / rate:.0f} ms); node and container states; then checks every acknowledged create, from "
         f"{options['generator']}",
     )
     yield from ((NOTE, Remark(sentence)) for sentence in fault_plans.meaning(options["fault"]))
@@ -171,11 +171,11 @@ def _calls(options: Options, what: str, *, planned: bool) -> Lines:
             f"assumed timer take {_time(options['latency_window'])} (warren_load_latency_seconds).",
         )
     if "hold" not in options["phases"] and seconds < STEADY:
-        yield _no_trend("soak.yml holds a load for as long as you like.")
+        yield _no_trend("soak.yml holds a load for any duration.")
 
 
 def _no_trend(remedy: str, *, expected: bool = False) -> tuple[str, str]:
-    text = f"Memory growth is not judged: that takes {STEADY:.0f} s of steady load. {remedy}"
+    text = f"Memory growth is not judged: it needs {STEADY:.0f} s of steady load. {remedy}"
     return NOTE, text if expected else Remark(text)
 
 

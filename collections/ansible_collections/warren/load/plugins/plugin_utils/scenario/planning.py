@@ -159,14 +159,14 @@ def _notes(options: Options) -> list[str]:
     elif containers:
         found.append(
             Remark(
-                f"If Warren keeps the container records of deleted services, as v1.6.0 does, the run removes its own "
-                f"(about {containers}) and counts what is left."
+                "If Warren keeps the container records of deleted services, as v1.6.0 does, the run purges the "
+                f"records that it created (about {containers}) and counts any that remain."
             )
         )
     if any(kind["own"] for kind in options["kinds"]):
         found.append(
-            "In v1.6.0 containers get neither the environment nor the command of their service: they run what their "
-            "image says."
+            "In v1.6.0 containers get neither the environment nor the command of their service: they run the image's "
+            "default command."
         )
     found += dict.fromkeys(text for label, text in _described(schedule) if label == NOTE)
     if not options["workers"]:
@@ -234,7 +234,7 @@ def _assumed(options: Options) -> str:
         runs = many(len(options["earlier"]), "earlier run")
         return f"that containers start and stop as fast as in {runs} of this cluster"
     low, high = estimates.per_container(options)
-    known = {True: "already pulled", False: "still to pull", None: "pulled or not"}[options["image_at_hand"]]
+    known = {True: "already pulled", False: "not yet pulled", None: "possibly not yet pulled"}[options["image_at_hand"]]
     each = f"{number(low)} to {number(high)} s for each container"
     return f"that a worker takes {each}, with the image {known}; the next plan uses the times of this run"
 
@@ -254,7 +254,7 @@ def _sample_text(entry: dict[str, t.Any]) -> str:
     if entry["exact"]:
         return f"{have}, all of them counted"
     if not entry["enough"]:
-        return f"{have}, too few: {entry['needed']} give an upper bound"
+        return f"{have}, too few: an upper bound needs {entry['needed']}"
     if entry["statistic"] == "p99" and entry["n"] < SHARP_P99:
         return f"{have}, enough for an upper bound ({entry['needed']}); {SHARP_P99} give a tight one"
-    return f"{have}, enough (an upper bound takes {entry['needed']})"
+    return f"{have}, enough (an upper bound needs {entry['needed']})"

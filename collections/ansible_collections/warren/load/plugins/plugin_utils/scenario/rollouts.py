@@ -79,7 +79,7 @@ class Replicas:
             raise RolloutError(f"scale_to is {to!r}: {error}.", "scale_to") from None
         if counts == [one.replicas for one in self._groups]:
             raise RolloutError(
-                f"scale_to is {to}, which is what the services have at this step: give another number.", "scale_to"
+                f"scale_to is {to}, which is already the replica count at this step: give another number.", "scale_to"
             )
         if max(counts) > MOST:
             raise RolloutError(f"this step gives a service more than {MOST} replicas: repeat it less often.")
@@ -154,7 +154,7 @@ def scale_lines(options: Options) -> Lines:
 
 
 def update_lines(options: Options) -> Lines:
-    default = f"a made-up tag ({SUFFIX}) of their image" if options["retag"] else "the image that they have"
+    default = f"a made-up tag ({SUFFIX}) of their image" if options["retag"] else "their current image"
     image = options["update_image"] or default
     yield "Updates", f"all services at once, {many(options['containers'], 'container')}, to {image}"
     if not (options["update_image"] or options["retag"]):

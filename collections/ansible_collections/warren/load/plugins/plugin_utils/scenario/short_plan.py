@@ -55,7 +55,7 @@ def short_plan(facts: list[tuple[str, str]], warnings: list[str], title: str) ->
             spare -= len(rows[at]) - 1
         else:
             rows[at] = [clip(f"{rows[at][0]} {rows[at][1].lstrip()}", WIDTH)]
-    heading: Line = [(clip(f"{title} (--check shows all of it)", WIDTH), "title")]
+    heading: Line = [(clip(f"{title} (--check shows the full plan)", WIDTH), "title")]
     return [heading, *([(row, "")] for at in sorted(rows) for row in rows[at]), *below]
 
 

@@ -75,7 +75,10 @@ class Series:
         with whole(path):
             saved = untrusted.load_json(content)
             if (saved["schema"], saved["kind"]) != (SCHEMA, kind):
-                raise ResultsError(f"{path} is from another playbook or a later release: resume it with that one.")
+                raise ResultsError(
+                    f"{path} is from another playbook or a later release: resume it with the playbook and release "
+                    "that started it."
+                )
             attempts = [Attempt(**one) for one in saved["attempts"]]
             numbers = saved["given_runs"] and int(saved["given_runs"]), int(saved["seed"])
             return cls(path.parent.resolve(), kind, *numbers, dict(saved["identity"]), attempts)

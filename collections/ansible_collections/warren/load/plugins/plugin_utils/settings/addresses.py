@@ -51,8 +51,8 @@ def names_for_addresses(around: Surroundings, hosts: list[str]) -> t.Iterator[st
         raft = given or _node_address(around, host)
         if not _is_ip(raft.rpartition(":")[0] if given else raft):
             yield (
-                f"{host} would listen on {raft}, and Warren needs an address there, not a name: set "
-                "warren_load_node_address for it to the address that the other nodes reach it at."
+                f"{host} would listen on {raft}, but Warren needs an IP address, not a host name: set this host's "
+                "warren_load_node_address to an address that the other nodes can reach."
             )
 
 

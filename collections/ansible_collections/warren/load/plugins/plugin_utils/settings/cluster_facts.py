@@ -23,9 +23,7 @@ Facts = dict[str, t.Any]
 PLAIN = [name for name in SETTINGS if name not in HOST_CREATION | PER_HOST]
 CREATES_AT_ONCE = 16  # in a fault run, at least
 OWNER_MARKS = {"lima": "lima_owner", "aws": "warren_load_host_id", "hetzner": "warren_load_host_id"}
-SIMULATED = (
-    "Simulated managers have no profiles: profiles are of Warren's own program, so give its path in warren_load_binary."
-)
+SIMULATED = "Simulated managers have no profiles: to profile a real Warren, give its path in warren_load_binary."
 
 
 def derive(public: Public, around: Surroundings) -> Facts:
@@ -90,7 +88,8 @@ def _folders(cluster: Cluster) -> Facts:
     }
     if paths["wheels"] and not around.is_folder(paths["wheels"]):
         public.errors.append(
-            f"warren_load_wheels is {paths['wheels']}, which is no folder here: give one with wheels, or leave it out."
+            f"warren_load_wheels is {paths['wheels']}, which is not a folder on the controller: give a folder of "
+            "wheels, or leave it out."
         )
     return paths | {
         "results_dir": path_setting(public, around, "results_dir") or around.results_home,

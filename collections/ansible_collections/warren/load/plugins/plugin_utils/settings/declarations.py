@@ -51,7 +51,7 @@ class Setting:
             try:
                 return boolean(text)
             except TypeError:
-                raise ValueError("say true or false") from None
+                raise ValueError("use true or false") from None
         if self.kind == "Duration":
             return self._duration(text)
         if self.kind in ("Integer", "Number"):

@@ -32,7 +32,7 @@ LATER = (
     RECONCILER_TICK + 2 * SCHEDULER_TICK + WORKER_POLL + HEARTBEAT
 )  # and from then until all run again, or never will
 OF_THE_HOST = ("cut", "packet_loss", "clock_step", "memory_pressure")  # faults of all that runs there
-ANYWAY = "set warren_load_fault_anyway to true to do it all the same"
+ANYWAY = "set warren_load_fault_anyway to true to inject the fault anyway"
 
 
 def fault_plan(
@@ -57,24 +57,24 @@ def fault_plan(
     span = services / create_rate if create_rate else last + MARGIN
     if endpoint:
         public.errors.append(
-            "A fault needs the hosts that it is done to, and warren_load_endpoint is an address alone: give an "
-            "inventory with the managers and workers."
+            "A fault needs access to the target hosts, but warren_load_endpoint is only an address: give an inventory "
+            "with the managers and workers."
         )
     elif kind in SILENCING and not anyway:
         public.errors.extend(_refusals(role, kind, there, count))
     if seconds > LONGEST:
         public.errors.append(
-            f"warren_load_fault_seconds is {seconds:g}, and a fault lasts {LONGEST:g} s at most: ask for less."
+            f"warren_load_fault_seconds is {seconds:g}, but a fault can last at most {LONGEST:g} s: use a shorter time."
         )
     if role == "leader" and count > 1:
         public.errors.append(
-            f"warren_load_fault_count is {count}, and a cluster has one leader: ask for 1, or set "
+            f"warren_load_fault_count is {count}, but a cluster has only one leader: set it to 1, or set "
             "warren_load_fault_target to follower or worker."
         )
     if span <= last:
         public.errors.append(
-            f"warren_load_create_rate of {create_rate:g} creates {services} services within {span:.0f} s, and the "
-            f"fault is over only after {last:.0f} s, so no write would follow it: ask for less than "
+            f"warren_load_create_rate of {create_rate:g} creates {services} services within {span:.0f} s, but the "
+            f"fault ends only after {last:.0f} s, so no write would follow the fault: set a rate below "
             f"{services / last:.2g}, or leave it out."
         )
     return {
@@ -111,7 +111,7 @@ def recovering(fault: dict[str, t.Any], factor: float, scheduling: float) -> tup
 
 def what(fault: dict[str, t.Any]) -> str:
     """The fault in words, for the plan: kind, target, start and duration."""
-    targets = {"leader": "the leader", "follower": "a follower", "worker": "the worker that holds most containers"}
+    targets = {"leader": "the leader", "follower": "a follower", "worker": "the worker with the most containers"}
     one = targets[fault["role"]]
     if fault["count"] > 1:
         one = f"{fault['count']} {fault['role']}s, one after another"
@@ -125,18 +125,18 @@ def meaning(fault: dict[str, t.Any]) -> list[str]:
     if fault["role"] == "leader" and fault["kind"] in SILENCING:
         found.append(
             "The cluster refuses writes until another manager leads. In Warren up to v1.6.0 that takes 1 to 3 s, and "
-            "workers stay with the manager that they know: 30 to 40 s later all are marked down, their containers "
-            "fail, and nothing replaces them."
+            "workers stay connected to the old leader: 30 to 40 s later all are marked down, their containers fail, "
+            "and nothing replaces them."
         )
     elif fault["role"] == "worker" and fault["kind"] in SILENCING and not fault["noticed"]:
         found.append(
-            "Warren v1.6.0 marks a worker down 30 to 40 s after its last heartbeat, and may not notice so short a "
-            "fault: give a longer one with warren_load_fault_seconds to see what it does."
+            "Warren v1.6.0 marks a worker down 30 to 40 s after its last heartbeat, and may not notice such a short "
+            "fault: raise warren_load_fault_seconds to see how Warren reacts."
         )
     elif fault["role"] == "worker" and fault["kind"] in SILENCING:
         found.append(
             "Warren v1.6.0 marks a worker down 30 to 40 s after its last heartbeat, and places containers on it until "
-            "then; its replicas run elsewhere after 30 to 53 s."
+            "then; the worker's replicas run elsewhere after 30 to 53 s."
         )
     if fault["kind"] in FATAL:
         found.append(
@@ -145,8 +145,8 @@ def meaning(fault: dict[str, t.Any]) -> list[str]:
         )
     else:
         found.append(
-            "The fault is undone in any case, by a watchdog on the host: after its time, on Ctrl-C, and within 30 s "
-            "once this controller is gone."
+            "A watchdog on the host always reverts the fault: when its time is up, on Ctrl-C, or within 30 s if the "
+            "controller dies."
         )
     return found
 
@@ -200,17 +200,17 @@ def _refusals(role: str, kind: str, there: int, count: int) -> t.Iterator[str]:
     if role == "worker":
         if there <= count:
             yield (
-                f"Not enough workers are left: fault {kind} of {count} leaves {there - count} of {there}, so their "
-                f"containers can go nowhere; start more workers (workers), or {ANYWAY}."
+                f"Not enough workers are left: fault {kind} of {count} leaves {there - count} of {there}, so the "
+                f"containers cannot be rescheduled; start more workers (-e workers=N), or {ANYWAY}."
             )
     elif there == 1:
         yield (
-            f"The cluster has one manager, and fault {kind} of it leaves nobody to take over: start 3 managers "
-            f"(managers, in the sandbox warren_load_managers), or {ANYWAY}."
+            f"The cluster has one manager, so no other manager can take over after fault {kind}: start 3 managers (-e "
+            f"managers=3, or warren_load_managers in the sandbox), or {ANYWAY}."
         )
     elif kind in FATAL and there - count < there // 2 + 1:
         yield (
-            f"Fault {kind} of {count} leaves {there - count} of {there} managers, and {there // 2 + 1} are the least "
-            "that can elect a leader: the cluster could never be written again, as killed managers stay voters for "
-            f"ever; start more managers, or {ANYWAY}."
+            f"Fault {kind} of {count} leaves {there - count} of {there} managers, but electing a leader needs "
+            f"{there // 2 + 1}: the cluster would never accept writes again, because killed managers remain voters; "
+            f"start more managers, or {ANYWAY}."
         )

@@ -90,7 +90,7 @@ def absolute(around: Surroundings, path: str) -> str:
 def wrong_names(cluster: str, network: str, around: Surroundings) -> t.Iterator[str]:
     """A sentence for each name that is to become a folder's, and cannot."""
     if OF_STATE_DIR.fullmatch(cluster):
-        yield f"warren_load_cluster is {cluster!r}, which the state folder has for something else: give another name."
+        yield f"warren_load_cluster is {cluster!r}, which is a reserved name in the state folder: choose another name."
     named = [("warren_load_netns_name", network)] if network else []
     hosts = dict.fromkeys(name for group in ("managers", "workers") for name in around.groups.get(group, []))
     named += [("warren_load_cluster", cluster), *(("The name of a host of the inventory", host) for host in hosts)]

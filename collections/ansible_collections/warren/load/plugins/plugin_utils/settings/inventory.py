@@ -85,11 +85,11 @@ def login_errors(around: Surroundings, hosts: t.Iterable[str]) -> t.Iterator[str
             user, other = own.get("ansible_user") or "the user who logs in", own.get("ansible_become_user") or "root"
             found.setdefault((str(user), str(other), reason), []).append(host)
     for (user, other, reason), names in found.items():
-        remedy = "log in as a user who may (ansible_user), or choose another ansible_become_method"
+        remedy = "log in as a user who is allowed to (ansible_user), or choose another ansible_become_method"
         if "password" in reason:
             remedy = "give the right password with --ask-become-pass, or in ansible_become_password"
         elif " tty " in reason:
-            remedy = "set ansible_pipelining to false, since sudo wants a terminal there"
+            remedy = "set ansible_pipelining to false, because sudo requires a terminal on that host"
         elif "escalation prompt" in reason:
             remedy = "raise ansible_ssh_timeout if the host is slow, or choose another ansible_become_method"
         elif "not found" in reason:

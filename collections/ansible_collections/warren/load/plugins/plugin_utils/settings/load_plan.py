@@ -32,8 +32,8 @@ def workload(cluster: Cluster) -> dict[str, t.Any]:
     public = cluster.public
     if public.get("scale") == "custom" and public.given("services") is None and public.given("replicas") is None:
         public.errors.append(
-            "warren_load_scale is custom, which has no size of its own: give warren_load_services, "
-            "warren_load_replicas or both, such as -e services=500 -e replicas=5."
+            "warren_load_scale is custom, which has no preset size: give warren_load_services, warren_load_replicas "
+            "or both, such as -e services=500 -e replicas=5."
         )
     services, kinds = public.get("services", cluster.scale["services"]), _kinds(cluster)
     used = [(kind, count) for kind, count in zip(kinds, Workload(kinds).shares(services), strict=True) if count]
@@ -89,9 +89,9 @@ def hold_plan(public: Public, services: int) -> dict[str, t.Any]:
     hold, churn, interval = public.get("hold"), public.get("churn"), public.get("churn_interval")
     if churn and interval >= hold:
         public.errors.append(
-            f"warren_load_churn would first replace services after {interval:g} s (warren_load_churn_interval), "
-            f"and the load is held for {hold:g} s (warren_load_hold), so that none would be: give a shorter "
-            "warren_load_churn_interval, or hold the load for longer."
+            f"warren_load_churn would first replace services after {interval:g} s (warren_load_churn_interval), but "
+            f"the load is held for only {hold:g} s (warren_load_hold), so no service would be replaced: give a "
+            "shorter warren_load_churn_interval, or hold the load for longer."
         )
     return {
         "replaced": replaced(services, churn, hold, interval),
@@ -104,7 +104,7 @@ def latency_plan(public: Public, scale: str, clock_factor: float) -> dict[str, t
     """Number, rate and duration of the calls that measure latency, and the duration of the warm-up."""
     if all(public.given(name) is not None for name in LATENCY_PLAN):
         names = ", ".join(f"warren_load_{name}" for name in LATENCY_PLAN)
-        public.errors.append(f"{names}: two of them say what the third is, so leave one out.")
+        public.errors.append(f"{names}: any two of these determine the third, so leave one out.")
     needed, arrivals = window(scale, clock_factor), public.get("latency_arrivals")
     share = mean_share(arrivals)  # where the rate rises, it is the highest
     calls = public.get("latency_calls", FEW_CALLS if scale == "small" else MANY_CALLS)

@@ -88,7 +88,9 @@ def overridden(typed: Mapping[str, t.Any]) -> Iterator[Problem]:
         if typed[variable] in EMPTY:
             yield Problem(f"{variable} is empty, which counts as not given.")
         elif typed.get(long) not in EMPTY and str(typed[long]) != str(typed[variable]):
-            yield Problem(f"{variable} has no effect: {long} is also given with -e, and wins. Give only one of them.")
+            yield Problem(
+                f"{variable} has no effect: {long} is also given with -e, and takes precedence. Give only one of them."
+            )
 
 
 def cut_short(options: Iterable[str]) -> Iterator[Problem]:

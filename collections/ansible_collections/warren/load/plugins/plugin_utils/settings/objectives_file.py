@@ -24,7 +24,7 @@ def load(path: str, decrypt: Callable[[str], str]) -> list[Row]:
     """The rows of all documents of a file. Module judge checks what they say. Raises ObjectiveError."""
     if not os.path.isfile(path):
         raise ObjectiveError(
-            f"warren_load_objectives_file is {path}, which is no file: correct the path, or leave it out."
+            f"warren_load_objectives_file is {path}, which is not a file: correct the path, or leave it out."
         )
     try:
         documents = user_yaml.parse(user_yaml.read(path, decrypt), path)

@@ -26,7 +26,7 @@ PYTHON = "ansible_python_interpreter"
 # Settings of Ansible that no play can set otherwise: its name in constants and in ansible.cfg, and why not.
 UNFIT = (
     ("DEFAULT_PRIVATE_ROLE_VARS", "private_role_vars", "the roles of a load test share variables"),
-    ("TASK_TIMEOUT", "task_timeout", "a phase takes as long as it takes, the cleanup among them"),
+    ("TASK_TIMEOUT", "task_timeout", "a task timeout could interrupt a phase or the cleanup"),
 )
 
 
@@ -72,11 +72,11 @@ def public_variables(
     python = said.get(PYTHON)
     if python is not None and templar.template(python) != variables.get("ansible_playbook_python"):
         public.errors.append(
-            f"{PYTHON} is given on the command line, where it is meant for every task on every host, and what sends "
-            "the load has a Python of its own: leave it out, or set it in the inventory for the hosts that need it."
+            f"{PYTHON} is given on the command line, so it overrides Python for every task on every host, but the "
+            "load engine needs its own Python: leave it out, or set it in the inventory for the hosts that need it."
         )
     public.errors.extend(
-        f"Ansible's setting {setting} is {value}, and {why}: leave it out (ANSIBLE_{setting.upper()} in the "
+        f"Ansible's setting {setting} is {value}, but {why}: remove the setting (ANSIBLE_{setting.upper()} in the "
         "environment)."
         for option, setting, why in UNFIT
         if (value := constants.config.get_config_value(option))

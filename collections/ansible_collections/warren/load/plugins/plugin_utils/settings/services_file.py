@@ -43,7 +43,8 @@ def read(path: str, decrypt: t.Callable[[str], str]) -> str:
     """The text of a file; ``decrypt`` gives that of a vault. Raises ServicesFileError."""
     if not os.path.isfile(path):
         raise ServicesFileError(
-            f"{_SETTING} {path} is no file here: give one with a list of services, such as - {EXAMPLE}."
+            f"{_SETTING} {path} is not a file on the controller: give a file with a list of services, such as - "
+            f"{EXAMPLE}."
         )
     try:
         return user_yaml.read(path, decrypt)
@@ -157,10 +158,13 @@ def _checked(entry: Entry, path: str) -> Entry:
     for key, value in entry.items():
         try:
             if key == "name":
-                raise ValueError("there is no key name: the run names its services for its cleanup, so leave it out.")
+                raise ValueError(
+                    "there is no key name: the run names its services itself so that the cleanup can find them; "
+                    "remove the key."
+                )
             if key not in KEYS:
                 near = difflib.get_close_matches(key.lower(), KEYS, 1, 0.6)
-                hint = f"did you mean {near[0]}?" if near else f"there are {', '.join(KEYS)}."
+                hint = f"did you mean {near[0]}?" if near else f"the valid keys are {', '.join(KEYS)}."
                 raise ValueError(f"there is no key {_shown(key)}: {hint}")
             if value != "":
                 given[key] = {"image": _image, "env": _env, "command": _command}.get(key, _whole)(value, key)
@@ -185,7 +189,7 @@ def _env(value: t.Any, name: str) -> dict[str, str]:
     for key in value:
         if not key or "=" in key or not key.isprintable():
             shown = _shown(re.sub(r"(?s)=.+", "=…", key))
-            raise ValueError(f"{name} has the name {shown}: no variable can have it; correct it.")
+            raise ValueError(f"{name} has the name {shown}: that is not a valid variable name; correct it.")
     return {key: _text(one, f"{name}.{key}") for key, one in value.items()}
 
 
@@ -198,7 +202,7 @@ def _of_pairs(pairs: list[Entry]) -> Entry:
         if not isinstance(name, str) or pair.keys() - {"name", "value"}:
             raise ValueError(f"the variable in line {line} has {', '.join(pair)}: give just its name and value.")
         if name in lines:
-            raise ValueError(f"env.{name} is there twice, in lines {lines[name]} and {line}: remove one.")
+            raise ValueError(f"env.{name} appears twice, in lines {lines[name]} and {line}: remove one.")
         lines[name] = line
     return {pair["name"]: pair.get("value", "") for pair in pairs}
 
@@ -218,11 +222,11 @@ def _whole(value: t.Any, name: str) -> int:
 def _text(value: t.Any, name: str) -> str:
     """A text that a request can carry."""
     if not isinstance(value, str):
-        raise ValueError(f"{name} is {_shown(value)}: give a text.")
+        raise ValueError(f"{name} is {_shown(value)}: give a string.")
     if value.startswith(VAULT):
         raise ValueError(f"{name} is encrypted, but has no tag: write `!vault |` before it.")
     if "\0" in value or value.encode(errors="replace").decode() != value:
-        raise ValueError(f"{name} has a character that no process can be given: take it out.")
+        raise ValueError(f"{name} contains a character that cannot be passed to a process: remove the character.")
     return value
 
 

@@ -139,8 +139,8 @@ class Cluster:
         apart = self.found.get("workers_apart") == "yes" if "workers" in self.found else wanted
         if wanted and not apart:
             self.public.errors.append(
-                "One process is all workers of the sandbox that runs, so none of them can fail alone: take it down "
-                "first (playbook cluster-down), or bring it up with warren_load_fault_target=worker."
+                "All workers of the running sandbox share one process, so a fault cannot hit just one of them: stop "
+                "the sandbox first (playbook cluster-down), or start it with warren_load_fault_target=worker."
             )
         return [f"worker-{number + 1}" for number in range(self.hollow)] if apart else []
 
@@ -152,8 +152,8 @@ class Cluster:
     def _cannot_start(self) -> t.Iterator[str]:
         if not self.managers and self.public.get("provider"):
             yield (
-                "None of this inventory's managers is there: playbook hosts-up makes its hosts, and hosts-list "
-                "lists them."
+                "None of this inventory's managers exists: create the hosts with hosts-up, or list them with "
+                "hosts-list."
             )
         elif not self.managers:
             yield (
@@ -165,21 +165,21 @@ class Cluster:
         binary = self.binary
         if binary and not (is_url(binary) or PLACE in binary or self.around.is_file(os.path.expanduser(binary))):
             yield (
-                f"warren_load_binary is {address(binary)!r}, which is no file here: give the path of a Warren program, "
-                f"or {'leave it out' if self.sandbox else f'say {SIMULATOR}'} to use the simulator."
+                f"warren_load_binary is {address(binary)!r}, which is not a file on the controller: give the path of "
+                f"a Warren program, or {'leave it out' if self.sandbox else f'say {SIMULATOR}'} to use the simulator."
             )
         if not self.sandbox:
             yield from addresses.names_for_addresses(self.around, self.hosts)
         if self.simulated and not self.sandbox and not all(map(self.around.shares_kernel, self.hosts)):
             yield (
-                "warren_load_binary is simulator, and the simulator runs in the sandbox and in network namespaces: "
-                "give the path of a Warren program for other hosts."
+                "warren_load_binary is simulator, but the simulator runs only in the sandbox and in network "
+                "namespaces: give the path of a Warren program for other hosts."
             )
         if self.dialect == "containers" and len(self.hosts) > 1:
             yield (
-                f"A cluster of {len(self.hosts)} managers cannot be started in dialect containers: there "
-                "`manager join` never succeeds and can cost the first manager its quorum. Ask for "
-                "warren_load_managers=1, or for a Warren before v1.1 (dialect tasks)."
+                f"A cluster of {len(self.hosts)} managers cannot be started in dialect containers: in that dialect "
+                "`manager join` never succeeds and can cost the first manager its quorum. Set warren_load_managers=1, "
+                "or use a Warren before v1.1 (dialect tasks)."
             )
 
     def _differences(self) -> t.Iterator[str]:
@@ -192,8 +192,8 @@ class Cluster:
                 continue
             if given not in (None, "auto") and runs is not None and _same(given) != _same(runs):
                 yield (
-                    f"warren_load_{label} is {given!s}, but the sandbox that runs was started with {runs or 'none'!s}: "
-                    "take it down first (playbook cluster-down), or leave the setting out."
+                    f"warren_load_{label} is {given!s}, but the running sandbox was started with {runs or 'none'!s}: "
+                    "stop the sandbox first (playbook cluster-down), or leave the setting out."
                 )
 
 

@@ -142,6 +142,6 @@ def misplaced(
             continue
         elif others := [host for host in having if str(hosts[host][name]) != str(hosts[reader].get(name))]:
             yield (
-                f"{PREFIX}{name} is set for {some(others)}, but the value of {reader} counts: set it for the "
+                f"{PREFIX}{name} is set for {some(others)}, but only the value of {reader} is used: set it for the "
                 "group all, or with -e."
             )

@@ -70,7 +70,7 @@ def read(path: str, decrypt: Callable[[str], str]) -> str:
         return content.decode("utf-16" if content[:2] in (codecs.BOM_LE, codecs.BOM_BE) else "utf-8-sig")
     except UnicodeDecodeError as error:
         raise _error(
-            path, error.object.count(b"\n", 0, error.start) + 1, "this is not UTF-8: save it as that."
+            path, error.object.count(b"\n", 0, error.start) + 1, "the file is not UTF-8: save it as UTF-8."
         ) from None
     except OSError as error:
         raise YamlError(f"{path} cannot be read ({error.strerror}): check the path and its permissions.") from None
@@ -125,7 +125,7 @@ def _error(name: str, line: int, problem: str) -> YamlError:
 
 
 def _duplicate(name: str, key: str, *lines: int) -> YamlError:
-    return _error(name, max(lines), f"{key} is there twice, first in line {min(lines)}: remove one.")
+    return _error(name, max(lines), f"{key} appears twice, first in line {min(lines)}: remove one.")
 
 
 def _undecryptable(error: Exception) -> str:
@@ -170,7 +170,7 @@ class _Builder:
 
     def _alias(self, event: t.Any) -> t.Any:
         if event.anchor not in self._anchors:
-            remedy = f"define &{event.anchor} before it and not around it, or quote the value."
+            remedy = f"define &{event.anchor} earlier, outside the node that uses it, or quote the value."
             raise self._error(event, f"the alias *{event.anchor} is undefined or recursive: {remedy}")
         value, size = self._anchors[event.anchor]
         self._size += size

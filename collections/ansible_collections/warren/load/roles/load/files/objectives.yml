@@ -20,7 +20,7 @@
     massive: {target: 512}
   timed: false
   promised: resources.interrupted
-  if_missing: not every manager's process could be read
+  if_missing: not every manager's process could be sampled
   advice:
     - "Capture a heap profile: go tool pprof http://127.0.0.1:9090/debug/pprof/heap on the manager."
     - Look for memory leaks (continuously growing allocations), and for excessive caching or buffering.
@@ -42,7 +42,7 @@
   not_judged_with:
     hollow: hollow workers are not Warren's program
   promised: resources.interrupted
-  if_missing: no worker's process was read
+  if_missing: no worker's process was sampled
   advice:
     - "Capture a heap profile: go tool pprof http://127.0.0.1:6060/debug/pprof/heap on the worker (needs --enable-pprof)."
     - Check for container status polling overhead.
@@ -50,7 +50,7 @@
 
 - id: api-latency-p50
   label: API latency p50
-  sentence: Half of all calls are answered fast, counted from the moment they were due.
+  sentence: Half of all calls are answered within the limit, counted from their planned send time.
   junit_name: Half of all calls are answered fast, counted from the moment they were due.
   source: "load testing guide, Performance Targets: API Latency (p50)"
   statistic: p50
@@ -62,7 +62,7 @@
   scenarios: [load, api-throughput, soak]
   limits: {target: 50, acceptable: 100, critical: 200}
   promised: "latency.rate_planned || (throughput && !latency)"
-  if_missing: no response time was measured by planned arrivals
+  if_missing: no response time was measured in an open loop
   advice: &latency
     - Profile the manager's CPU (likely scheduler or reconciler overhead).
     - Check if database reads are slow (BoltDB).
@@ -71,7 +71,7 @@
 
 - id: api-latency-p99
   label: API latency p99
-  sentence: Nearly all calls are answered fast, counted from the moment they were due.
+  sentence: Nearly all calls are answered within the limit, counted from their planned send time.
   junit_name: Nearly all calls are answered fast, counted from the moment they were due.
   source: "load testing guide, Performance Targets: API Latency (p99)"
   statistic: p99
@@ -83,12 +83,12 @@
   scenarios: [load, api-throughput, soak]
   limits: {target: 200, acceptable: 500, critical: 1000}
   promised: latency.window.enough
-  if_missing: no response time was measured by planned arrivals
+  if_missing: no response time was measured in an open loop
   advice: *latency
 
 - id: write-latency-p50
   label: Write latency p50
-  sentence: Half of all writes are committed fast, counted from the moment they were due.
+  sentence: Half of all writes are committed within the limit, counted from their planned send time.
   junit_name: Half of all writes are committed fast, counted from the moment they were due.
   source: "performance benchmarking guide: service update p50 500 ms"
   statistic: p50
@@ -101,14 +101,14 @@
   limits: {target: 500}
   samples: writes
   promised: "latency.rate_planned || (throughput && !latency)"
-  if_missing: no response time was measured by planned arrivals
+  if_missing: no response time was measured in an open loop
   advice: &write
     - A write is one Raft commit, which takes one fsync on a majority of managers; check their disks and the network between them.
     - In v1.6.0 heartbeats commit once for every container, and share the leader with all other writes.
 
 - id: write-latency-p99
   label: Write latency p99
-  sentence: Nearly all writes are committed fast, counted from the moment they were due.
+  sentence: Nearly all writes are committed within the limit, counted from their planned send time.
   junit_name: Nearly all writes are committed fast, counted from the moment they were due.
   source: "performance benchmarking guide: service update p99 2 s"
   statistic: p99
@@ -121,7 +121,7 @@
   limits: {target: 2000}
   samples: writes
   promised: latency.window.enough
-  if_missing: no response time was measured by planned arrivals
+  if_missing: no response time was measured in an open loop
   advice: *write
 
 - id: service-creation
@@ -167,8 +167,8 @@
   if_missing: no container was scheduled
   advice:
     - A container waits up to one period of the scheduler (5 s in v1.6.0); the findings give the period if it was measured.
-    - In v1.6.0 it scans every container once for every service (services x containers decodes a tick), and drops ticks that it misses.
-    - Check whether its commits wait behind heartbeats, which in v1.6.0 commit once for every container.
+    - In v1.6.0 the scheduler scans every container once per service (services x containers decodes per tick), and drops missed ticks.
+    - Check whether the scheduler's commits wait behind heartbeats, which in v1.6.0 commit once for every container.
 
 - id: schedule-p95
   label: Scheduling p95
@@ -187,8 +187,8 @@
   promised: await
   if_missing: no container was scheduled
   advice: &burst
-    - Read the ticks (Scheduler Burst); in v1.6.0 one that outlasts the period of 5 s drops the next ones.
-    - In v1.6.0 the scheduler scans every container once for every service, and commits each new record by itself.
+    - Check the ticks in the report's Scheduler Burst section; in v1.6.0 a tick that exceeds the 5 s period causes later ticks to be dropped.
+    - In v1.6.0 the scheduler scans every container once for every service, and commits each new record separately.
 
 - id: schedule-rate
   label: Scheduling rate
@@ -210,7 +210,7 @@
 
 - id: create-p99
   label: Create p99
-  sentence: Creates that come all at once are acknowledged soon.
+  sentence: Concurrent creates are acknowledged quickly.
   junit_name: Creates that come all at once are acknowledged soon.
   source: "performance benchmarking guide: service create p99 2 s; monitoring guide: create < 2 s at p99"
   statistic: p99
@@ -224,7 +224,7 @@
   promised: create
   if_missing: no service was created
   advice:
-    - Each create is one commit; commits that come at once share their fsync, so that a slow disk of the leader shows here.
+    - Each create is one commit; concurrent commits share an fsync, so this value reveals a slow disk on the leader.
 
 - id: start-p99
   label: Create to running p99
@@ -243,12 +243,12 @@
   promised: await
   if_missing: no container was awaited
   advice:
-    - In v1.6.0 scheduling takes up to 5 s, the worker's poll up to 3 s, its heartbeat up to 5 s; the rest is the image and the start.
-    - Check for slow heartbeats of nodes with many containers; v1.6.0 commits once for each.
+    - In v1.6.0 scheduling takes up to 5 s, the worker's poll up to 3 s, its heartbeat up to 5 s; the rest is the image pull and container start.
+    - Check for slow heartbeats of nodes with many containers; v1.6.0 commits once per container.
 
 - id: cluster-size
   label: Cluster size
-  sentence: The cluster carries enough nodes.
+  sentence: The cluster supports enough nodes.
   junit_name: The cluster carries enough nodes.
   source: "load testing guide, Performance Targets: Cluster Size"
   statistic: count
@@ -268,7 +268,7 @@
 
 - id: services-per-cluster
   label: Services per cluster
-  sentence: The cluster carries enough services.
+  sentence: The cluster supports enough services.
   junit_name: The cluster carries enough services.
   source: "load testing guide, Performance Targets: Services per Cluster"
   statistic: count
@@ -286,7 +286,7 @@
 
 - id: containers-per-cluster
   label: Containers per cluster
-  sentence: The cluster carries enough containers.
+  sentence: The cluster supports enough containers.
   junit_name: The cluster carries enough containers.
   source: "load testing guide, Performance Targets: Tasks per Cluster"
   statistic: count
@@ -410,12 +410,12 @@
   limits: {target: 100}
   exact: true
   promised: "latency.rate_planned && latency.mix.ListServices"
-  if_missing: the latency of ListServices was not measured by planned arrivals
+  if_missing: the latency of ListServices was not measured in an open loop
   advice: *latency
 
 - id: calls-answered
   label: Calls answered
-  sentence: Every planned call is sent and answered; a latency counts only those that were.
+  sentence: Every planned call is sent and answered; latency figures include only answered calls.
   junit_name: Every planned call is sent and answered; a latency counts only those that were.
   source: "load testing guide, Overview: Cluster stability; without it, errors and unsent calls would hide behind percentiles"
   statistic: count
@@ -434,7 +434,7 @@
 
 - id: wrong-replies
   label: Wrong replies
-  sentence: Replies hold what was acknowledged, once, with the fields that it was given, and nothing that was deleted.
+  sentence: Replies list every acknowledged service exactly once, with the correct fields, and no deleted service.
   junit_name: Replies hold what was acknowledged.
   source: "load testing guide, Overview: Cluster stability; without it, an empty list would count as a fast answer"
   statistic: count
@@ -452,7 +452,7 @@
 
 - id: containers-running
   label: Containers running
-  sentence: Every container that was asked for runs before the deadline, and goes on running until its service is deleted, except during a fault.
+  sentence: Every requested container starts before the deadline, and keeps running until its service is deleted, except during a fault.
   junit_name: Every container that was asked for runs before the deadline, and goes on running until its service is deleted, except during a fault.
   source: "load testing guide, Overview: Cluster stability; Troubleshooting: Services created but tasks not scheduled"
   statistic: count
@@ -468,12 +468,12 @@
   advice:
     - "Check the nodes (warren node list): workers may be down, not registered, or out of resources."
     - Check the scheduler in the leader's log.
-    - In v1.6.0 image names must be fully qualified (docker.io/library/nginx:alpine), or every pull fails and is repeated for ever.
+    - In v1.6.0 image names must be fully qualified (docker.io/library/nginx:alpine), or every pull fails and is retried forever.
     - In v1.6.0 workers do not follow the leader; after a change of leader their nodes go down within 40 s.
 
 - id: containers-died
   label: Containers that died
-  sentence: No container ends before its service is deleted, other than by a fault of the run.
+  sentence: No container ends before its service is deleted, unless an injected fault ends it.
   junit_name: No container ends before its service is deleted, other than by a fault of the run.
   source: "load testing guide, Overview: Cluster stability; what containerd on the workers' hosts saw, or Warren's records"
   statistic: count
@@ -485,15 +485,15 @@
   not_judged_with:
     hollow: hollow workers run no containers
   promised: "containers.unreadable || (containers.hosts && resources.interrupted)"
-  if_missing: "neither a worker's host nor Warren's records told"
+  if_missing: "neither the workers' hosts nor Warren's records provided data"
   advice:
-    - The findings say where they died, with which exit code, and how old they were.
+    - The findings say where the containers died, with which exit code, and how old they were.
     - "An exit code of 137 is SIGKILL: look for the kernel's out-of-memory killer in the log of the host."
-    - Warren v1.6.0 ignores a service's command, so the program of the image itself has to go on running.
+    - Warren v1.6.0 ignores a service's command, so the image's default command must keep running.
 
 - id: containerd-answers
   label: Silent containerd
-  sentence: On the host of every worker containerd answers through the whole run.
+  sentence: containerd responds on every worker's host throughout the run.
   junit_name: On the host of every worker containerd answers through the whole run.
   source: "Warren's workers go on without containerd, and go on reporting what it ran"
   statistic: count
@@ -505,13 +505,13 @@
   not_judged_with:
     hollow: hollow workers need no containerd
   promised: "containers.unreadable || (containers.hosts && resources.interrupted)"
-  if_missing: no worker's host could be asked
+  if_missing: no worker's host could be queried
   advice:
-    - See the log of containerd on that host (journalctl -u containerd), and start it again.
+    - See the log of containerd on that host (journalctl -u containerd), and restart containerd.
 
 - id: process-stability
   label: Crashed or restarted
-  sentence: No manager and no worker process crashes or is started again during the run.
+  sentence: No manager or worker process crashes or restarts during the run.
   junit_name: No manager and no worker process crashes or is started again during the run.
   source: "load testing guide, Best Practices: Check stability - Ensure processes don't crash or restart"
   statistic: count
@@ -525,7 +525,7 @@
   promised: resources.interrupted
   if_missing: no process could be watched
   advice:
-    - Read the end of the log of the process that is gone (the first error lines are in the findings).
+    - Read the end of the crashed process's log (the first error lines are in the findings).
     - "Look for the kernel's out-of-memory killer: dmesg | grep -i oom"
     - Warren v1.6.0 does not recover panics, so one malformed request ends a manager; and a manager cannot be restarted on its data.
 
@@ -543,7 +543,7 @@
   limits: {target: 4}
   timed: false
   samples: seconds of steady load
-  if_missing: the load was not steady for long enough to tell (see the findings)
+  if_missing: the load was not steady for long enough to measure a trend (see the findings)
   advice:
     - "Compare two heap profiles: go tool pprof -base first.prof http://127.0.0.1:9090/debug/pprof/heap on the manager."
     - "Count goroutines over time: results.json has goroutines, and samples/ the whole series."
@@ -564,11 +564,11 @@
   timed: false
   samples: seconds of steady load
   promised: "resources.interrupted && hold.seconds >= `300`"
-  if_missing: the load was not held for long enough to tell, or not of every process (see the findings)
+  if_missing: the load was not held for long enough, or not every process was sampled (see the findings)
   advice:
     - The findings name the functions whose share of the heap grew while the load was held; profiles/ has every heap.
     - "Compare two heaps: go tool pprof -base first.pb.gz last.pb.gz"
-    - Hold the load for longer (warren_load_hold); leak-detection.yml tells what each service leaves.
+    - Hold the load for longer (warren_load_hold); leak-detection.yml measures what each deleted service leaves behind.
 
 - id: goroutines-plateau
   label: Goroutines plateau
@@ -584,9 +584,9 @@
   timed: false
   samples: seconds of steady load
   promised: "resources.interrupted && hold.seconds >= `300`"
-  if_missing: the load was not held for long enough to tell, or not every process tells its goroutines
+  if_missing: the load was not held for long enough, or not every process reports its goroutines
   advice:
-    - "See where they wait: go tool pprof profiles/manager-1-after-goroutine.pb.gz"
+    - "See where the goroutines wait: go tool pprof profiles/manager-1-after-goroutine.pb.gz"
 
 - id: files-plateau
   label: Open files plateau
@@ -602,9 +602,9 @@
   timed: false
   samples: seconds of steady load
   promised: "resources.interrupted && hold.seconds >= `300`"
-  if_missing: the load was not held for long enough to tell, or not every process tells its open files
+  if_missing: the load was not held for long enough, or not every process reports its open files
   advice:
-    - "See what they are, on the host: ls -l /proc/PID/fd"
+    - "List the open files on the host: ls -l /proc/PID/fd"
 
 - id: load-held
   label: Load held
@@ -623,12 +623,12 @@
   promised: hold
   if_missing: the load was not held
   advice:
-    - measurements.hold.ticks of results.json says when how many ran.
+    - measurements.hold.ticks in results.json has the number of running containers over time.
     - Check whether a node was marked down because its heartbeats came late.
 
 - id: looks-answered
-  label: Looks unanswered
-  sentence: While the load is held, some manager always answers who looks.
+  label: Polls unanswered
+  sentence: While the load is held, at least one manager answers every poll.
   junit_name: While the load is held, some manager always answers who looks.
   source: "load testing guide, Overview: Cluster stability - verify sustained operation under load"
   statistic: count
@@ -641,7 +641,7 @@
   promised: hold
   if_missing: the load was not held
   advice:
-    - What ran meanwhile is not known. Check the managers' logs, and the network to them.
+    - The containers' state during those polls is unknown. Check the managers' logs, and the network to them.
 
 - id: churn-failures
   label: Failed in churn
@@ -678,7 +678,7 @@
   if_missing: no service was deleted
   advice:
     - In v1.6.0 DeleteService removes only the service; its container records stay, and the workers go on running their containers.
-    - cleanup.yml drives the records of our runs out; those of your own services stay.
+    - cleanup.yml purges the records of load tests, and keeps the records of your own services.
 
 - id: leaked-services
   label: Services left
@@ -700,7 +700,7 @@
 
 - id: leaked-containers
   label: Containers left
-  sentence: The containers of a deleted service neither run any more nor does containerd know them.
+  sentence: The containers of a deleted service are stopped and removed from containerd.
   junit_name: The containers of a deleted service neither run any more nor does containerd know them.
   source: "load testing guide, After Load Tests: verify cleanup completed; Real Container Test"
   statistic: count
@@ -717,7 +717,7 @@
 
 - id: leaked-heap
   label: Heap per service
-  sentence: What managers and workers hold in memory does not grow with the services that came and went.
+  sentence: The heap of managers and workers does not grow as services are created and deleted.
   junit_name: What managers and workers hold in memory does not grow with the services that came and went.
   source: "load testing guide, Memory Leak Detection; Best Practices: Check for leaks"
   statistic: slope
@@ -730,13 +730,13 @@
   timed: false
   samples: services
   promised: "leaks.rounds > `1` && leaks.unreadable"
-  if_missing: no process tells its heap, or it was one round alone, and what varies by itself takes two (warren_load_rounds)
+  if_missing: no process reports its heap, or only one round ran, and at least two are needed (warren_load_rounds)
   advice:
     - measurements.profiles.growth of results.json names the functions; profiles/ has the heap before, and after each round.
 
 - id: leaked-goroutines
   label: Goroutines per service
-  sentence: Goroutines do not grow in number with the services that came and went.
+  sentence: Goroutines do not accumulate as services are created and deleted.
   junit_name: Goroutines do not grow in number with the services that came and went.
   source: "load testing guide, Memory Leak Detection; Best Practices: Check for leaks"
   statistic: slope
@@ -748,13 +748,13 @@
   timed: false
   samples: services
   promised: "leaks.rounds > `1` && leaks.unreadable"
-  if_missing: no process tells its goroutines, or it was one round alone, and what varies by itself takes two (warren_load_rounds)
+  if_missing: no process reports its goroutines, or only one round ran, and at least two are needed (warren_load_rounds)
   advice:
-    - "See where they wait: go tool pprof profiles/manager-1-settled-goroutine.pb.gz"
+    - "See where the goroutines wait: go tool pprof profiles/manager-1-settled-goroutine.pb.gz"
 
 - id: leaked-files
   label: Files per service
-  sentence: Open files and connections do not grow in number with the services that came and went.
+  sentence: Open files and connections do not accumulate as services are created and deleted.
   junit_name: Open files and connections do not grow in number with the services that came and went.
   source: "load testing guide, Memory Leak Detection; Best Practices: Check for leaks"
   statistic: slope
@@ -765,13 +765,13 @@
   limits: {target: 0.1}
   timed: false
   samples: services
-  if_missing: the system does not tell open files, or it was one round alone, and what varies by itself takes two (warren_load_rounds)
+  if_missing: the system does not report open files, or only one round ran, and at least two are needed (warren_load_rounds)
   advice:
-    - "See what they are, on the host: ls -l /proc/PID/fd"
+    - "List the open files on the host: ls -l /proc/PID/fd"
 
 - id: leaked-database
   label: Database per service
-  sentence: The database of a manager does not grow with the services that came and went.
+  sentence: The database of a manager does not grow as services are created and deleted.
   junit_name: The database of a manager does not grow with the services that came and went.
   source: "load testing guide, Memory Leak Detection; Best Practices: Check for leaks"
   statistic: slope
@@ -783,7 +783,7 @@
   limits: {target: 0.2}
   timed: false
   samples: services
-  if_missing: no manager has a database that can be read, or it was one round alone, and what varies by itself takes two (warren_load_rounds)
+  if_missing: no manager has a database that can be read, or only one round ran, and at least two are needed (warren_load_rounds)
   advice:
     - Check for container records of deleted services; in v1.6.0 they stay in warren.db, and every scheduler tick reads them all.
 
@@ -874,12 +874,12 @@
   timed: false
   if_missing: the run was not cleaned up
   advice:
-    - Run cleanup.yml again; it finds what any run left by its name.
-    - In v1.6.0 a container record goes only when its node reports it complete and the reconciler sees it.
+    - Run cleanup.yml again; it finds the leftovers of any run by name.
+    - In v1.6.0 a container record is removed only when its node reports it complete and the reconciler sees it.
 
 - id: left-on-hosts
   label: Left on hosts
-  sentence: No container of the run is left on a worker's host after cleanup, neither running nor stopped.
+  sentence: No container of the run is left on a worker's host after cleanup, whether running or stopped.
   junit_name: No container of the run is left on a worker's host after cleanup, neither running nor stopped.
   source: "load testing guide, After Load Tests: clean up; Warren forgets containers that its hosts still have"
   statistic: count
@@ -893,14 +893,14 @@
   promised: "cleanup.services_left == `0` && containers.hosts && (containers.unreadable || resources.interrupted)"
   if_missing: no worker's host was cleaned up
   advice:
-    - Run cleanup.yml again; it finds them by the journal of the run.
-    - "See what is there: ctr --namespace warren tasks list"
+    - Run cleanup.yml again; it finds the containers through the run's journal.
+    - "List the containers on the host: ctr --namespace warren tasks list"
 
 # --- faults -----------------------------------------------------------------------------------------------------------
 
 - id: lost-writes
   label: Lost or doubled writes
-  sentence: After the fault every acknowledged create is there once, and no refused one is.
+  sentence: After the fault every acknowledged service exists exactly once, and no refused service exists.
   junit_name: After the fault every acknowledged create is there once, and no refused one is.
   source: "Warren's docs/concepts/high-availability.md: acknowledged writes survive a failover"
   statistic: count
@@ -913,9 +913,9 @@
   promised: audit_writes
   if_missing: the writes were not audited
   advice:
-    - measurements.audit_writes in results.json names them; samples/journal.jsonl says when each was sent and acknowledged.
-    - A write that one manager acknowledged alone is lost with it; a majority has to have it first.
-    - Warren v1.6.0 accepts names twice. Those that the run itself sent again, as nobody could say what became of the first, are counted apart (resent_doubled).
+    - measurements.audit_writes in results.json names the services; samples/journal.jsonl says when each was sent and acknowledged.
+    - A write that only one manager stored is lost with that manager; a majority must store a write before it is acknowledged.
+    - Warren v1.6.0 accepts duplicate names. Duplicates from the run's own retries, after a create with an unknown outcome, are counted separately (resent_doubled).
 
 - id: wrong-target
   label: Wrong target
@@ -929,14 +929,14 @@
   limits: {target: 0}
   timed: false
   scenarios: [leader-loss]
-  if_missing: the leader was not meant
+  if_missing: the fault did not target the leader
   advice:
-    - The leadership moved between the choice and the fault; in v1.6.0 a stall of 250 ms of the leader's CPU or disk is enough.
-    - Run it again, on machines that do nothing else.
+    - The leader changed after the target was chosen; in v1.6.0 a stall of 250 ms of the leader's CPU or disk is enough.
+    - Run the test again on idle machines.
 
 - id: failover-election
   label: Election of a leader
-  sentence: After the loss of the leader another manager leads soon.
+  sentence: After the loss of the leader a new leader is elected quickly.
   junit_name: After the loss of the leader another manager leads soon.
   source: "Warren's docs/raft-tuning.md: failover 2-3 s; test/e2e/ha_failover_test.go: at most 10 s"
   statistic: max
@@ -949,15 +949,15 @@
   exact: true
   timed: false
   scenarios: [leader-loss]
-  if_missing: no other manager was seen to lead
+  if_missing: no new leader was seen
   advice: &failover
     - In v1.6.0 followers wait 0.5 to 1 s for the leader's heartbeat; if it took longer, check the logs for elections that nobody won.
-    - "Look for stalls of CPU and disk on the other managers: in v1.6.0, 250 ms are enough to lose a leadership."
+    - "Look for stalls of CPU and disk on the other managers: in v1.6.0, a stall of 250 ms can trigger an election."
     - Check the network between the managers (round trip below 50 ms, loss below 1 %).
 
 - id: write-outage
   label: Write outage
-  sentence: Without the leader nothing can be written for a short time only.
+  sentence: The write outage after the loss of the leader is short.
   junit_name: Without the leader nothing can be written for a short time only.
   source: "Warren's docs/raft-tuning.md and docs/e2e-validation.md: failover below 10 s, 2-3 s claimed; measured 1.0 s"
   statistic: max
@@ -974,8 +974,8 @@
   advice: *failover
 
 - id: writes-recovered
-  label: Outages without end
-  sentence: However long writes are refused, they are acknowledged again.
+  label: Unrecovered outages
+  sentence: The cluster eventually accepts writes again after the fault.
   junit_name: However long writes are refused, they are acknowledged again.
   source: "load testing guide, Raft Consensus Under Load: the cluster must continue"
   statistic: count
@@ -1011,7 +1011,7 @@
 
 - id: worker-undetected
   label: Losses not detected
-  sentence: A worker that is silent for long is taken for down.
+  sentence: A worker that stops sending heartbeats is marked down.
   junit_name: A worker that is silent for long is taken for down.
   source: "Warren's reconciler: nodes are down 30 to 40 s after their last heartbeat"
   statistic: count
@@ -1022,14 +1022,14 @@
   timed: false
   scenarios: [worker-loss]
   marks: [hollow]
-  if_missing: no worker was silent for as long as that takes
+  if_missing: no worker was silent for long enough to be marked down
   advice:
-    - Its containers count as running, and nothing replaces them.
-    - See whether the reconciler runs, in the log of the leader.
+    - The lost worker's containers count as running, and nothing replaces them.
+    - Check the leader's log to see whether the reconciler runs.
 
 - id: worker-detection
   label: Loss detected
-  sentence: A worker that is gone is taken for down soon.
+  sentence: A lost worker is marked down quickly.
   junit_name: A worker that is gone is taken for down soon.
   source: "Warren's reconciler: no heartbeat for 30 s, looked at every 10 s, so 30 to 40 s"
   statistic: max
@@ -1048,8 +1048,8 @@
   advice: &loss
     - In v1.6.0 the timers alone take 30 to 40 s until a worker is down, and 30 to 53 s until its containers run elsewhere.
     - If it took longer, check those timers, and whether the reconciler and scheduler keep up; see Scheduler latency of a load test of this scale.
-    - Warren v1.6.0 gives all of them to one other worker, whose heartbeat commits once for each; where that takes longer than its deadline of 5 s,
-      running ones are told late.
+    - Warren v1.6.0 moves all lost replicas to one worker, whose heartbeat commits once per container. If the heartbeat exceeds its 5 s deadline,
+      running containers are reported late.
 
 - id: replicas-restored
   label: Replicas restored
@@ -1073,7 +1073,7 @@
 
 - id: replicas-missing
   label: Replicas missing
-  sentence: In the end every replica runs on a worker that is there.
+  sentence: In the end every replica runs on a live worker.
   junit_name: In the end every replica runs on a worker that is there.
   source: "load testing guide, Raft Consensus Under Load: the cluster should re-elect and continue; Worker Failures: tasks should be rescheduled"
   statistic: count
@@ -1085,7 +1085,7 @@
   marks: [hollow]
   scenarios: *faults
   promised: recovery
-  if_missing: nobody looked at the containers
+  if_missing: the containers were not checked
   advice:
     - Up to v1.6.0 workers know only one manager, so after the loss of their leader all go down, and this objective is missed.
     - "To judge the election alone, switch this row off in warren_load_objectives_file: - {id: replicas-missing, disabled: true}"
@@ -1160,7 +1160,7 @@
   timed: false
   scenarios: [load, soak]
   promised: resources.interrupted
-  if_missing: no manager's process was read
+  if_missing: no manager's process was sampled
   advice:
     - Run with -e profile=true, and read the CPU profile of the leader.
 
@@ -1181,7 +1181,7 @@
   not_judged_with:
     hollow: hollow workers are not Warren's program
   promised: resources.interrupted
-  if_missing: no worker's process was read
+  if_missing: no worker's process was sampled
   advice:
     - Run with -e profile=true, and read the worker's CPU profile.
 

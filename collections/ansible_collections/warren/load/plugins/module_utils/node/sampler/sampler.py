@@ -147,10 +147,10 @@ def collect(
         with open(os.path.join(folder, "logs.json"), encoding="utf-8") as stream:
             marks = {name: log_lines.Mark(**raw) for name, raw in json.load(stream).items()}
     except (OSError, ValueError, TypeError):
-        return _nothing(f"Nothing is known of the processes on {platform.node()}: no sampler was started there.")
+        return _nothing(f"There is no process data for {platform.node()}: no sampler was started there.")
     if settings["run_id"] != run_id:
         return _nothing(
-            f"Nothing is known of the processes on {platform.node()}: its sampler works for run {settings['run_id']}."
+            f"There is no process data for {platform.node()}: its sampler works for run {settings['run_id']}."
         )
     # Who went away since the last sample is missed by nobody else.
     ran = bool(stop(folder))

@@ -90,7 +90,7 @@ def percentiles(run: Run) -> Iterator[Chart]:
     shapes = [base.limit(f"{name} limit", value) for name, value in limits]
     worst = sorted((at for at, own in enumerate(bins) if own), key=lambda at: -quantile(bins[at], 0.99))[:5]
     rows = [(at * run.width, len(bins[at]), quantile(bins[at], 0.5), quantile(bins[at], 0.99)) for at in worst]
-    summary = f"Response time of reads and probes per {run.width} s, counted from when each was due"
+    summary = f"Response time of reads and probes per {run.width} s, counted from the planned send time"
     for name, value in _limits(run):
         share = {"p50": 0.5, "p99": 0.99}[name]
         if over := [at for at, own in enumerate(bins) if own and quantile(own, share) > value]:
@@ -193,7 +193,7 @@ def throughput(run: Run) -> Iterator[Chart]:
     yield Chart(
         "calls",
         "Calls and errors",
-        f"Timed calls per second, by when they were due; {outcome}.",
+        f"Timed calls per second, by planned send time; {outcome}.",
         base.over_time(run, data, base.axis("calls/s"), 230, barmode="stack"),
         base.table(["Calls", "Count", "First (s)", "Last (s)"], [(a, len(b), min(b), max(b)) for a, b in rows]),
     )

@@ -199,7 +199,7 @@ def containers(run: Run) -> Iterator[Chart]:
     yield Chart(
         "containers",
         base.marked(run, "Containers", "simulator", "hollow"),
-        f"Containers of the run's services until these were deleted, as last polled; {outcome}{_missed(run)}.",
+        f"Containers of the run's services until the services were deleted, as last polled; {outcome}{_missed(run)}.",
         base.over_time(run, data, base.axis("containers"), 290),
         base.table(["Containers", "Peak", "Reached at (s)"], [(k, int(y), float(x)) for k, (x, y) in peaks.items()]),
     )
@@ -228,7 +228,7 @@ def workers(run: Run) -> Iterator[Chart]:
     losses = [at for name, own in curves.items() for at, count in own if name != "ready" or count < most]
     if not losses:
         return
-    summary = f"Workers were first seen missing at {number(min(losses))} s"
+    summary = f"The first worker went missing at {number(min(losses))} s"
     if "ready" in curves:
         at, fewest = min(curves["ready"], key=lambda point: point[1])
         summary += f"; the low was {fewest:.0f} of {most:.0f} ready, at {number(at)} s"
@@ -281,7 +281,7 @@ def start_time(run: Run) -> Iterator[Chart]:
     yield Chart(
         "start-time",
         base.marked(run, "Where a container's start time goes", "simulator", "hollow"),
-        f"Mean time of each stage from create to running, with bounds where it was not seen directly; "
+        "Mean time of each stage from create to running, with bounds for stages that were not observed directly; "
         f"'{longest['step']}' took at least {quantity(longest['low'], 's')}.",
         {"data": data, "layout": layout},
         base.table(

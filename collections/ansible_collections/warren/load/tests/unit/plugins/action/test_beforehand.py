@@ -56,7 +56,7 @@ def test_there_is_room(options, disk, tmp_path):
 @pytest.mark.parametrize(
     ("text", "sentence"),
     [
-        (None, "is {path}, which is no file: correct the path, or leave it out."),
+        (None, "is {path}, which is not a file: correct the path, or leave it out."),
         ("- id: [", "{path}, line 1: "),
         ("id: alone", "{path}, line 1: this is not a list of objectives: write '- id: ...' for each."),
     ],

@@ -138,7 +138,7 @@ def test_settings_that_need_another(check):
         (
             "managers",
             "warren_load_services=7",
-            "warning: warren_load_services is set for m1, m2, m3, but the value of g",
+            "warning: warren_load_services is set for m1, m2, m3, but only the value of g",
         ),
         ("managers", "warren_load_api_adress=x", "refused: In the variables of m1, m2, m3: There is no variable"),
         ("managers", "warren_laod_api_address=x", "refused: There is no variable warren_laod_api_address"),

@@ -75,7 +75,7 @@ def test_unlike_runs_are_not_compared(shown, tmp_path):
     result = act(tmp_path)
     assert (result["changes"], [group["runs"] for group in result["groups"]]) == ([], [5, 20])
     assert "With number of services: 3 No change point." in printed(shown)
-    assert "Finding a change point takes" in printed(shown)
+    assert "Finding a change point needs" in printed(shown)
 
 
 def test_the_runs_of_both_releases_are_read(shown, tmp_path):
@@ -174,7 +174,7 @@ def test_check_mode_writes_nothing(shown, tmp_path):
     store(tmp_path, run(0))
     assert act(tmp_path, check=True)["files"] == []
     assert not (tmp_path / "history").exists()
-    assert printed(shown).startswith("History: 1 run in 1 group of like runs.")
+    assert printed(shown).startswith("History: 1 run in 1 group of comparable runs.")
 
 
 def test_a_folder_that_cannot_be_written_still_gets_its_summary(shown, tmp_path):

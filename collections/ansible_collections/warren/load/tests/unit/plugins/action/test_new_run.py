@@ -43,7 +43,7 @@ def test_nothing_of_an_earlier_run_stands_for_the_new_one(home, monkeypatch):
 def test_a_folder_that_is_called_latest_is_refused(home):
     (home / "latest").unlink()
     (home / "latest").mkdir()
-    assert "latest is no link to the newest run" in run(home)["msg"]
+    assert "latest is not a link to the newest run" in run(home)["msg"]
 
 
 @pytest.mark.parametrize(

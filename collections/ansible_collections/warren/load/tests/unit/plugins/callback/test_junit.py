@@ -310,7 +310,7 @@ def test_a_load_test_that_sent_no_load_is_red(monkeypatch, tmp_path, tasks):
     run.end()
     assert run.cases(tmp_path / "junit.xml") == {PLAYBOOK: "error"}
     said = (tmp_path / "junit.xml").read_text()
-    assert "nothing was tested: --limit left out what sends the load." in said
+    assert "nothing was tested: --limit skipped the tasks that send the load." in said
 
 
 def test_another_playbook_leaves_the_report_of_the_load_test_alone(monkeypatch, tmp_path):

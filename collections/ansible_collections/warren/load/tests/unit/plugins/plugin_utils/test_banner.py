@@ -117,13 +117,13 @@ def test_a_burst_is_shown_tick_by_tick(small):
         "     2     7.5s    0.41s        48          10      140  worker-2 8 and 1 more",
         "",
     ]
-    assert "The scheduler placed 150 containers in 2 ticks, 140 of them in the largest." in " ".join(text.split())
+    assert "The scheduler placed 150 containers in 2 ticks, 140 of them in the busiest tick." in " ".join(text.split())
     assert "Scheduler Burst" not in text_of(small)
 
 
 def test_a_long_burst_shows_its_first_ticks(small):
     text = text_of(burst(small, ticks=25))
-    assert "  and 5 ticks more, see results.json\n" in text
+    assert "  and 5 more ticks, see results.json\n" in text
     assert max(len(line) for line in text.splitlines()) <= 80
 
 
@@ -328,7 +328,7 @@ def test_a_soak_has_a_section_of_its_own(small):
     text = text_of({**small, "measurements": {**small["measurements"], **more}})
     assert "Soak:\n  Held: 900s, checked 180 times\n  Fewest Containers Running: 100% of 150\n" in text
     assert (
-        "  Services Replaced: 70 deleted, 70 created in 14 times\n  Records They Left: 210, 210 of them purged\n"
+        "  Services Replaced: 70 deleted, 70 created in 14 cycles\n  Records Left Behind: 210, 210 of them purged\n"
         in text
     )
     assert "  Memory Grew By: 0.061 MB/min (-0.03 to 0.159)\n  Goroutines Grew By: not known\n" in text
@@ -347,7 +347,7 @@ def test_leaks_have_a_section_of_their_own(small):
     found |= {"service_records": exact(0.0, "services"), "container_records": exact(3.0, "records")}
     text = text_of({**small, "measurements": {**small["measurements"], "leaks": found}})
     assert "Left by Each of 150 Deleted Services, in 3 rounds:\n  Services: 0\n" in text
-    assert "  Container Records: 3; 450 of them should run, and do\n" in text
+    assert "  Container Records: 3; 450 of them are still running\n" in text
     assert "  manager-1  database                  2.86 KB (2.51 to 3.21); 24 → 456\n" in text
     stack = {
         "process": "worker-1",

@@ -89,7 +89,11 @@ def test_the_shipped_inventories_say_what_is_made(provider: str, place: str, typ
         ("hetzner", {"warren_load_spot": True}, "warren_load_spot is set, but Hetzner has no spot instances"),
         ("aws", {"warren_load_ssh_from": "home"}, "warren_load_ssh_from is 'home': give the address or network"),
         ("aws", {"warren_load_ssh_from": "0.0.0.0/0"}, "warren_load_ssh_from is 0.0.0.0/0, which is everybody"),
-        ("aws", {"warren_load_ssh_public_key": "/no.pub"}, "warren_load_ssh_public_key is '/no.pub', which is no file"),
+        (
+            "aws",
+            {"warren_load_ssh_public_key": "/no.pub"},
+            "warren_load_ssh_public_key is '/no.pub', which is not a file",
+        ),
         ("aws", {"warren_load_machine_types": {"boss": "x"}}, "warren_load_machine_types is {'boss': 'x'}: give one"),
         ("aws", {"warren_load_machine_prices": "cheap"}, "warren_load_machine_prices is 'cheap': give what an hour"),
         ("aws", {"warren_load_expires_after": 0}, "warren_load_expires_after is '0': give a time from 0.25 hours"),

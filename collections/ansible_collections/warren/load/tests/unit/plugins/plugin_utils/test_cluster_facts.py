@@ -98,7 +98,7 @@ def test_two_of_calls_rate_and_seconds_make_the_third(given, calls, rate, second
 def test_all_three_of_them_are_one_too_many():
     given = {f"warren_load_latency_{name}": 10 for name in ("calls", "rate", "seconds")}
     (error,) = facts(given)["errors"]
-    assert error.endswith("two of them say what the third is, so leave one out.")
+    assert error.endswith("any two of these determine the third, so leave one out.")
 
 
 def test_what_comes_beforehand_is_short_beside_what_counts():
@@ -304,7 +304,8 @@ def test_libraries_of_hosts_come_from_the_controller(tmp_path: Path) -> None:
     assert there["packed_dir"] == "/home/me/.local/state/warren-load/packed"
     assert facts({"warren_load_wheels": str(tmp_path)})["wheels"] == str(tmp_path)
     assert facts({"warren_load_wheels": "/no/wheels"})["errors"] == [
-        "warren_load_wheels is /no/wheels, which is no folder here: give one with wheels, or leave it out."
+        "warren_load_wheels is /no/wheels, which is not a folder on the controller: give a folder of wheels, or leave "
+        "it out."
     ]
 
 
@@ -534,7 +535,7 @@ def test_an_inventory_of_a_provider_without_hosts_says_how_to_make_them() -> Non
     (sentence,) = facts({"warren_load_sandbox": False, "warren_load_provider": "lima"}, groups={"managers": []})[
         "errors"
     ]
-    assert sentence.startswith("None of this inventory's managers is there: playbook hosts-up makes its hosts")
+    assert sentence.startswith("None of this inventory's managers exists: create the hosts with hosts-up")
 
 
 KNOWN = ("warren_load_services", "warren_load_replicas", "warren_load_scale", "warren_load_sandbox")
@@ -851,7 +852,7 @@ def test_one_process_of_all_workers_cannot_lose_one():
     fleet = {"node": "hollow-workers", "name": "hollow-workers", "labels": {"workers": "2"}}
     found = facts({"warren_load_fault_target": "worker"}, running=[fleet])
     assert found["workers_apart"] == []
-    assert any(error.startswith("One process is all workers of the sandbox that runs") for error in found["errors"])
+    assert any(error.startswith("All workers of the running sandbox share one process") for error in found["errors"])
     apart = [{**fleet, "node": f"worker-{n}", "labels": {"workers": "2", "workers_apart": "yes"}} for n in (1, 2)]
     found = facts({}, running=apart)  # as cluster-down finds them
     assert found["workers_apart"] == ["worker-1", "worker-2"]

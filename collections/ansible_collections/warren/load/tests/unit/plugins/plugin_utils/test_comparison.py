@@ -90,7 +90,7 @@ def test_what_api_throughput_finds_is_no_setting(runs):
     assert found.differences == []
     assert row(found, "Highest call rate").percent == "-50 %"
     assert found.remarks == [
-        "Latency was measured at 700 calls a second, now at 350: each at half of what its run reached.",
+        "Latency was measured at 700 calls a second, now at 350. Each run used half of its own highest rate.",
         "The highest call rate of the base may not be the server's limit: it used 97 % of a CPU.",
     ]
     assert found.remarks[1] in markdown(found)
@@ -111,7 +111,7 @@ def test_objectives_that_only_one_run_has_are_shown(runs):
         (lambda d: d["run"].update(scale="medium"), "Not the same scale: small, now medium."),
         (lambda d: d["run"].update(services=200), "Not the same number of services: 50, now 200."),
         (lambda d: d["run"].update(marks=["simulator"]), "Only the base carries the mark hollow."),
-        (lambda d: d["run"].update(profiling=True), "Only the new run took profiles, which slow"),
+        (lambda d: d["run"].update(profiling=True), "Only the new run took profiles, which slows"),
         (lambda d: d["environment"]["hosts"].pop(), "Not the same number of hosts: 2, now 1."),
         (lambda d: d["environment"]["hosts"][0].update(cores=64), "64 cores of AMD EPYC"),
         (lambda d: d["environment"]["managers"].append({"name": "m"}), "Not the same number of managers: 1, now 2."),
@@ -125,7 +125,7 @@ def test_objectives_that_only_one_run_has_are_shown(runs):
         (lambda d: objective(d, "manager-memory")["limits"].update(target=1.0), "same limits of manager-memory."),
         (
             lambda d: d["audit"]["generator"].update(valid=False, reasons=["too busy"]),
-            "The generator of the new run could not keep up, so its latencies say nothing.",
+            "The generator of the new run could not keep up, so its latencies are unreliable.",
         ),
     ],
 )  # fmt: skip
@@ -155,7 +155,7 @@ def test_the_program_is_what_is_compared(runs):
         "now warren v1.6.0, sha256 abababababab."
     )
     new["environment"]["program"]["sha256"] = None
-    assert "is not known" in compare(base, new).program
+    assert "one run has no program hash" in compare(base, new).program
 
 
 def test_the_screen_fits_and_claims_nothing(runs, large):

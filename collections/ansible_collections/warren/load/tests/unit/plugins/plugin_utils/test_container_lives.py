@@ -63,9 +63,9 @@ def test_a_death_between_await_and_cleanup():
     found = find({"measurements": {"containers": told}})
     sentences = [finding.sentence for finding in found]
     assert "1 container on w1 ended with exit code 1, 38 s after it began." in sentences
-    because = "Warren replaced it after 12.5 s. Its records showed the death after 7 s."
+    because = "Warren replaced it after 12.5 s. Warren's records showed the exit after 7 s."
     assert because in [finding.because for finding in found]
-    assert "Warren reported 1 container as running that had ended more than 10 s before." in sentences
+    assert "Warren reported 1 container as running more than 10 s after exit." in sentences
 
 
 def test_an_image_that_ends_at_once_never_ran():
@@ -189,7 +189,10 @@ def test_warrens_word_alone():
     assert {name: one["value"] for name, one in told.items()} == {"running": 1, "died": 2, "came": 2}
     assert {one["coverage"] for one in told.values()} == {"as Warren reports"}
     (finding,) = find({"measurements": {"containers": told}})
-    assert finding.sentence == "Warren's records of 2 containers ended before the cleanup, and 2 new ones came."
+    assert (
+        finding.sentence
+        == "According to Warren's records, 2 containers ended before the cleanup, and 2 new ones were created."
+    )
     assert measured(nobody, run("a"), AWAITED, hollow=True) == {}
     assert measured([host("w1")], {}, AWAITED) == {}
     assert measured([host("w1")], run("a"), AWAITED, hollow=True)["running"] is None

@@ -92,24 +92,24 @@ def test_nodes_can_have_other_names_than_their_hosts() -> None:
 
 
 CASES: dict[str, tuple[Any, str, str, str]] = {
-    "host": (lambda p: p["hosts"].update(w2={"error": "refused"}), "hosts", "w2 cannot be reached", "lets you in"),
+    "host": (lambda p: p["hosts"].update(w2={"error": "refused"}), "hosts", "w2 cannot be reached", "you can log in"),
     "manager": (
         lambda p: row(p, "m1").update(pid=None, last_words=["bye"]),
         "managers",
-        "of m1 does not run",
+        "on m1 is not running",
         "cluster-up",
     ),
     "used data": (
         lambda p: row(p, "m1").update(pid=None, signs=sign(bootstrap="bootstrap only works")),
         "managers",
-        "does not run",
+        "is not running",
         "wipe=true",
     ),
-    "worker": (lambda p: row(p, "w1").update(pid=None), "workers", "worker of w1 does not run", "cluster-up"),
+    "worker": (lambda p: row(p, "w1").update(pid=None), "workers", "worker on w1 is not running", "cluster-up"),
     "no containerd": (
         lambda p: row(p, "w1").update(pid=None, signs=sign(containerd="failed to dial")),
         "workers",
-        "does not run",
+        "is not running",
         "containerd and runc",
     ),
     "not registered": (lambda p: p["cluster"]["node_list"].pop(), "workers", "w2 is not registered", "register"),
@@ -117,7 +117,7 @@ CASES: dict[str, tuple[Any, str, str, str]] = {
     "no answer": (lambda p: p.update(cluster={"msg": "nobody"}), "leader", "does not answer", "managers"),
     "busy": (lambda p: row(p, "m1").update(cpu_share=99.0), "load", "m1 is short of CPU", "fewer"),
     "full disk": (lambda p: p["hosts"]["m1"].update(disk_free=1 << 20), "disk", "disk of m1 is nearly full", "room"),
-    "memory": (lambda p: row(p, "m1").update(rss=600 << 20), "memory", "m1 has more memory than", "cleanup"),
+    "memory": (lambda p: row(p, "m1").update(rss=600 << 20), "memory", "m1 uses more memory than", "cleanup"),
     "old heartbeat": (
         lambda p: p["cluster"]["node_list"][0].update(heartbeat_age=44.0),
         "nodes",
@@ -148,7 +148,7 @@ CASES: dict[str, tuple[Any, str, str, str]] = {
         lambda p: p["cluster"].update(ended={"4f1a": 7.0, "00aa": 8.0, "00ab": 9.0, "old": 300.0}),
         "containers",
         "Containers keep ending: 3 that are less than 60 s old",
-        "go on running",
+        "must keep running",
     ),
     "silent containerd": (
         lambda p: p["hosts"]["w1"].update(containers={"silent": "connection refused"}),
@@ -192,10 +192,15 @@ CASES: dict[str, tuple[Any, str, str, str]] = {
     "no profiles": (
         lambda p: row(p, "w1").update(page="refused"),
         "profiles",
-        "w1 gives no profiles",
+        "w1 serves no profiles",
         "--enable-pprof",
     ),
-    "port": (lambda p: p["hosts"]["m1"]["ports"].update({"9090": "other"}), "ports", "another program", "Stop it"),
+    "port": (
+        lambda p: p["hosts"]["m1"]["ports"].update({"9090": "other"}),
+        "ports",
+        "another program",
+        "Stop that program",
+    ),
     "bare host": (
         lambda p: p["hosts"]["w1"].update(containerd=False),
         "containerd",
@@ -211,7 +216,7 @@ def test_hosts_with_the_same_trouble_are_one_finding() -> None:
             row(picture, name).update(pid=None, why="no such process runs there")
 
     (one,) = found(stop)
-    assert one.what == "2 workers do not run: w1, w2."
+    assert one.what == "2 workers are not running: w1, w2."
     assert one.how == "w1: No such process runs there."
 
 

@@ -137,7 +137,7 @@ def test_a_flag(name: str) -> None:
         assert [derived(name, way) == derived(name, value) for way in ways] == [True] * len(ways)
     for wrong in ("perhaps", 2, HUGE, ["yes"], {"a": True}):
         (sentence,) = derived(name, wrong)["errors"]
-        assert sentence.endswith(": say true or false.")
+        assert sentence.endswith(": use true or false.")
 
 
 @pytest.mark.parametrize("module", ["plan", "create", "hold", "probe", "fault", "judge"])

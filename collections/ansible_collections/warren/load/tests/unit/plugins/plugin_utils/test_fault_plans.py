@@ -45,19 +45,26 @@ def test_creates_surround_the_fault():
     [
         (
             {"there": 1},
-            "The cluster has one manager, and fault kill of it leaves nobody to take over: start 3 managers",
+            "The cluster has one manager, so no other manager can take over after fault kill: start 3 managers",
         ),
-        ({"role": "follower", "there": 3, "count": 2}, "Fault kill of 2 leaves 1 of 3 managers, and 2 are the least"),
+        (
+            {"role": "follower", "there": 3, "count": 2},
+            "Fault kill of 2 leaves 1 of 3 managers, but electing a leader needs 2",
+        ),
         ({"role": "worker", "there": 2, "count": 2}, "Not enough workers are left: fault kill of 2 leaves 0 of 2"),
-        ({"endpoint": "10.0.0.1:8080"}, "A fault needs the hosts that it is done to"),
+        ({"endpoint": "10.0.0.1:8080"}, "A fault needs access to the target hosts"),
         (
             {"count": 2, "there": 5},
-            "warren_load_fault_count is 2, and a cluster has one leader: ask for 1, or set warren_load_fault_target to",
+            "warren_load_fault_count is 2, but a cluster has only one leader: set it to 1, or set "
+            "warren_load_fault_target to",
         ),
-        ({"seconds": 3601}, "warren_load_fault_seconds is 3601, and a fault lasts 3600 s at most: ask for less"),
+        (
+            {"seconds": 3601},
+            "warren_load_fault_seconds is 3601, but a fault can last at most 3600 s: use a shorter time",
+        ),
         (
             {"rate": 10.0},
-            "warren_load_create_rate of 10 creates 50 services within 5 s, and the fault is over only after",
+            "warren_load_create_rate of 10 creates 50 services within 5 s, but the fault ends only after",
         ),
     ],
 )
@@ -76,7 +83,7 @@ def test_what_is_done_all_the_same():
 def test_the_plan_says_what_will_be():
     plan, _errors = planned()
     assert what(plan) == "kill of the leader, 30 s after the first create, for good"
-    assert "workers stay with the manager that they know" in meaning(plan)[0]
+    assert "workers stay connected to the old leader" in meaning(plan)[0]
     assert "a killed manager joins again with a clean directory" in meaning(plan)[1]
     assert recovering(plan, 1.0, 1.0) == (30.0, 59.0)
     rolling, _errors = planned("worker", 5, count=3, seconds=15)
@@ -84,7 +91,7 @@ def test_the_plan_says_what_will_be():
     plan, _errors = planned("worker", 5, count=2, **{"": "cut"})
     assert what(plan) == "cut of 2 workers, one after another, 60 s after the first create, for 90 s"
     assert meaning(plan)[0].startswith("Warren v1.6.0 marks a worker down 30 to 40 s after its last heartbeat")
-    assert "within 30 s once this controller is gone" in meaning(plan)[-1]
+    assert "within 30 s if the controller dies" in meaning(plan)[-1]
 
 
 def test_a_worker_is_silent_for_long_enough_to_be_missed():
@@ -93,7 +100,7 @@ def test_a_worker_is_silent_for_long_enough_to_be_missed():
     assert planned("worker", 5, **{"": "slow_disk"})[0]["seconds"] == 20.0
     plan, _errors = planned("worker", 5, **{"": "pause"}, seconds=30)
     assert plan["noticed"] is False
-    assert "may not notice so short a fault" in meaning(plan)[0]
+    assert "may not notice such a short fault" in meaning(plan)[0]
     assert planned("worker", 5, **{"": "pause"}, seconds=30, clock_factor=2)[0]["noticed"] is True
 
 

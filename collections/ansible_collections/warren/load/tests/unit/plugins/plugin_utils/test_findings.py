@@ -41,17 +41,16 @@ def test_the_large_run_has_it_all(large):
         "Hollow workers missed 57 heartbeat deadlines.",
         "4 of 3000 measured calls failed (4 x DEADLINE_EXCEEDED).",
         "12 of 3000 planned calls were not sent, because the server had not answered earlier ones.",
-        "200 container records of the run were left when the cleanup ended before it was done.",
-        "Hollow workers met 57 errors (57 x deadline exceeded).",
+        "200 container records of the run were left because the cleanup ended early.",
+        "Hollow workers reported 57 errors (57 x deadline exceeded).",
         "2600 of 2700 containers were placed on worker-1, one of 10 nodes.",
         "Scheduling the load took 97.2 s at p99.",
         "worker-1: its process could not be read (no permission).",
-        "Looking for running containers took 171 of 600 s: it was a load of its own.",
-        "2 services whose create got no answer had been created.",
+        "Polling for running containers took 171 of 600 s, so the polling itself added load.",
+        "2 services had been created although the create call got no reply.",
         "9 creates had to be sent again, to another manager or later.",
         "The cleanup removed 2500 container records in 300 s.",
-        "Whether the memory of manager-0 keeps growing is not known: the load never was steady, as not all containers "
-        "ran.",
+        "The memory trend of manager-0 is unknown: the load never was steady, as not all containers ran.",
     ]
 
 
@@ -130,7 +129,7 @@ def test_a_tick_that_takes_longer_than_a_tick_is_told():
         burst = {"await": {"expected": 50, "scheduler": {"ticks": 2, "largest": 30, "rows": rows}}}
         return sentences(burst, run={"phases": outcome({}, "scheduler-burst")["phases"]})
 
-    placed = "The scheduler placed 50 containers in 2 ticks, 30 of them in the largest."
+    placed = "The scheduler placed 50 containers in 2 ticks, 30 of them in the busiest tick."
     assert told(4.0) == [placed]
     assert told(7.25) == ["A tick of the scheduler took 7.25 s, more than its period (5 s assumed).", placed]
 
@@ -155,7 +154,7 @@ def test_audit_and_shared_host():
 @pytest.mark.parametrize(
     ("of", "said", "severity"),
     [
-        ("generator", "perhaps the limit of the generator, not of the server", "warning"),
+        ("generator", "possibly the generator's limit, not the server's", "warning"),
         ("server", "the limit of the server", "note"),
     ],
 )
@@ -179,27 +178,25 @@ def test_a_latency_that_is_the_host_s_own():
 
 def test_a_word_that_was_not_kept_is_a_problem():
     assert sentences({"audit_writes": {"lost": 1, "doubled": 2, "resurrected": 0, "unasked": 0, "ambiguous": 5}}) == [
-        "1 service is acknowledged, and gone after the fault.",
-        "2 services are there more than once after the fault.",
+        "1 service is missing after the fault, although the create was acknowledged.",
+        "2 services are duplicated after the fault.",
     ]
 
 
 def test_what_a_lost_leader_cost():
     failover = {"was": "manager-2", "election": {"value": 0.93}, "write_outage": {"value": 1.02}}
     assert sentences({"failover": failover}) == [
-        "After the loss of manager-2 nothing was written for 1.02 s; another leader was there after 0.93 s."
+        "After the loss of manager-2 nothing was written for 1.02 s; a new leader was elected after 0.93 s."
     ]
-    assert sentences({"probe": {"writes": {"recovered": False}}}) == [
-        "No write was acknowledged any more after the fault."
-    ]
+    assert sentences({"probe": {"writes": {"recovered": False}}}) == ["No write was acknowledged after the fault."]
     assert sentences({"probe": {"writes": {"recovered": True}}, "failover": {"write_outage": {"value": 0.0}}}) == []
 
 
 def test_kept_services_are_not_called_leftovers():
     measured = {"create": {"created": 50}, "cleanup": {"containers_left": 150}}
-    assert sentences(measured, run={"keep": True}) == ["50 services stayed on the cluster as asked (keep)."]
+    assert sentences(measured, run={"keep": True}) == ["50 services stayed on the cluster as requested (keep)."]
     measured["cleanup"] = {"services_vanished": 1}
-    assert sentences(measured, run={"keep": True}) == ["49 services stayed on the cluster as asked (keep)."]
+    assert sentences(measured, run={"keep": True}) == ["49 services stayed on the cluster as requested (keep)."]
 
 
 def test_send_lag_is_set_against_the_response_time():
@@ -248,10 +245,10 @@ def test_crashes_restarts_and_logs():
             {"name": "manager-3", "ended": True, "restarts": 2},
         )
     ) == [
-        "manager-1 ended while the run went on.",
-        "manager-2 ended and was started again, once.",
-        "manager-3 ended and was started again, 2 times.",
-        "manager-3 ended while the run went on.",
+        "manager-1 exited during the run.",
+        "manager-2 exited and was restarted once.",
+        "manager-3 exited and was restarted 2 times.",
+        "manager-3 exited during the run.",
         "manager-1 logged 3 errors; the first: Scheduler error: x.",
         "manager-1 logged 1 warning; the first: 2026 [WARN] raft: y.",
         "manager-1 logged 2 refused writes; the first: Failed to schedule: not the leader.",
@@ -261,7 +258,7 @@ def test_crashes_restarts_and_logs():
 def test_what_several_processes_logged_is_one_finding():
     rows = [{"name": f"worker-{number}", "log": {"error": number, "first_error": "x"}} for number in range(1, 101)]
     assert sentences(watched(*rows)) == [
-        "100 processes logged 5050 errors, the most of them (100) worker-100; its first: x."
+        "100 processes logged 5050 errors; worker-100 logged the most (100), starting with: x."
     ]
 
 
@@ -284,7 +281,7 @@ def test_memory_that_was_not_watched_for_long_enough():
     why = "the load was steady for only 4 s, and it takes 90 s to tell"
     rows = [{"name": name, "growth": {"rate": None, "why": why}} for name in ("manager-1", "manager-2")]
     (found,) = find({"measurements": watched(*rows) | measured_by("load")})
-    assert found.sentence == f"Whether the memory of manager-1 keeps growing is not known: {why}."
+    assert found.sentence == f"The memory trend of manager-1 is unknown: {why}."
     assert "warren_load_latency_seconds" in found.because
 
 
@@ -303,15 +300,18 @@ def test_a_periodic_stall_has_its_period_and_names_no_cause(period, factor, sche
     stalls = {"period": period, "length": 0.9, "first": 4.25, "slower": 31.0, "seen": 4, "cycles": 4}
     latency = {"started": 1767225600.0, "stalls": stalls, **probed(scheduler)}
     found = find({"measurements": {"latency": latency}, "environment": {"clock_factor": factor}})[0]
-    assert found.sentence == f"Every {period:g} s, calls due within 0.9 s took 31 times longer, in 4 of 4 cycles."
+    assert (
+        found.sentence
+        == f"Every {period:g} s, calls planned within a window of 0.9 s took 31 times longer, in 4 of 4 cycles."
+    )
     assert because in found.because
-    assert found.because.endswith("The first time was at 00:00:04.2 UTC.")
+    assert found.because.endswith("The first stall was at 00:00:04.2 UTC.")
 
 
 def test_a_costly_sampler():
     row = {"host": "node-1", "cpu_share": {"value": 2.5, "unit": "%"}}
     (sentence,) = sentences(watched(sampler=[row]))
-    assert sentence == "The sampler on node-1 used 2.5 % of a core: a load in itself."
+    assert sentence == "The sampler on node-1 used 2.5 % of a core, which adds load."
 
 
 def test_samplers_are_compared_with_the_speed_of_their_hosts():
@@ -324,7 +324,7 @@ def test_samplers_are_compared_with_the_speed_of_their_hosts():
 
     assert sentences(watched(sampler=rows(12.0))) == []
     (found,) = find({"measurements": watched(sampler=rows(2.5))})
-    assert found.sentence == "The samplers on 3 hosts used up to 4.5 % of a core (on vm-2): a load in itself."
+    assert found.sentence == "The samplers on 3 hosts used up to 4.5 % of a core (on vm-2), which adds load."
     assert "up to 2.5 times slower" in found.because
 
 
@@ -343,7 +343,7 @@ def test_stuck_records_are_counted_apart():
     found = sentences({"cleanup": {"containers_left": 5, "stuck": 2}})
     assert found == [
         "2 container records of the run could not be removed, and their node is gone.",
-        "3 container records of the run were left when the cleanup ended before it was done.",
+        "3 container records of the run were left because the cleanup ended early.",
     ]
 
 
@@ -370,7 +370,9 @@ CHURN = {"deleted": 70, "records_left": 210, "records_purged": 210, "purge": Tru
 
 def test_a_load_that_did_not_stay():
     held = {"looks": 180, "short_looks": 3, "running_least": {"value": 98.0, "unit": "%"}, "churn": None}
-    assert sentences({"hold": held}) == ["At 3 of 180 looks not all containers of the load ran, 98 % of them at worst."]
+    assert sentences({"hold": held}) == [
+        "In 3 of 180 polls, some containers were not running; at worst, only 98 % were running."
+    ]
     assert sentences({"hold": held | {"short_looks": 0}}) == []
 
 
@@ -381,9 +383,9 @@ def test_what_churn_left():
     ]
     late = CHURN | {"purge": False, "late": 2, "slow": 1}
     assert sentences({"hold": held | {"churn": late}}) == [
-        "70 services that were replaced left 210 container records behind, where they stayed.",
+        "70 services that were replaced left 210 container records behind, still on the cluster.",
         "The containers of 1 replaced service did not run within 60 s.",
-        "2 of 14 churns took longer than the interval between them: give a longer warren_load_churn_interval.",
+        "2 of 14 churns took longer than the interval between them: raise warren_load_churn_interval.",
     ]
 
 
@@ -398,13 +400,13 @@ def test_leaks_are_named():
         "container_records": {"value": 3.0, "unit": "records"},
         "still_running": 450,
         "held": [kept("database", 2.86, 2.51, 3.21), kept("heap", 1, -1, 3, grew=False), kept("log", 20, 7, 32)],
-        "unavailable": ["What worker-1 kept is not known: it was started again in between."],
+        "unavailable": ["worker-1 cannot be checked for leaks: it was restarted between the measurements."],
     }
     assert sentences({"leaks": found}) == [
-        "Warren leaks container records: 150 services were deleted and 450 records of theirs stayed, 3 for each, and "
-        "450 of them are still to run.",
-        "manager-1 keeps 2.86 KB (2.51 to 3.21) more in its database for each service that came and went.",
-        "What worker-1 kept is not known: it was started again in between.",
+        "Warren leaks container records: 150 services were deleted and 450 of their records remained, 3 per service, "
+        "and 450 of them still have the desired state running.",
+        "manager-1 keeps 2.86 KB (2.51 to 3.21) more in its database per service created and deleted.",
+        "worker-1 cannot be checked for leaks: it was restarted between the measurements.",
     ]
     clean = {**found, "container_records": {"value": 0.0}, "held": [], "unavailable": []}
     assert sentences({"leaks": clean}) == ["150 deleted services left no container record behind."]
@@ -423,7 +425,7 @@ def test_what_stays_of_rounds_that_were_deleted_is_records():
     (finding,) = [one for one in find({"measurements": measured, "run": {"keep": True}}) if one.id == "kept"]
     assert (
         finding.sentence
-        == "0 services and 450 container records of deleted ones stayed on the cluster as asked (keep)."
+        == "0 services and 450 container records of deleted services stayed on the cluster as requested (keep)."
     )
 
 
@@ -434,19 +436,19 @@ def test_what_a_fault_did_to_workers():
     lost = {**LOSS, "detection": {"value": 38.9, "unit": "s"}}
     assert sentences({"loss": lost}) == [
         "After the loss of manager-1 all 5 workers went down, the first after 38.9 s, and none came back: 150 "
-        "containers ran nowhere in the end."
+        "containers did not run again."
     ]
     (sentence,) = sentences({"loss": {**lost, "replaced": 111}})
     assert sentence.endswith("in the end, and 111 were placed again on workers that went down as well.")
     one = {**lost, "targets": ["worker-1"], "down": 1, "ready_end": 4, "missing": 0, "placed_on_lost": 39}
     assert sentences({"loss": {**one, "restored": {"value": 45.7, "unit": "s"}}}) == [
-        "worker-1 was taken for down 38.9 s after the fault, and all its replicas ran elsewhere after 45.7 s.",
-        "39 containers were placed on a worker that was gone already.",
+        "worker-1 was marked down 38.9 s after the fault, and all its replicas ran elsewhere after 45.7 s.",
+        "39 containers were placed on a worker that had already failed.",
     ]
     two = {**one, "targets": ["worker-1", "worker-2"], "down": 2, "placed_on_lost": 0}
     assert sentences({"loss": {**two, "restored": {"value": 95.7, "unit": "s"}}}) == [
-        "worker-1 and worker-2 were hit, and 2 taken for down, at the latest 38.9 s after the fault of each, and all "
-        "their replicas ran elsewhere after 95.7 s from the first fault on."
+        "worker-1 and worker-2 were hit, and 2 marked down, each within 38.9 s of its fault, and all "
+        "their replicas ran elsewhere after 95.7 s, counted from the first fault."
     ]
     assert (
         sentences({"loss": {**one, "missing": 2, "placed_on_lost": 0}})[0] == "2 containers did not run again (none)."
@@ -458,7 +460,7 @@ def test_whom_we_killed_did_not_crash():
     rows = [{"name": "manager-1", "ended": True}, {"name": "manager-2", "ended": True}]
     faults = [{"kind": "kill", "target": "manager-1"}, {"kind": "pause", "target": "manager-2"}]
     found = sentences({"resources": {"managers": rows}, "faults": {"faults": faults}})
-    assert found == ["manager-2 ended while the run went on."]
+    assert found == ["manager-2 exited during the run."]
 
 
 @pytest.mark.parametrize(
@@ -468,7 +470,7 @@ def test_whom_we_killed_did_not_crash():
         ("3", None, None),
         ("3|1", "3", None),  # that was the fault
         ("23|1", "3", "from manager-2 to manager-3, before the fault"),
-        ("3|12", "3", "from manager-1 to manager-2, after another one led"),
+        ("3|12", "3", "from manager-1 to manager-2, after the failover"),
         ("3|2", "1", "from manager-3 to manager-2, though the fault did not hit the leader"),
         ("3|", "1", None),
     ],
@@ -483,7 +485,7 @@ def test_a_leadership_that_moves_by_itself(leaders, was, words):
     if was:
         measured["failover"] = {"was": f"manager-{was}"}
         measured["faults"] = {"faults": [{"kind": "kill", "target": f"manager-{was}", "start": 1090.0}]}
-    expected = [f"The leadership moved by itself, {words}."] if words else []
+    expected = [f"The leader changed unexpectedly, {words}."] if words else []
     assert sentences(measured) == expected
 
 
@@ -493,7 +495,7 @@ def test_what_is_wrong_with_an_outage():
     ]
     later = {"value": 3.5, "unit": "s"}
     assert sentences({"failover": {"was": "manager-1", "wrong_target": 0, "later_outage": later}}) == [
-        "Later nothing was written for 3.50 s again, which the fault itself does not explain."
+        "A later write outage of 3.50 s is not explained by the fault itself."
     ]
 
 
@@ -520,7 +522,7 @@ def test_wrong_replies_come_with_an_example():
 @pytest.mark.parametrize(
     ("during", "idle", "found"),
     [
-        (90, 2, ["ListServices took 90 ms in the median while services were created, and 2 ms in the latency phase."]),
+        (90, 2, ["ListServices took 90 ms (median) while services were created, and 2 ms in the latency phase."]),
         (400, 300, []),
         (20, 2, []),
     ],

@@ -209,13 +209,13 @@ def test_a_leak_is_found(rounds_run, leak):
 def test_a_process_that_was_started_again_is_left_out():
     found = leaks(rounds(1), [moment(process(heap=1)), moment(process(heap=9999, start="b"))])
     assert found["held"] == []
-    assert found["unavailable"] == ["What manager-1 kept is not known: it was started again in between."]
+    assert found["unavailable"] == ["manager-1 cannot be checked for leaks: it was restarted between the measurements."]
 
 
 def test_a_host_that_is_gone_costs_a_sentence():
     gone = [{"item": {"host": "node-2"}, "msg": "it timed\nout.", "unreachable": True}]
     found = leaks(rounds(1), [moment(process(heap=0)), [*moment(process(heap=1024 * 50)), *gone]])
-    assert found["unavailable"] == ["What the processes of node-2 kept is not known: it timed out."]
+    assert found["unavailable"] == ["The processes on node-2 cannot be checked for leaks: it timed out."]
     assert [row["per_service"]["value"] for row in found["held"]] == [1.0]
 
 

@@ -202,13 +202,13 @@ def test_facts():
         ({"latency_concurrency": 10}, "1000 calls of ListServices, 10 at a time, from localhost"),
         (
             {"scenario": "api-throughput"},
-            "1000 calls of ListServices, 10 at a time on one connection; 10 clients x 100 calls on connections "
-            "of their own; then calls planned at half of the rate that is held, from localhost",
+            "1000 calls of ListServices, 10 at a time on one connection; 10 clients x 100 calls on separate "
+            "connections; then open-loop calls at half of the sustained rate, from localhost",
         ),
         (
             {"scenario": "scheduler-burst"},
-            "when the scheduler gave each container a node, tick by tick, by the leader's clock, and when it was seen "
-            "running",
+            "each container's time until it is scheduled (by the leader's clock, grouped by scheduler tick) and until "
+            "it is seen running",
         ),
     ],
 )
@@ -303,7 +303,7 @@ def test_a_soak_says_how_long_and_what_it_replaces():
     given = options(scenario="soak", churn=10)
     plan = make_plan(given)
     facts = dict(plan_facts({**given, "profiles": {}}, plan))
-    assert facts["Holds"] == "that load for 15 min, replacing 5 services each 60 s, 70 in all"
+    assert facts["Holds"] == "the load for 15 min, replacing 5 services each 60 s, 70 in all"
     assert list(plan["seconds"]) == ["create", "await", "hold", "latency", "cleanup", "total"]
     assert plan["seconds"]["hold"] == [900, 930]
     assert not [note for note in plan["notes"] if "warren_load_hold" in note]
@@ -319,12 +319,13 @@ def test_leak_detection_repeats_its_load():
     facts = dict(plan_facts({**given, "profiles": {}}, plan))
     assert (
         facts["Repeats"]
-        == "that 3 times: deletes it as a user does, lets the cluster settle for 10 min, and looks what is left"
+        == "the load 3 times; each round deletes the services, lets the cluster settle for 10 min, and checks what "
+        "is left"
     )
     assert list(plan["seconds"]) == ["create", "await", "settle", "cleanup", "total"]
     assert plan["seconds"]["settle"][0] == 1800
     assert plan["seconds"]["await"][1] == pytest.approx(3 * make_plan(options())["seconds"]["await"][1])
-    assert any("removes its own (about 450)" in note for note in plan["notes"])
+    assert any("purges the records that it created (about 450)" in note for note in plan["notes"])
     assert any("at least two" in note for note in make_plan(options(scenario="leak-detection", rounds=1))["notes"])
 
 

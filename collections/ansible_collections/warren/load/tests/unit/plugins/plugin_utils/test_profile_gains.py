@@ -212,7 +212,7 @@ def test_a_gain_outside_warren_is_a_note(runs):
 def test_one_run_a_side_gives_only_graphs(runs):
     found = profile_gains(runs("base", count=1), runs("new", TWICE, count=1))
     assert (found.gains, len(found.pages)) == ([], 2)
-    assert "two or more runs a side" in found.notes[0]
+    assert "fewer than two runs per side" in found.notes[0]
 
 
 def test_equal_programs_rarely_have_a_gain(runs, monkeypatch):
@@ -264,8 +264,8 @@ def test_a_damaged_run_is_a_note_and_the_others_count(runs, damage, note):
 def test_a_run_without_one_of_the_managers_is_left_out(runs):
     found = profile_gains([*runs("base", count=2, managers=2), *runs("part", count=1)], runs("new", managers=2))
     assert found.notes == [
-        "Left out: 1 run with profiles of fewer than 2 managers.",
-        "With fewer than 4 runs a side, profiles show only very large gains.",
+        "Skipped 1 run in which not all 2 managers were profiled.",
+        "With fewer than 4 runs per side, profiles show only very large increases.",
     ]
 
 

@@ -161,7 +161,7 @@ def test_rows_of_all_hosts_and_sentences_of_those_without():
     ]
     assert notes == [
         "worker-2 has no profile.",
-        "There are no profiles of node-3: Ansible cannot log in to it.",
+        "There are no profiles of node-3: Ansible cannot log in to the host.",
         "There are no profiles of node-4: No space left on device.",
     ]
 
@@ -362,7 +362,7 @@ def test_the_report_of_a_run_with_profiles(run, small):
     assert "  Flame Graphs: profiles/manager-1-load-cpu.html and 1 more\n" in text
     found = [one for one in document["findings"] if one["id"].startswith("profile-")]
     assert [one["severity"] for one in found[:4]] == ["warning"] * 4
-    assert found[3]["sentence"] == "2 profiles more are missing, see results.json."
+    assert found[3]["sentence"] == "2 more profiles are missing, see results.json."
     assert any("holds" in one["sentence"] and one["severity"] == "note" for one in found)
 
 

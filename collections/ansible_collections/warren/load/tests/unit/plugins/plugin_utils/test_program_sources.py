@@ -94,7 +94,7 @@ def test_an_archive(tmp_path: Path) -> None:
         (URL, "12", "a SHA-256 has 64 hexadecimal digits"),
         (URL + "-{arch}", DIGEST, "has to have one SHA-256 for each"),
         (URL + "-{arch}", {"x86": DIGEST}, "'x86', which is no architecture: say amd64 or arm64"),
-        ("/no/warren", None, "'/no/warren', which is no file here"),
+        ("/no/warren", None, "'/no/warren', which is not a file on the controller"),
     ],
 )
 def test_refused(tmp_path: Path, source: str, digests: Any, sentence: str) -> None:

@@ -33,5 +33,7 @@ def test_settings_of_ansible_that_no_play_can_change(monkeypatch: pytest.MonkeyP
     monkeypatch.setenv("ANSIBLE_TASK_TIMEOUT", "20")
     loader = DataLoader()
     (error,) = public_variables.public_variables(Templar(loader, {}), loader, {}).errors
-    assert error.startswith("Ansible's setting task_timeout is 20, and a phase takes as long as it takes")
-    assert error.endswith(": leave it out (ANSIBLE_TASK_TIMEOUT in the environment).")
+    assert error.startswith(
+        "Ansible's setting task_timeout is 20, but a task timeout could interrupt a phase or the cleanup"
+    )
+    assert error.endswith(": remove the setting (ANSIBLE_TASK_TIMEOUT in the environment).")

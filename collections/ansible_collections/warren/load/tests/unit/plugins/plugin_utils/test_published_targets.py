@@ -97,4 +97,4 @@ def test_by_default_a_missed_target_is_reported_and_does_not_count():
     spread = judged["judgements"][-1]
     assert (judged["verdict"], judged["green"]) == ("pass", True)
     assert (spread["value"], spread["verdict"], spread["advisory"]) == (100, "not judged", "fail")
-    assert "misses <= 60 %; it counts with warren_load_all_targets=true" in spread["note"]
+    assert "misses <= 60 %; set warren_load_all_targets=true to judge it" in spread["note"]

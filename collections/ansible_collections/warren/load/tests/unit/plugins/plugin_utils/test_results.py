@@ -305,13 +305,15 @@ def test_previous_is_the_one_before_the_latest_even_if_older_ones_were_copied_la
     for run_id in ("20261123-120000-cccc", "20261123-100000-aaaa"):
         folder = keep(tmp_path, run_id)
     point_latest(folder)
-    with pytest.raises(ResultsError, match=r"no run before the latest .*: there is 20261123-120000-cccc, 2026"):
+    with pytest.raises(ResultsError, match=r"no results before the latest run .*: there is 20261123-120000-cccc, 2026"):
         find_run(str(tmp_path), "previous")
 
 
 def test_a_run_that_is_not_there_is_one_sentence_that_lists_what_is(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)  # two folders up nothing is called etc
-    with pytest.raises(ResultsError, match=r"no results of the run 'x' in .*: no run is there yet; name one of them"):
+    with pytest.raises(
+        ResultsError, match=r"no results of the run 'x' in .*: the folder has no runs yet; name one of them"
+    ):
         find_run(str(tmp_path / "none"), "x")
     for number in range(7):
         keep(tmp_path, f"20261123-10000{number}-aaaa")

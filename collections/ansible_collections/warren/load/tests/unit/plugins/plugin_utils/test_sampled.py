@@ -65,7 +65,9 @@ def test_numbers_of_the_process_that_grew_most():
     assert rates(rate(0.0, 0.0, 0.0), None)["open_files_growth"] is None
     leak = rates(rate(2.0, 1.0, 3.0), None)
     assert leak["open_files_growth"] == rate(2.0, 1.0, None)
-    assert leak["unavailable"] == ["Growth of open files of b is not known: it may be more than that which is told."]
+    assert leak["unavailable"] == [
+        "Growth of open files of b is unknown, so the true growth may be higher than reported."
+    ]
     assert rates(None, None)["open_files_growth"] is None
     assert rates(None, None)["goroutines_growth"] is None
 
@@ -79,7 +81,7 @@ def test_of_a_kind_that_tells_nothing_nothing_is_expected():
     flat = rate(0.0, 0.0, 0.0)
     told = merged([answer(counting("manager-1", flat), counting("worker-1", None, None, "worker"))])
     assert told["open_files_growth"] == flat
-    assert told["unavailable"] == ["Growth of open files is that of managers alone: no worker tells its number."]
+    assert told["unavailable"] == ["Growth of open files covers only managers: no worker reports this figure."]
     # One that does tell them is expected to, and so are the others of its kind.
     more = [counting("worker-2", None, 7, "worker"), counting("worker-3", flat, 9, "worker")]
     told = merged([answer(counting("manager-1", flat), counting("worker-1", None, None, "worker"), *more)])
@@ -173,8 +175,8 @@ def test_a_host_that_cannot_be_reached_costs_a_sentence():
         ]
     )
     assert told["unavailable"] == [
-        "Nothing is known of the processes on node-2: Ansible cannot log in to it.",
-        "Nothing is known of the processes on node-3: The sampler cannot use /x: No space left on device.",
+        "There is no process data for node-2: Ansible cannot log in to the host.",
+        "There is no process data for node-3: The sampler cannot use /x: No space left on device.",
     ]
 
 

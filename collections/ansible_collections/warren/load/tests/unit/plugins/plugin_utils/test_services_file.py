@@ -46,7 +46,7 @@ def test_values_are_taken_as_they_are_written():
         ("services: []", "line 1: this is a mapping: give a list of services"),
         ("- image: [", "line 1: "),
         ("- a: b\n c", "line 2: "),
-        ("- {image: a.b/c:1, image: a.b/c:2}", "image is there twice"),
+        ("- {image: a.b/c:1, image: a.b/c:2}", "image appears twice"),
         ("- \x00", "not allowed"),
         ("[" * 5000, "correct the YAML"),
         ("[" * 50 + "]" * 50, "nested more than 40 levels"),
@@ -60,18 +60,18 @@ def test_values_are_taken_as_they_are_written():
         ("- {weight: -1}", "weight is '-1'"),
         ("- {image: nginx}", "image is 'nginx', which names no registry"),
         ("- {image: a b}", "image is 'a b': give the full name"),
-        ("- {image: {a: b}}", "image is a mapping: give a text."),
+        ("- {image: {a: b}}", "image is a mapping: give a string."),
         ("- {env: [A=b]}", "env is a list: give a mapping"),
         ("- {env: {A=B: c}}", "env has the name 'A=…'"),
-        ("- {env: {A: [c]}}", "env.A is a list: give a text"),
-        ('- {env: {A: "\\0"}}', "env.A has a character"),
+        ("- {env: {A: [c]}}", "env.A is a list: give a string"),
+        ('- {env: {A: "\\0"}}', "env.A contains a character"),
         ('- {env: {A: "\\ud800"}}', "line 1: "),
         ("- {env: {A: $ANSIBLE_VAULT;1.1}}", "env.A is encrypted, but has no tag"),
         ("kind: Service\nspec: {replicas: 2}", "line 2: this service has no spec.image"),
         ("kind: Secret", "has no list of services"),
-        ("- env:\n  - {name: A}\n  - {name: A}", "env.A is there twice, in lines 2 and 3"),
+        ("- env:\n  - {name: A}\n  - {name: A}", "env.A appears twice, in lines 2 and 3"),
         ("- env:\n  - {name: A, valueFrom: b}", "the variable in line 2 has name, valueFrom"),
-        ("- image: a.b/c:1\n  Image: a.b/c:2", "line 2: image is there twice, first in line 1"),
+        ("- image: a.b/c:1\n  Image: a.b/c:2", "line 2: image appears twice, first in line 1"),
         ("- {command: sleep 1h}", "command is a text: give a list of words"),
         ("- &a [*a]", "undefined or recursive"),
     ],
@@ -98,7 +98,12 @@ def test_no_content_is_a_traceback(content):
 def test_files_that_cannot_be_read(tmp_path):
     (tmp_path / "latin").write_bytes(b"- {env: {A: \xe9}}")
     (tmp_path / "large").write_bytes(b"#" * 2_000_000)
-    for name, says in (("none", "is no file here"), (".", "is no file here"), ("latin", "UTF-8"), ("large", "1 MB")):
+    for name, says in (
+        ("none", "is not a file on the controller"),
+        (".", "is not a file on the controller"),
+        ("latin", "UTF-8"),
+        ("large", "1 MB"),
+    ):
         with pytest.raises(ServicesFileError, match=says):
             read(str(tmp_path / name), str)
 

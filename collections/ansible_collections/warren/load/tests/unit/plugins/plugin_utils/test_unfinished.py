@@ -76,7 +76,7 @@ def test_what_was_measured_until_the_kill_is_reported(tmp_path):
     }
     assert "2026-11-23T12:01:50.000+00:00" in markdown(document).replace("\u200b", "")
     assert document["measurements"]["create"]["created"] == 50
-    assert document["run"]["incomplete"].endswith("in phase latency, when it was at: 101 of 1000 calls")
+    assert document["run"]["incomplete"].endswith("in phase latency; last progress: 101 of 1000 calls")
     assert document["run"]["duration"] == 60.0
     assert sorted(os.listdir(folder / "samples")) == ["journal.jsonl", "latency-samples.csv"]
 

@@ -49,7 +49,7 @@ def test_merged_keys_keep_their_lines_and_lose_to_own_keys():
 @pytest.mark.parametrize(
     ("text", "says"),
     [
-        ("a: 1\nb: 2\na: 3", "line 3: a is there twice, first in line 1"),
+        ("a: 1\nb: 2\na: 3", "line 3: a appears twice, first in line 1"),
         ("a:\n\tb: 1", "line 2: YAML does not allow tabs here"),
         ("- a:\xa0b\n  c: d", "line 1: this line has a non-breaking space"),
         ("```yaml\na: 1", "line 1: this is a Markdown fence"),
@@ -139,9 +139,9 @@ def test_objectives_in_several_documents_and_any_case(changes):
         ("- id: list-average\n  limits: {target: 1:30}", "line 1: Objective 'list-average': limits.target must be a"),
         (
             "- id: list-average\n- id: list-average",
-            "line 2: Objective 'list-average' is there twice, first in mine.yml, line 1",
+            "line 2: Objective 'list-average' appears twice, first in mine.yml, line 1",
         ),
-        ("\n- id: list-avrage", "line 2: Objective 'list-avrage' is none of the built-in ones"),
+        ("\n- id: list-avrage", "line 2: Objective 'list-avrage' is not a built-in objective"),
         (
             "- {id: list-average, unit: MB}",
             "its limits are in ms, which cannot be converted to unit 'MB': use one of us,",

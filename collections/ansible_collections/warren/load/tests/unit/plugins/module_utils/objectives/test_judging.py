@@ -152,7 +152,7 @@ def test_too_few_samples_can_fail_but_never_pass():
     clumped = latency(10, 5, None, 1000)
     clumped["latency"]["response_time"]["p99"]["effective"] = 200
     assert one(clumped)["note"] == (
-        "1000 calls, worth 200 independent ones, give p99 no bound on the side of the limit of 500 ms; "
+        "1000 calls, worth 200 independent ones, are too few to bound p99 against the limit of 500 ms; "
         "needs about 900 more calls"
     )
     exact = {**LATENCY, "exact": True}
@@ -165,7 +165,7 @@ def test_one_burst_passes_if_it_lies_on_the_good_side(largest, verdict):
     clumped["latency"]["response_time"]["p99"] |= {"effective": 66, "largest": largest}
     assert one(clumped)["verdict"] == verdict
     if verdict == "pass":
-        told = f"1000 calls, worth 66 independent ones, give p99 no bound, but the largest of them is {largest} ms"
+        told = f"1000 calls, worth 66 independent ones, are too few to bound p99, but the largest is {largest} ms"
         assert one(clumped)["note"] == told
 
 
@@ -262,7 +262,7 @@ def test_the_audit_voids_what_went_through_the_generator_s_clock():
     assert result["verdict"] == "invalid"
     assert not result["green"]
     assert result["summary"] == (
-        "invalid: something other than Warren may have made the difference: P99 is 900 ms (limit < 500 ms)"
+        "invalid: something other than Warren may have affected the result: P99 is 900 ms (limit < 500 ms)"
     )
     assert "send lag p99 80 ms" in result["judgements"][0]["note"]
     assert audit_reasons({"valid": True, "reasons": ["x"]}) == []
@@ -283,7 +283,7 @@ BUSY = {"generator": {"valid": False, "reasons": ["it waited 300 ms of each seco
 
 
 def bounded(response, server, audit=None, fail_at="missed"):
-    """The judgement of a p99 of response times, and of the same without what the generator can have added."""
+    """The judgement of a p99 of response times, and of the same without the generator's possible delay."""
     measured = latency(*response)
     measured["latency"]["server_time"] = latency(*server)["latency"]["response_time"]
     return one(measured, [BOUNDED], audit=BUSY if audit is None else audit, fail_at=fail_at)
@@ -343,7 +343,7 @@ def test_the_audit_bounds_a_value_and_does_not_switch_it_off(response, server, v
     for audit in (BUSY, {}):
         judgement = bounded(response, server, audit)
         assert judgement["verdict"] == verdict
-        assert ("without what the generator can have added" in judgement["note"]) == (verdict == "invalid")
+        assert ("without the generator's possible delay" in judgement["note"]) == (verdict == "invalid")
         assert bool(judgement["advice"]) == (verdict == "fail" or (verdict == "inconclusive" and response[0] > 500))
 
 
@@ -358,7 +358,7 @@ def test_a_pass_stands_only_if_what_was_planned_was_offered():
     judgement = bounded((10, 9, 11, 900), (10, 9, 11, 900), audit)
     assert (judgement["verdict"], judgement["note"]) == (
         "invalid",
-        "less was offered than planned: 2100 of 3000 planned calls were sent",
+        "less load was sent than planned: 2100 of 3000 planned calls were sent",
     )
     assert bounded((900, 800, 950, 900), (900, 800, 950, 900), audit)["verdict"] == "fail"
 
@@ -385,7 +385,7 @@ def test_what_is_only_known_to_be_at_least_so_much_never_passes():
     for exact in (False, True):
         patient = one(late, [{**LATENCY, "exact": exact, "limits": {"target": 20_000}}])
         assert patient["verdict"] == "inconclusive"
-        assert "longer than that was not waited" in patient["note"]
+        assert "because the run stopped waiting" in patient["note"]
 
 
 def test_an_incomplete_observation_can_fail_but_not_pass():
@@ -393,7 +393,7 @@ def test_an_incomplete_observation_can_fail_but_not_pass():
     seen = {"value": 90, "unit": "MB", "n": 1, "coverage": "1 of 100 workers", "complete": False}
     judgement = one({"resources": {"worker_rss_max": seen}}, [row])
     assert (judgement["verdict"], judgement["level"]) == ("not judged", None)
-    assert judgement["note"] == "90 MB (1 of 100 workers): what was not seen may be worse"
+    assert judgement["note"] == "90 MB (1 of 100 workers): the data is incomplete, so the true value may be worse"
     assert one({"resources": {"worker_rss_max": seen | {"value": 900}}}, [row])["verdict"] == "fail"
     whole = one({"resources": {"worker_rss_max": seen | {"complete": True}}}, [row])
     assert (whole["verdict"], whole["by"], whole["shown"]) == ("pass", "point", "90 MB (1 of 100 workers)")
@@ -458,7 +458,7 @@ def test_overall_order_and_green():
     assert judged(failing)["summary"] == "fail: P99 is 900 ms (limit < 500 ms)"
     mixed = judged({**open_, "create": {"failed": 0}}, [LATENCY, FAILED])
     assert (mixed["verdict"], mixed["green"]) == ("inconclusive", True)
-    assert mixed["summary"] == "inconclusive: the samples cannot tell: P99 is 450 ms (limit < 500 ms)"
+    assert mixed["summary"] == "inconclusive: more samples are needed: P99 is 450 ms (limit < 500 ms)"
     assert not judged(open_)["green"]
     beyond = judged({**latency(510, 450, 600, 1000), "create": {"failed": 0}}, [LATENCY, FAILED])
     assert (beyond["verdict"], beyond["green"]) == ("inconclusive", False)
@@ -513,9 +513,9 @@ def test_marks_touch_rows_and_can_void_them():
     [
         (1000, 0, "pass", ""),
         (500, 0, "pass", ""),
-        (200, 0, "not judged", "held at 200 services; more not tried"),
-        (50, 0, "not judged", "held at 50 services; more not tried"),
-        (1000, 1, "not judged", "the run did not hold at 1000 services: Failed"),
+        (200, 0, "not judged", "passed at 200 services; larger sizes were not tested"),
+        (50, 0, "not judged", "passed at 50 services; larger sizes were not tested"),
+        (1000, 1, "not judged", "the run missed objectives at 1000 services: Failed"),
         (1000, None, "not judged", "nothing else was judged at 1000 services"),
     ],
 )
@@ -529,11 +529,11 @@ def test_sizes_are_judged_by_what_held(created, failed, verdict, note):
     [
         (latency(10, 9, 11, 5000), "missed", "pass", ""),
         (latency(300, 290, 310, 5000), "missed", "pass", ""),
-        (latency(300, 290, 310, 5000), "acceptable", "not judged", "the run did not hold at 1000 services: P99"),
-        (latency(450, 400, 520, 1000), "missed", "not judged", "that the run held at 1000 services is not proven: P99"),
-        (latency(900, 800, 950, 5000), "missed", "not judged", "the run did not hold at 1000 services: P99"),
+        (latency(300, 290, 310, 5000), "acceptable", "not judged", "the run missed objectives at 1000 services: P99"),
+        (latency(450, 400, 520, 1000), "missed", "not judged", "the run is undecided at 1000 services: P99"),
+        (latency(900, 800, 950, 5000), "missed", "not judged", "the run missed objectives at 1000 services: P99"),
         # It does not fail the run, but it was missed.
-        (latency(900, 800, 950, 5000), "critical", "not judged", "the run did not hold at 1000 services: P99"),
+        (latency(900, 800, 950, 5000), "critical", "not judged", "the run missed objectives at 1000 services: P99"),
     ],
 )
 def test_a_size_holds_only_where_no_other_row_was_missed(p99, fail_at, verdict, note):

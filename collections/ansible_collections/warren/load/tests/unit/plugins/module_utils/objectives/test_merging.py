@@ -71,7 +71,7 @@ def test_rows_are_added_and_switched_off():
         ("", "not a list"),
         ([5], "number 1 has no 'id'"),
         ([{"limits": {"target": 1}}], "number 1 has no 'id'"),
-        ([{"id": "list-average"}, {"id": "list-average"}], "'list-average' is there twice"),
+        ([{"id": "list-average"}, {"id": "list-average"}], "'list-average' appears twice"),
         ([{"id": "list-average", "disabled": "yes"}], "'list-average': 'disabled' must be true or false"),
         ([{"id": "list-averag", "limits": {"target": 1}}], "did you mean 'list-average'?): correct its id, or add"),
         ([{"id": "list-averag", "disabled": True}], "did you mean 'list-average'?): correct its id."),

@@ -65,8 +65,8 @@ def test_scales_replace_single_limits():
         ({"path": "resources.manager_rss_maxx"}, "did you mean 'manager_rss_max'"),
         ({"path": "latency"}, "group of values"),
         ({"path": "latency.errors"}, "group of values"),
-        ({"path": "create.causes[0]"}, "treats as a list"),
-        ({"path": "resources.manager_rss_max.middle"}, "'middle' is asked of a single value"),
+        ({"path": "create.causes[0]"}, "uses a list operation"),
+        ({"path": "resources.manager_rss_max.middle"}, "'middle' cannot be read from a single value"),
         ({"path": "resources.managers[?nam == 'x'].rss | [0]"}, "there is no 'nam'"),
         ({"path": "length(latency.p98)"}, "there is no 'p98'"),
         ({"path": "await.scheduling_latency.p99"}, "is measured in s, which cannot be judged in 'MB'"),
@@ -79,7 +79,7 @@ def test_scales_replace_single_limits():
         ({"limits": {"target": 10**400}}, "must be a number"),
         ({"limits": {"target": "1e999"}}, "must be a number"),
         ({"limits": {"target": "200 MB"}}, "must be a number or a JMESPath expression, not '200 MB'"),
-        ({"advice": True}, "must be a text or a list of texts"),
+        ({"advice": True}, "must be a string or a list of strings"),
         ({"limits": {"target": 512, "acceptable": 256}}, "must rise"),
         ({"limits": {"target": 1, "acceptable": 2}, "direction": "above"}, "must fall"),
         ({"limits": {"target": 0, "critical": 2}, "direction": "equal"}, "there is one limit"),
@@ -91,7 +91,7 @@ def test_scales_replace_single_limits():
         ({"scenarios": ["leader-lost"]}, "must be a list of load, "),
         ({"scenarios": "soak"}, "must be a list of load, "),
         ({"size": "yes"}, "must be true or false"),
-        ({"sentence": " "}, "must be a text"),
+        ({"sentence": " "}, "must be a string"),
     ],
 )
 def test_wrong_rows_are_refused_in_one_sentence(changes, sentence):

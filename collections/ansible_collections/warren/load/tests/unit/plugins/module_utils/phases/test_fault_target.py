@@ -58,7 +58,7 @@ def test_one_manager_is_refused(kind, until):
     refused = choose(found(managers=1), Options("leader", kind)).refusals[0]
     assert refused == (
         f"The cluster has one manager, manager-1: nobody takes over, so nothing is written or read {until}; start 3 "
-        "managers, or set warren_load_fault_anyway to true to do it all the same."
+        "managers, or set warren_load_fault_anyway to true to inject the fault anyway."
     )
     assert choose(found(managers=1), Options("leader", "slow_disk")).refusals == []
     newer = choose(found(managers=1, dialect="containers"), Options("leader", kind)).refusals[0]
@@ -67,8 +67,8 @@ def test_one_manager_is_refused(kind, until):
 
 def test_a_quorum_that_would_be_lost_for_good_is_refused():
     (refused,) = choose(found(dead=["manager-3"]), Options("leader", "kill")).refusals
-    assert refused.startswith("Fault kill of manager-2 leaves 1 of 3 managers, and 2 are the least that can elect")
-    assert "killed managers stay voters for ever" in refused
+    assert refused.startswith("Fault kill of manager-2 leaves 1 of 3 managers, but electing a leader needs 2")
+    assert "killed managers remain voters" in refused
     (refused,) = choose(found(managers=2), Options("leader", "kill")).refusals
     assert "leaves 1 of 2 managers" in refused
     (refused,) = choose(found(managers=5), Options("follower", "kill", count=3)).refusals
@@ -142,7 +142,7 @@ def test_a_later_turn_is_a_followers_of_who_leads_by_then():
     # It does not matter whether the one that was killed is said to answer.
     later = found(managers=5, leader="manager-3", dead=["manager-4"])
     (refused,) = choose(later, Options("follower", "kill", hit=["manager-1"])).refusals
-    assert refused.startswith("Fault kill of manager-2 leaves 2 of 5 managers, and 3 are the least")
+    assert refused.startswith("Fault kill of manager-2 leaves 2 of 5 managers, but electing a leader needs 3")
     assert choose(later, Options("follower", "pause", hit=["manager-1", "manager-2"])).targets == ["manager-5"]
     with pytest.raises(ValueError, match="manager-2 has 0 besides manager-1 and manager-3: start"):
         choose(found(), Options("follower", "pause", hit=["manager-1", "manager-3"]))
@@ -164,7 +164,7 @@ def test_a_cluster_is_asked(cluster):
 
     cluster.add_container(cluster.add_service("web"))
     assert ask(role="leader", kind="slow_disk")["targets"] == ["manager-1"]
-    with pytest.raises(ValueError, match=r"^The cluster has one manager, manager-1: .* all the same$"):
+    with pytest.raises(ValueError, match=r"^The cluster has one manager, manager-1: .* inject the fault anyway$"):
         ask(role="leader", kind="kill")
     asked = ask(role="worker", kind="kill", anyway=True)
     assert asked["targets"] == ["worker-1"]

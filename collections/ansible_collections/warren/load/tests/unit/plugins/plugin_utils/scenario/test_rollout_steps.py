@@ -45,7 +45,7 @@ def test_a_tag_is_made_up_only_if_no_worker_pulls_it(run):
         (f"{RUNNING}- phase: scale\n  with:\n    scale_to: 0\n", 6, "Warren takes 0 to mean no change"),
         (f"{RUNNING}- {{phase: scale, with: {{scale_to: 2.5}}}}\n", 4, "give a number of replicas"),
         (f"{RUNNING}- {{phase: scale, with: {{scale_to: false}}}}\n", 4, "give a number of replicas"),
-        (f"{RUNNING}- {{phase: scale, with: {{scale_to: 5}}, repeat: 2}}\n", 4, "what the services have"),
+        (f"{RUNNING}- {{phase: scale, with: {{scale_to: 5}}, repeat: 2}}\n", 4, "already the replica count"),
         (f"{RUNNING}- {{phase: scale, repeat: 30}}\n", 4, "more than 100000 replicas"),
         (f"{RUNNING}- phase: scale\n- {{id: more, phase: create, beside: scale}}\n", 5, "changes the services"),
         (
