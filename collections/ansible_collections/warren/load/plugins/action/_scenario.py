@@ -31,7 +31,7 @@ class ActionModule(ControllerAction):
         bystander = lanes > 1 and any(step["phase"] == TASKS for step in prepared["steps"])
         if lanes + bystander > int(task_vars["ansible_forks"]):
             raise ScenarioError(
-                f"Scenario {scenario.name} runs {lanes} steps at the same time, and Ansible has "
+                f"Scenario {scenario.name} runs {lanes} steps at the same time, but Ansible has only "
                 f"{task_vars['ansible_forks']} forks: run it with --forks {lanes + 1} or more."
             )
         self._check_tasks(scenario, side_by_side=lanes > 1)

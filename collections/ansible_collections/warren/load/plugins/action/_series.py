@@ -117,7 +117,7 @@ def _series(kind: str, cluster: dict[str, t.Any], runs: int | None, identity: di
 def _plan(series: Series, load: str) -> str:
     runs = many(series.runs, "run")
     if series.kind == "ab":
-        runs = runs if series.given_runs else f"as many runs as fit 20 minutes ({RUNS} to {MOST_RUNS})"
+        runs = runs if series.given_runs else f"as many runs as fit in 20 minutes ({RUNS} to {MOST_RUNS})"
         runs += " of each program, in random order"
     done = f", {len(series.attempts)} done" if series.attempts else ""
     return f"{load.removeprefix('warren.load.')}: {runs}{done}"

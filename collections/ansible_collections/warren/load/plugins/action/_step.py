@@ -55,7 +55,7 @@ class ActionModule(ReachingAction):
         if task_vars["load_trouble"] and not (step["after_failure"] and task_vars["load_records"]):
             return {"runs": False}
         if step["companions"] and not task_vars.get("load_companions"):
-            remedy = "use playbook warren.load.scenario, which has a host for each"
+            remedy = "use playbook warren.load.scenario, which provides a companion host for each parallel step"
             return {"failed": True, "msg": f"Other steps must run beside step {step['id']}: {remedy}."}
         if step["beside"] and not self._lanes.wait(f"{step['beside']}.begun", MAIN):
             return {"runs": False}

@@ -45,18 +45,18 @@ def place(option: str, path: str, needed: int, hold: float = 0.0) -> tuple[int, 
         )
     if left.f_files and left.f_favail < FILES:  # some file systems have no limit, and say 0 of 0
         return free, (
-            f"{option} is {path}, whose disk takes only {left.f_favail} more files (df -i), and a run may write "
-            f"{FILES}: remove some, or choose a folder on another disk."
+            f"{option} is {path}, whose disk has inodes for only {left.f_favail} more files (df -i), and a run may "
+            f"write {FILES}: remove some, or choose a folder on another disk."
         )
     if free < needed and hold:
         return free, (
             f"{option} is {path}, whose disk has {free} MB left, and a load that is held for {clock(hold)} may need "
-            f"{needed} MB there: hold it for less (warren_load_hold), make room, or choose a folder on another disk."
+            f"{needed} MB there: shorten warren_load_hold, free some space, or choose a folder on another disk."
         )
     if free < needed:
         return free, (
-            f"{option} is {path}, whose disk has {free} MB left, and this run may need {needed} MB there: make room, "
-            "or choose a folder on another disk."
+            f"{option} is {path}, whose disk has {free} MB left, and this run may need {needed} MB there: free some "
+            "space, or choose a folder on another disk."
         )
     return free, ""
 

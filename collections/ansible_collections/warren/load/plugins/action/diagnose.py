@@ -34,7 +34,7 @@ class ActionModule(ControllerAction):
         seen = untrusted.clean([options["hosts"], options["cluster"]])
         hosts, cluster = plain(seen, secrets=known_to(task_vars, self._templar.template))
         hosts = {
-            host: one.get("seen") or {"error": one.get("msg") or "it was not asked"}
+            host: one.get("seen") or {"error": one.get("msg") or "the host was not queried"}
             for host, one in hosts.items()
             if not one.get("skipped")
         }

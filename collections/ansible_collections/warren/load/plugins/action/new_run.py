@@ -21,13 +21,13 @@ def left_out(variables: t.Mapping[str, t.Any], tag: str) -> str:
     wanted, unwanted = set(variables.get("ansible_run_tags") or ["all"]), set(variables.get("ansible_skip_tags") or [])
     if not wanted & {"all", "tagged", tag}:
         return (
-            f"--tags {','.join(sorted(wanted))} leaves out what sends the load, so nothing would be tested: leave it "
-            f"out, or add {tag}."
+            f"--tags {','.join(sorted(wanted))} skips the tasks that send the load, so nothing would be tested: "
+            f"remove the option, or add {tag}."
         )
     if unwanted & {"all", "tagged", tag}:
         return (
-            f"--skip-tags {','.join(sorted(unwanted))} leaves out what sends the load, so nothing would be tested: "
-            "leave it out."
+            f"--skip-tags {','.join(sorted(unwanted))} skips the tasks that send the load, so nothing would be "
+            "tested: remove the option."
         )
     limit = variables.get("ansible_limit")
     generators = (variables.get("groups") or {}).get("generators") or []

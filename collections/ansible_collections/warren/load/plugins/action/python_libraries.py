@@ -41,4 +41,4 @@ class ActionModule(DeliveringAction):
             archive, sha256 = source.packed(str(missing))
         except (wheels.WheelsError, StateFolderError) as error:
             return {"failed": True, "msg": str(error)}
-        return self.deliver(str(archive), "The libraries that send load", {**arguments, "sha256": sha256}, task_vars)
+        return self.deliver(str(archive), "The load engine's libraries", {**arguments, "sha256": sha256}, task_vars)

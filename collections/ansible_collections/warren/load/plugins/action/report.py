@@ -179,7 +179,7 @@ def _kept(folder: Path, secrets: Secrets) -> tuple[list[str], list[str]]:
     for path in sorted(folder.iterdir()) if folder.is_dir() else []:
         why = _made_clear(path, secrets)
         if why:
-            notes.append(f"{path.name} {why}, and was not kept: it lies in the run's folder on its host.")
+            notes.append(f"{path.name} {why}, and was not kept: it remains in the run's folder on its host.")
         else:
             kept.append(f"{folder.name}/{path.name}")
     return kept, notes

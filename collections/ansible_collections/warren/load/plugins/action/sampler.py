@@ -42,6 +42,6 @@ class ActionModule(ActionBase):
             reason = " ".join(str(error).split())
             result["unavailable"] = [
                 *result.get("unavailable", []),
-                f"The series of the processes on {label} were not fetched: {reason}",
+                f"The process samples from {label} were not fetched: {reason}",
             ]
         return result

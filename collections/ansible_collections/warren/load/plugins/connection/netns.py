@@ -74,7 +74,7 @@ class Connection(LocalConnection):
             except netns_hosts.NetnsError as error:
                 raise AnsibleConnectionFailure(str(error)) from error
             if network is None or name not in network.hosts or not network.hosts[name].running:
-                raise AnsibleConnectionFailure(f"Host {name} is not there: make it with the playbook hosts-up.")
+                raise AnsibleConnectionFailure(f"Host {name} does not exist: create it with the playbook hosts-up.")
             self._holder = network.hosts[name]
         super()._connect()
         return self

@@ -254,7 +254,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         if not login:
             self.display.warning(
                 f"Instance {instance['name']} is {instance['status']}, and Lima does not say how to log in to it: "
-                f"start it, or leave it out (statuses), lest Ansible takes {host} for the name of another machine."
+                f"start it, or leave it out (statuses), so that Ansible does not resolve {host} to another machine."
             )
         self.inventory.add_host(host)
         for name, value in facts.items():
@@ -278,7 +278,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
             kinds = [kind for kind in ("include", "exclude") if entry.get(kind) is not None]
             if len(entry) != 1 or len(kinds) != 1:
                 raise AnsibleParserError(
-                    f"Option filters has the entry {entry!r}: say either include or exclude in each."
+                    f"Option filters has the entry {entry!r}: use either include or exclude in each."
                 )
             (kind,) = kinds
             if self._evaluated("filters", entry[kind], variables, instance):
@@ -309,8 +309,8 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
             except OSError as error:
                 self._leases[home] = {}
                 self.display.warning(
-                    f"Lima's network user-v2 in {home} does not tell its addresses ({error.strerror or error}), so its "
-                    "hosts have no lima_address."
+                    f"Lima's network user-v2 in {home} does not report its addresses ({error.strerror or error}), so "
+                    "its hosts have no lima_address."
                 )
         return records.address_of(instance, self._machine_id, self._leases[home])
 
@@ -322,8 +322,8 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
             )
         elif instance["status"] == "Broken":
             self.display.warning(
-                f"Instance {instance['name']} is Broken, and was left out: `limactl stop -f {instance['name']}` and a "
-                "start repair it, and statuses: [Running, Broken] keeps it."
+                f"Instance {instance['name']} is Broken, and was left out: to repair it, run `limactl stop -f "
+                f"{instance['name']}` and start it; to include it anyway, set statuses: [Running, Broken]."
             )
 
     def __init__(self) -> None:

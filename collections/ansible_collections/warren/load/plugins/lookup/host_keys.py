@@ -65,8 +65,8 @@ class LookupModule(LookupBase):
             raise AnsibleLookupError(str(error)) from error
         except OSError as error:
             raise AnsibleLookupError(
-                f"The keys of SSH hosts cannot be kept in {os.path.dirname(path)} ({error.strerror}): "
-                "set warren_load_state_dir to a place that can be written to."
+                f"SSH host keys cannot be stored in {os.path.dirname(path)} ({error.strerror}): set "
+                "warren_load_state_dir to a writable folder."
             ) from error
         found = {"file": path, "arguments": ssh_arguments(path, str(public.given("host_id") or ""))}
         return [found[term] for term in terms or ["arguments"]]

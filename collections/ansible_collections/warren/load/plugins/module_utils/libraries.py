@@ -13,6 +13,6 @@ import sys
 def lacking(library: str) -> str:
     """One sentence, with the remedy, for a library (by its name on PyPI) that this Python cannot import."""
     return (
-        f"The generator {platform.node()} lacks the library {library} (its Python is {sys.executable}): a playbook of "
-        f"warren.load brings it (role warren.load.generator), and so does {sys.executable} -m pip install {library}."
+        f"The generator {platform.node()} lacks the library {library} (its Python is {sys.executable}): install it "
+        f"with the role warren.load.generator, or with {sys.executable} -m pip install {library}."
     )

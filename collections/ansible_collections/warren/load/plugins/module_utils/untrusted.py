@@ -59,7 +59,7 @@ def clean(value: Any, text: Any = line, depth: int = DEPTH) -> Any:
     if not isinstance(value, (dict, list, tuple)):
         return value
     if not depth:
-        raise TooLarge(f"What was answered is nested deeper than {DEPTH} levels: see who answers there.")
+        raise TooLarge(f"The reply is nested deeper than {DEPTH} levels: check which program listens on that address.")
     if isinstance(value, dict):
         return {clean(key, text, depth - 1): clean(entry, text, depth - 1) for key, entry in value.items()}
     return [clean(entry, text, depth - 1) for entry in value]
@@ -70,7 +70,7 @@ def megabytes(size: int) -> str:
     return f"{size // MEGABYTE} MB"
 
 
-def read(stream: IO[bytes], what: str, limit: int = DOCUMENT, remedy: str = "see what it is") -> bytes:
+def read(stream: IO[bytes], what: str, limit: int = DOCUMENT, remedy: str = "check its content") -> bytes:
     """All that a stream holds. TooLarge, which names ``what`` and the ``remedy``, after ``limit`` bytes; OSError."""
     parts = []
     left = limit + 1
@@ -93,10 +93,10 @@ def load_json(content: bytes | str, what: str = "the document") -> Any:
     try:
         return json.loads(content)
     except RecursionError:
-        raise TooLarge(f"{what} is nested too deeply: see who wrote it.") from None
+        raise TooLarge(f"{what} is nested too deeply: check where it came from.") from None
 
 
-def unpack(content: bytes, what: str, limit: int, remedy: str = "see who wrote it") -> bytes:
+def unpack(content: bytes, what: str, limit: int, remedy: str = "check where it came from") -> bytes:
     """What gzip packed, member after member. TooLarge; zlib.error or EOFError for what is damaged."""
     with gzip.GzipFile(fileobj=io.BytesIO(content)) as stream:
         try:

@@ -93,9 +93,9 @@ findings:
   elements: dict
   sample:
     - check: managers
-      what: The manager of manager-1 does not run.
-      how: "Its last words: Error: bootstrap only works on new clusters"
-      remedy: "Warren cannot start on a used data directory: cluster-down -e wipe=true, then cluster-up."
+      what: The manager on manager-1 is not running.
+      how: "Last log line: Error: bootstrap only works on new clusters"
+      remedy: "Warren cannot start on a used data directory: run cluster-down -e wipe=true, then cluster-up."
 text:
   description: The findings as readable text.
   returned: always

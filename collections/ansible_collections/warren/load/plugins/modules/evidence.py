@@ -96,7 +96,7 @@ def main() -> None:
             os.close(descriptor)
             evidence.pack(params["processes"], seen, result["archive"], params["only_logs"])
     except (OSError, TypeError, ValueError) as error:
-        module.fail_json(msg=f"This host cannot be looked at: {error}.")
+        module.fail_json(msg=f"This host cannot be inspected: {error}.")
     module.exit_json(**untrusted.clean(result))
 
 

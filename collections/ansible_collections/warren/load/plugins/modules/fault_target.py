@@ -81,7 +81,7 @@ notes:
   returned: success
   type: list
   elements: str
-  sample: ["worker-1 holds all 600 containers, as Warren's scheduler places them."]
+  sample: ["worker-1 holds all 600 containers, because Warren's scheduler placed them all there."]
 leader:
   description: The name of the leader.
   returned: success

@@ -181,7 +181,7 @@ def main() -> None:
                 continue
             program, reason = host.program(pid)
             if program is None:
-                unavailable.append(f"Which program {raw['name']} runs is not known: {reason}.")
+                unavailable.append(f"The program that {raw['name']} runs cannot be identified: {reason}.")
             data_dir = host.data_dir(pid)
             processes.append(
                 {

@@ -308,17 +308,16 @@ def start(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
         record = identity.lost_record(program.pid_file)
         if record is not None and params["on_change"] != "restart":
             raise supervision.SupervisionError(
-                f"{program.name} runs already (process {record.pid}), and its pid file {program.pid_file} is gone: "
-                "stop it first (playbook cluster-down)."
+                f"{program.name} is already running (process {record.pid}), but its pid file {program.pid_file} is "
+                "gone: stop it first (playbook cluster-down)."
             )
     if record is not None:
         if record.argv_sha256 == program.fingerprint() or params["on_change"] == "keep":
             return {**result, "pid": record.pid, "labels": record.labels}
         if params["on_change"] == "fail":
             raise supervision.SupervisionError(
-                f"{program.name} runs already, but with other settings than asked for: "
-                "stop it first (playbook cluster-down), "
-                "or ask for what runs."
+                f"{program.name} is already running with different settings: stop it first (playbook cluster-down), "
+                "or use the same settings."
             )
     if check_mode:
         return {**result, "changed": True, "running": record is not None}

@@ -158,7 +158,7 @@ def act(params: dict[str, t.Any]) -> dict[str, t.Any]:
     folder, state = params["dir"], params["state"]
     for option in ("cpu_seconds", "interval", "seconds"):
         if params[option] < 0:
-            raise supervision.SupervisionError(f"{option} is {params[option]:g}: say 0 or more.")
+            raise supervision.SupervisionError(f"{option} is {params[option]:g}: give 0 or more.")
     if state == "taken":
         return {"changed": False, **profiler.take(folder, targets, "now", params["cpu_seconds"])}
     if state == "started":

@@ -139,8 +139,9 @@ def settle(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
     wanted = files.get(own) or files.get(programs.ANY)
     if wanted is None:
         raise programs.ProgramError(
-            f"warren_load_binary has no program for {own}, which this host is, only for {', '.join(sorted(files))}: "
-            f"{programs.build_advice(programs.own_system(), own)} (for mixed hosts, write {{arch}} in place of {own})."
+            f"warren_load_binary has no program for this host's architecture ({own}), only for "
+            f"{', '.join(sorted(files))}: {programs.build_advice(programs.own_system(), own)} (for mixed hosts, write "
+            f"{{arch}} in place of {own})."
         )
     path, digest = wanted["path"], wanted["sha256"]
     result: dict[str, t.Any] = {"changed": False, "architecture": own, "sha256": digest, "path": path}
@@ -150,7 +151,9 @@ def settle(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
             if check_mode:
                 return {**result, "changed": True}
             if not params["arrived"] or programs.sha256(params["arrived"]) != digest:
-                raise programs.ProgramError("The program changed on its way to this host: see that its disk is sound.")
+                raise programs.ProgramError(
+                    "The program was corrupted in transfer to this host: check the host's disk."
+                )
             take(params["arrived"], path)
             result["changed"] = True
     return {**result, **programs.features(path)}

@@ -121,7 +121,7 @@ def main() -> None:
     except (pythons.PythonError, state_folder.StateFolderError) as error:
         module.fail_json(msg=str(error))
     except (OSError, subprocess.TimeoutExpired, zipfile.BadZipFile) as error:
-        module.fail_json(msg=state_folder.not_written("The libraries that send load", module.params["dest"], error))
+        module.fail_json(msg=state_folder.not_written("The load engine's libraries", module.params["dest"], error))
     module.exit_json(**result)
 
 

@@ -143,7 +143,7 @@ def main() -> None:
     except (ValueError, locks.Locked, state_folder.StateFolderError) as error:
         module.fail_json(msg=str(error))
     except OSError as error:
-        module.fail_json(msg=f"What run {run_id} left cannot be read: {error.filename}: {error.strerror}.")
+        module.fail_json(msg=f"The files of run {run_id} cannot be read: {error.filename}: {error.strerror}.")
     module.exit_json(changed=False, phases=phases)
 
 

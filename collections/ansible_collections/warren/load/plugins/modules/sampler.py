@@ -303,7 +303,7 @@ def start(params: dict[str, t.Any]) -> dict[str, t.Any]:
             ) from error
     for option in ("interval", "scrape", "seconds"):
         if not params[option] > 0:
-            raise supervision.SupervisionError(f"{option} is {params[option]:g}: say a number above 0.")
+            raise supervision.SupervisionError(f"{option} is {params[option]:g}: give a number above 0.")
     timing = {name: params[name] for name in ("interval", "scrape", "seconds")}
     images = params["images"]
     at_hand = sampler.images_at_hand(images) if images else None

@@ -115,7 +115,7 @@ measurements:
         ok: 21450
         rate: {value: 4290.0, unit: 1/s, low: 4080.0, high: 4490.0, n: 21450}
     highest_rate: {value: 4290.0, unit: 1/s, low: 4080.0, high: 4490.0, n: 21450}
-    limit: {of: server, because: "40 outstanding calls gave no more, and the generator used 61 % of a CPU"}
+    limit: {of: server, because: "40 outstanding calls did not raise the rate, and the generator used 61 % of a CPU"}
     planned:
       calls: 128700
       rate_planned: 2145.0

@@ -42,9 +42,9 @@ def test_what_is_no_warren_for_this_host_is_refused(sandbox: Sandbox, program: P
     """One play tries every program, since the start of a play costs more than what it refuses."""
     tries = []
     refused = {
-        f"not sha256:{'0' * 64}, as warren_load_binary_sha256 says: it is not": program.read_bytes(),
+        f"but warren_load_binary_sha256 expects sha256:{'0' * 64}: the file is not": program.read_bytes(),
         "warren_load_binary has no program for ": b"\x7fELF\x02\x01" + bytes(12) + bytes((OTHER, 0)) + bytes(44),
-        "is no Warren program that runs on this host: see what ": b"#!/bin/sh\nexit 1\n",
+        "is not a Warren program that runs on this host: check the output of ": b"#!/bin/sh\nexit 1\n",
     }
     for number, content in enumerate(refused.values()):
         path = program.with_name(f"program-{number}")

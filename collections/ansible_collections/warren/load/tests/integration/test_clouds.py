@@ -60,8 +60,8 @@ def test_aws_from_up_to_down(aws_cloud: tuple[Cloud, Aws]) -> None:
     up = cloud.follow("aws", "hosts-up")
     assert up.returncode == 0
     for line in (
-        "1 to make  c6i.large",
-        "2 to make  t3.medium",
+        "1 to create  c6i.large",
+        "2 to create  t3.medium",
         "203.0.113.7/32, and from nowhere else",
         "USD an hour",
         "quota       8 vCPUs needed, 30 free",
@@ -112,7 +112,7 @@ def test_aws_from_up_to_down(aws_cloud: tuple[Cloud, Aws]) -> None:
     account.ec2.terminate_instances(InstanceIds=[died["InstanceId"]])
     healed = cloud.play("hosts-up", confirm="yes", **size)
     assert healed.returncode == 0
-    assert "workers     1 to make, 1 there" in healed.output
+    assert "workers     1 to create, 1 there" in healed.output
     assert len(account.instances()) == 5
 
     another = cloud.play("hosts-up", confirm="yes", warren_load_owner="you.there", **size)
@@ -171,7 +171,7 @@ def test_aws_resumes_in_another_zone(aws_cloud: tuple[Cloud, Aws]) -> None:
     account.capacity = {"eu-central-1a": 2}
     full = cloud.follow("aws", "hosts-up")
     assert full.returncode == 2
-    assert "(InsufficientInstanceCapacity): 2 of 4 are there" in full.output
+    assert "(InsufficientInstanceCapacity): 2 of 4 exist" in full.output
     assert "choose another warren_load_zone" in full.output
 
     assert cloud.follow("aws", "hosts-up", warren_load_zone="eu-central-1b").returncode == 0
@@ -201,7 +201,10 @@ def test_aws_refuses_half_way_and_hosts_down_goes_on_past_errors(aws_cloud: tupl
     refused = cloud.play("hosts-up", managers=1, workers=2, warren_load_spot=True, confirm="yes")
     assert refused.returncode == 2
     assert "not checked (servicequotas:GetServiceQuota failed with AccessDeniedException)" in refused.output
-    assert "since a quota is reached (VcpuLimitExceeded): 2 of 4 are there, tagged and paid for" in refused.output
+    assert (
+        "because a quota is reached (VcpuLimitExceeded): 2 of 4 exist, are tagged and are being billed"
+        in refused.output
+    )
     assert "Traceback" not in refused.output
 
     protected = account.instances()[0]["InstanceId"]
@@ -241,7 +244,7 @@ def test_aws_without_credentials(tmp_path: Path) -> None:
         cloud = Cloud(tmp_path, "aws", {"AWS_ENDPOINT_URL": address})
         refused = cloud.play("hosts-up", confirm="yes")
     assert refused.returncode == 2
-    assert "since there are no credentials: set AWS_PROFILE" in refused.output
+    assert "because there are no credentials: set AWS_PROFILE" in refused.output
     assert "Traceback" not in refused.output
 
 
@@ -393,7 +396,10 @@ def test_hetzner_refuses_half_way_and_is_mended(hetzner_cloud: tuple[Cloud, Hetz
 
     refused = cloud.play("hosts-up", confirm="yes", **size)
     assert refused.returncode == 2
-    assert "since a quota is reached (resource_limit_exceeded): 2 of 4 are there, tagged and paid for" in refused.output
+    assert (
+        "because a quota is reached (resource_limit_exceeded): 2 of 4 exist, are tagged and are being billed"
+        in refused.output
+    )
     assert all(each["labels"]["warren-load-run"] == "cluster-1" for each in api.there["servers"].values())
 
     # There is room again. One is off, one has died: what is missing is made and started, and nothing else changes.
@@ -423,7 +429,7 @@ def test_hetzner_refuses_half_way_and_is_mended(hetzner_cloud: tuple[Cloud, Hetz
     ("token", "sentence"),
     [
         ("", "There are no credentials for Hetzner: set HCLOUD_TOKEN"),
-        pytest.param("wrong", "since it does not take the credentials", marks=pytest.mark.long),
+        pytest.param("wrong", "because the credentials were rejected", marks=pytest.mark.long),
     ],
 )
 def test_hetzner_without_credentials(hetzner_cloud: tuple[Cloud, Hetzner], token: str, sentence: str) -> None:
@@ -455,4 +461,4 @@ def test_google_inventory(tmp_path: Path) -> None:
 
         up = cloud.play("hosts-up", confirm="yes")
         assert up.returncode == 2
-        assert "warren_load_provider is 'google', so there is no telling how to make its hosts" in up.output
+        assert "warren_load_provider is 'google', so its hosts cannot be created" in up.output

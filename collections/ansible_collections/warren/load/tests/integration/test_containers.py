@@ -65,7 +65,7 @@ def test_what_runs_on_the_hosts_decides(plays: Plays, hosts: Hosts) -> None:
     assert "3 containers on worker-1 ended with exit code 137" in plays.end(play, code=2)
     said = plays.report()
     assert "Warren replaced 3 of them" in said
-    assert "Warren left 3 containers of the run on the hosts: 0 ran, 3 had ended; 3 were removed." in said
+    assert "Warren left 3 containers of the run on the hosts: 0 were running, 3 had exited; 3 were removed." in said
     results = json.loads((plays.folder / "results/latest/results.json").read_text())
     told = results["measurements"]["containers"]
     assert (told["running"], told["died"], told["left"], told["silent_hosts"]) == (1, 3, 0, 0)
@@ -118,7 +118,8 @@ def test_what_runs_on_without_its_worker_or_its_containerd(hosts: Hosts, tmp_pat
         plays.run("worker-loss", services=12, replicas=1, warren_load_create_rate=1, warren_load_fault_after=9)
         said = plays.report()
         assert re.search(
-            r"Warren left (\d+) containers of the run on the hosts: \1 ran, 0 had ended; \1 were removed", said
+            r"Warren left (\d+) containers of the run on the hosts: \1 were running, 0 had exited; \1 were removed",
+            said,
         )
         assert verdicts(plays, "containers-running", "containers-died") == ["pass", "pass"]
         here = dict.fromkeys(("worker-1", "worker-2"), f"{CTR} tasks list --quiet")
@@ -160,9 +161,9 @@ def test_images_that_do_not_run_beside_the_containers_of_others(plays: Plays, ho
 
     # Warren cannot pull the image: the run says why, and the line in the log is no trouble afterwards.
     said = plays.run("load-small", code=2, warren_load_image="127.0.0.1:1/none:latest")
-    assert "containers ended or never began, 3 for each that was asked for" in f"{said} {plays.report()}"
+    assert "containers exited or never started (3 attempts per requested container)" in f"{said} {plays.report()}"
     assert verdicts(plays, "containers-running") == ["fail"]
-    assert re.search(r"worker-1 logged first: Task \S+ failed to pull image", plays.report())
+    assert re.search(r"First error logged by worker-1: Task \S+ failed to pull image", plays.report())
     assert "✓ Containers are placed and run" in plays.run("diagnose", code=2)  # this worker serves no profiles
 
     # The process of the image ends at once.

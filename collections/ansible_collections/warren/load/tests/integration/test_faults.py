@@ -77,8 +77,8 @@ def test_a_fault_that_cannot_be_done_here_is_one_sentence(up: Sandbox) -> None:
     run = up.play("leader-loss", **SHORT, warren_load_fault="cut", warren_load_fault_seconds=1)
     assert run.rc == 2
     said = " ".join(run.stdout.split())
-    assert "Fault cut needs hosts of their own: manager-" in said
-    assert " talks over loopback" in said
+    assert "Fault cut needs separate hosts: manager-" in said
+    assert " uses loopback" in said
     assert "services created" not in said
     assert len(up.processes()) == before
 
@@ -243,11 +243,11 @@ def test_the_real_warren_loses_its_leader_and_then_a_worker(hosts: Hosts, tmp_pa
         plays("cluster-up")
         load = {"services": 20, "replicas": 2, "warren_load_create_rate": 2, "warren_load_fault_after": 3}
         said = plays("leader-loss", 2, **load)
-        assert "20 creates looked for, all as acknowledged" in said
+        assert "20 creates checked, all as acknowledged" in said
         said = plays("worker-loss", **load)
         found = json.loads((tmp_path / "results/latest/results.json").read_text(encoding="utf-8"))
         assert 20 < found["measurements"]["loss"]["detection"]["value"] < 45
         assert found["measurements"]["loss"]["missing"] == 0
-        assert "20 creates looked for, all as acknowledged" in said
+        assert "20 creates checked, all as acknowledged" in said
     finally:
         netns_hosts.down(hosts.directory, hosts.name, str(ROOT / "inventories/netns"))

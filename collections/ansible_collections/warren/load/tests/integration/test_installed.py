@@ -122,7 +122,7 @@ def test_a_locked_cluster_is_reported(home, sandbox):
     ("arguments", "settings", "reason"),
     [
         ("-e services=0", {}, "warren_load_services is '0'"),
-        ("--tags nothing", {}, "--tags nothing leaves out"),
+        ("--tags nothing", {}, "--tags nothing skips the tasks"),
         ("-e warren_load_endpoint=127.0.0.1:1", {}, "No manager can be reached"),
         ("", {"ANSIBLE_INVENTORY": "typo"}, "typo does not exist"),
         ("-i localhost, -i typo", {}, "typo does not exist"),

@@ -120,15 +120,15 @@ def test_without_hosts_a_load_test_says_how_to_make_them(lima: Lima) -> None:
 def test_in_check_mode_it_says_what_it_would_do(lima: Lima) -> None:
     done = lima.play("hosts-up", "--check", "-e", "managers=1", "-e", "workers=0")
     assert done.returncode == 0
-    assert "lima       warren-manager-1 would be made and started" in done.stdout
+    assert "lima       warren-manager-1 would be created and started" in done.stdout
     assert lima.there() == []
 
 
 REFUSED: dict[str, dict[str, Any]] = {
     "lima_hosts_image is 'ubuntu': choose one of ubuntu-24.04, ubuntu-26.04, debian-12": {"lima_hosts_image": "ubuntu"},
-    "of memory, and ": {"lima_hosts_memory": "9000GiB"},
+    "of memory, but only ": {"lima_hosts_memory": "9000GiB"},
     "The size '2 gigs' (lima_hosts_memory, lima_hosts_disk) cannot be read": {"lima_hosts_memory": "2 gigs"},
-    "of disk, and ": {"lima_hosts_disk_used": "900TiB"},
+    "of disk, but only ": {"lima_hosts_disk_used": "900TiB"},
     "There is no no-limactl here: install Lima 1.0 or later": {"lima_hosts_limactl": "no-limactl"},
 }
 
@@ -169,6 +169,6 @@ def test_two_inventories_with_the_same_names(lima: Lima) -> None:
     )
     other = lima.play("hosts-up", "-e", "managers=1", "-e", "workers=0")
     assert other.returncode == 2
-    assert "was made by inventory blue, and is left alone: set lima_hosts_prefix" in other.stdout
+    assert "was created by inventory blue, and is left alone: set lima_hosts_prefix" in other.stdout
     assert "This inventory has no VMs." in lima.play("hosts-down", "-e", "confirm=yes").stdout
     assert lima.there() == ["warren-manager-1"]

@@ -80,7 +80,7 @@ def test_a_load_test_without_proc_and_ip(sandbox: Sandbox, hidden: list[str]) ->
     assert done.returncode == 0
     assert "Traceback" not in done.stdout
     report = " ".join((sandbox.results / "latest/report.txt").read_text(encoding="utf-8").split())
-    assert "has no /proc: its processes were asked for with ps" in report
+    assert "has no /proc: its processes were sampled with ps" in report
     results = json.loads((sandbox.results / "latest/results.json").read_text(encoding="utf-8"))
     assert results["measurements"]["resources"]["manager_rss_max"]["value"] > 1
     assert results["measurements"]["cleanup"]["containers_left"] == 0

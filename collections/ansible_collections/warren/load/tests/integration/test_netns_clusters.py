@@ -121,7 +121,7 @@ def test_a_cluster_from_nothing_to_nothing(there: Hosts, tmp_path: Path, binary:
         plays("cluster-down")
 
 
-GONE = "worker-2: the host cannot be reached (Host worker-2 is not there: make it with the playbook hosts-up)."
+GONE = "worker-2: the host cannot be reached (Host worker-2 does not exist: create it with the playbook hosts-up)."
 
 
 def lose_a_worker(plays: Plays) -> None:
@@ -167,7 +167,7 @@ def test_three_managers_and_what_is_wrong_with_them(there: Hosts, tmp_path: Path
 
     plays("cluster-down")
     said = plays("cluster-up", code=2)
-    assert "cannot start again on what an earlier start left in" in said
+    assert "cannot start on the data that an earlier start left in" in said
     assert "-e wipe=true" in said
     plays("cluster-down", wipe=True)
     assert there.run("manager-1", "find /var/lib/warren-load/host -name data") == ""

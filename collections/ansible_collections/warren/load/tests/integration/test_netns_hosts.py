@@ -254,7 +254,7 @@ def test_two_networks_that_are_recorded_in_different_places(
 
 def test_another_range_for_hosts_that_are_there(hosts: Hosts) -> None:
     hosts.up()
-    with pytest.raises(netns_hosts.NetnsError, match=r"is 10\.252\.0\.0/24, but the hosts that are there have"):
+    with pytest.raises(netns_hosts.NetnsError, match=r"is 10\.252\.0\.0/24, but the existing hosts use"):
         hosts.up(range="10.252.0.0/24")
 
 
@@ -262,7 +262,9 @@ def test_an_interface_of_somebody_else(hosts: Hosts) -> None:
     name = f"wl-{hosts.name}"
     subprocess.run(["ip", "link", "add", name, "type", "bridge"], check=True)
     try:
-        with pytest.raises(netns_hosts.NetnsError, match=f"Interface {name} is there already"):
+        with pytest.raises(
+            netns_hosts.NetnsError, match=f"Interface {name} exists but does not belong to this inventory"
+        ):
             hosts.up()
         hosts.down()
         assert subprocess.run(["ip", "link", "show", name], capture_output=True, check=False).returncode == 0
@@ -273,7 +275,7 @@ def test_an_interface_of_somebody_else(hosts: Hosts) -> None:
 def test_a_kernel_without_netem_is_told_before_anything_is_made(hosts: Hosts, monkeypatch: pytest.MonkeyPatch) -> None:
     before = Machine.now(hosts)
     monkeypatch.setattr(netns_hosts, "_can_shape", lambda: False)
-    with pytest.raises(netns_hosts.NetnsError, match="need the kernel's netem, which this one lacks"):
+    with pytest.raises(netns_hosts.NetnsError, match="need the kernel's netem, which this kernel lacks"):
         hosts.up(latency=5.0)
     assert new(hosts, before) == {}
 
@@ -358,7 +360,7 @@ def test_from_hosts_up_to_hosts_down(hosts: Hosts, tmp_path: Path) -> None:
         hosts.kill("worker-1")
         code, said = plays(str(tmp_path / "dead.yml"))
         assert code == 4
-        assert "Host worker-1 is not there: make it with the playbook hosts-up." in said
+        assert "Host worker-1 does not exist: create it with the playbook hosts-up." in said
         said = plays("playbooks/hosts-up.yml")[1]
         assert "0 of them new" in said
         assert "1 repaired" in said

@@ -98,9 +98,9 @@ def test_profiles_around_a_load_and_at_any_time(sandbox: Sandbox, listed: tuple[
     run = sandbox.play("capture-profiles", inventory=str(inventory), **timing)
     assert run.rc == 0
     told = " ".join(" ".join(run.progress).split())
-    assert "Heaps are compared with those of " in told
+    assert "Heaps are compared with those captured " in told
     assert re.search(r"main\.heaps of manager-1 holds 2[\d.]+ MB more than before \(", told)
-    assert "grew by more than chance" not in told
+    assert "grew by more than sampling noise" not in told
     assert "! manager-1 has no allocs profile: 127.0.0.1:" in told
     (folder,) = sandbox.results.glob("profiles-*")
     assert (folder / "manager-1-heap-change.html").is_file()

@@ -158,7 +158,7 @@ def test_a_cluster_that_somebody_tests(sandbox: Sandbox) -> None:
     lock.acquire(f"{sandbox.state}/sandbox/locks/sandbox.json", held, time.time())
     (told,) = refused(sandbox)
     assert told.startswith(f"Cluster sandbox is in use by {held.owner} (run {held.run_id}, since ")
-    assert told.endswith("wait for it to end, or run the cleanup playbook if it is dead.")
+    assert told.endswith("wait for that run to end, or run the cleanup playbook if that run is dead.")
 
 
 # --- a cluster that is there ------------------------------------------------------------------------------------------
@@ -222,7 +222,7 @@ class Asked:
 
 def test_a_wrong_ca(secure: World, stranger: World) -> None:
     (told,) = Asked(secure).refusal({"ca_file": str(stranger.first.ca_file)})
-    assert told.startswith(f"The certificate of {secure.first.api_address} does not fit the CA file ")
+    assert told.startswith(f"The certificate of {secure.first.api_address} does not match the CA file ")
     assert "for warren_load_ca_file" in told
 
 
@@ -290,8 +290,10 @@ def test_no_leader(plain: World) -> None:
         lambda: not plain.api.call(plain.first.name, "GetClusterInfo").leader_id, 10, "the last manager has no leader"
     )
     (told,) = Asked(plain).refusal(leader_timeout=1)
-    assert told.startswith("The cluster has no leader: no manager named one within 1 s, and of its 3 managers ")
-    assert told.endswith("see that a majority of its managers runs.")
+    assert told.startswith(
+        "The cluster has no leader: no manager reported a leader within 1 s, and of the cluster's 3 managers, "
+    )
+    assert told.endswith("check that a majority of its managers is running.")
 
 
 # --- no cluster that answers ------------------------------------------------------------------------------------------
@@ -300,7 +302,7 @@ def test_no_leader(plain: World) -> None:
 def test_nobody_answers(sandbox: Sandbox) -> None:
     """Only an address is known."""
     assert refused(sandbox, inventory="static", warren_load_endpoint="127.0.0.1:1") == [
-        "No manager can be reached: nobody answers at 127.0.0.1:1 (Connection refused); start the cluster, or correct "
+        "No manager can be reached: nothing answers at 127.0.0.1:1 (Connection refused); start the cluster, or correct "
         "warren_load_endpoint or the managers' addresses in the inventory."
     ]
 

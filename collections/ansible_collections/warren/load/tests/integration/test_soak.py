@@ -67,7 +67,7 @@ def test_a_load_is_held_and_replaced(sandbox: Sandbox, briefly: dict[str, Any]) 
     assert churn["records_left"] == churn["records_purged"] == 8
     assert {name: verdicts[name] for name in HELD} == dict.fromkeys(HELD, "pass")
     assert {phase["name"]: phase["status"] for phase in results["run"]["phases"]}["hold"] == "ok"
-    assert "replacing 2 services each 10 s, 4 in all" in " ".join(run.stdout.split())
+    assert "replacing 2 services every 10 s, 4 in all" in " ".join(run.stdout.split())
     assert any("services replaced" in line for line in run.progress)
 
     cleaned = sandbox.play("cleanup")
@@ -92,7 +92,7 @@ def test_what_grows_or_ends_while_a_load_is_held_is_found(sandbox: Sandbox, brie
     assert held["running_least"]["value"] >= 50  # one of two containers
     assert held["churn"]["failed"] == 1
     assert any("The memory of manager-1 grew by" in finding["sentence"] for finding in results["findings"])
-    assert "replacing 2 services each 10 s, 4 in all" in " ".join(run.stdout.split())
+    assert "replacing 2 services every 10 s, 4 in all" in " ".join(run.stdout.split())
     assert any("services replaced" in line for line in run.progress)
 
 

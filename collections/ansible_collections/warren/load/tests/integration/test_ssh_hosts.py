@@ -52,7 +52,9 @@ def test_a_host_is_what_a_cloud_gives(ssh_hosts: SshHosts) -> None:
     assert Path("/etc/passwd").read_text() == before
 
 
-ROOT_NEEDED = "manager-1 cannot start: it needs to write to /var/run/warren.sock, which tester may not; set "
+ROOT_NEEDED = (
+    "manager-1 cannot start: it needs to write to /var/run/warren.sock, which tester is not allowed to do; set "
+)
 
 
 def test_who_may_not_become_root_reads_one_sentence(tmp_path: Path) -> None:

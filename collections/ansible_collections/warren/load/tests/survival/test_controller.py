@@ -113,7 +113,7 @@ def test_a_killed_run_is_reported_and_goes_on(place: Place, world: World) -> Non
 
     again = place.start(resume=run_id)
     assert again.wait() == 2
-    assert "had begun to remove its services, so it cannot go on: start a new run" in " ".join(again.output.split())
+    assert "while removing its services, so it cannot be resumed: start a new run" in " ".join(again.output.split())
     assert place.locks() == []
     place.wait_until_gone()
 

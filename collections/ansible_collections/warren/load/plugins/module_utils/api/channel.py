@@ -97,14 +97,14 @@ def _connect(address: str, timeout: float) -> socket.socket:
     except OSError as error:
         late = isinstance(error, TimeoutError)
         reason = "no answer in time" if late else (error.strerror or str(error))
-        raise Unreachable(f"nobody answers at {address} ({reason})", sent=False, refused=not late) from error
+        raise Unreachable(f"nothing answers at {address} ({reason})", sent=False, refused=not late) from error
 
 
 def _silent(address: str, timeout: float) -> Unreachable:
     """What a server that stands still is to us, and a port that waits for something else than we say."""
     return Unreachable(
-        f"{address} accepts connections, but is silent for {timeout:g} s: the manager there stands still, "
-        "or it is not a manager's API port",
+        f"{address} accepts connections, but is silent for {timeout:g} s: the manager is stalled, or this is not a "
+        "manager's API port",
         sent=False,
     )
 
@@ -127,8 +127,8 @@ def tls_context(resolved: Resolved) -> ssl.SSLContext:
             context.load_cert_chain(path, password="")  # without one, OpenSSL would ask on the terminal
         except ssl.SSLError as error:
             raise SecurityError(
-                "the client certificate (warren_load_client_cert_file) and its key do not fit each other, are no PEM, "
-                "or the key has a password"
+                "the client certificate (warren_load_client_cert_file) and its key do not match, are not PEM, or the "
+                "key has a password"
             ) from error
         finally:
             Path(path).unlink()
@@ -169,8 +169,8 @@ def _speaks_http2(address: str, timeout: float) -> bool:
             pass  # what came before counts
     if not header or header[0] == TLS_ALERT:
         raise Unreachable(
-            f"{address} closes connections without an answer: the manager there starts, ends or is overloaded, or it "
-            "is not a manager's API port (8080 by default)",
+            f"{address} closes connections without an answer: the manager is starting, stopping or overloaded, or "
+            "this is not a manager's API port (8080 by default)",
             sent=False,
         )
     return len(header) == 9 and header[3] == 4
@@ -189,8 +189,8 @@ def _prove(address: str, resolved: Resolved, ca_file: str | None, timeout: float
             if error.verify_code in WRONG_NAME:
                 carried = _names(address, context, timeout)
                 raise SecurityError(
-                    f"the certificate of {address} does not hold under the name {name}, but under {carried}: set "
-                    "warren_load_tls_name to a name that it carries"
+                    f"the certificate of {address} is not valid for the name {name}, only for {carried}: set "
+                    "warren_load_tls_name to a name in the certificate"
                 ) from error
             raise SecurityError(_misfit(address, ca_file, error)) from error
         except (ssl.SSLEOFError, ConnectionError, TimeoutError) as error:
@@ -199,8 +199,8 @@ def _prove(address: str, resolved: Resolved, ca_file: str | None, timeout: float
             if "APPLICATION_PROTOCOL" not in str(error).upper().replace(" ", "_"):
                 raise SecurityError(f"the TLS handshake with {address} failed ({error})") from error
     raise SecurityError(
-        f"{address} speaks TLS, but does not offer HTTP/2 in it (ALPN h2), which gRPC needs: switch it on in the proxy "
-        "there, or name the manager's own API port, which warren_load_ca_file proves"
+        f"{address} speaks TLS, but does not offer HTTP/2 (ALPN h2), which gRPC needs: enable HTTP/2 in the proxy, or "
+        "use the manager's own API port and verify it with warren_load_ca_file"
     )
 
 
@@ -226,8 +226,8 @@ def _misfit(address: str, ca_file: str | None, error: ssl.SSLCertVerificationErr
         )
     if error.verify_code == WRONG_PURPOSE:
         return (
-            f"{certificate} is not one for servers ({error.verify_message}): give the server one that is, and its CA "
-            "as warren_load_ca_file"
+            f"{certificate} is not a server certificate ({error.verify_message}): install a server certificate, and "
+            "give its CA as warren_load_ca_file"
         )
     if ca_file is None:
         return (
@@ -235,8 +235,8 @@ def _misfit(address: str, ca_file: str | None, error: ssl.SSLCertVerificationErr
             "warren_load_ca_file"
         )
     return (
-        f"{certificate} does not fit the CA file {ca_file} ({error.verify_message}): fetch ca.crt from that manager's "
-        "~/.warren/certs/manager-<node id>/ for warren_load_ca_file"
+        f"{certificate} does not match the CA file {ca_file} ({error.verify_message}): fetch ca.crt from that "
+        "manager's ~/.warren/certs/manager-<node id>/ for warren_load_ca_file"
     )
 
 
@@ -285,8 +285,8 @@ def _pin(address: str, digest: str, pin_file: str) -> bool:
         Path(part).replace(pin_file)
     except OSError as error:
         raise SecurityError(
-            f"the pin file {pin_file} cannot be written ({error.strerror}); set pin_file or warren_load_state_dir to a "
-            "place that can be, or prove the server by warren_load_ca_file"
+            f"the pin file {pin_file} cannot be written ({error.strerror}); set pin_file or warren_load_state_dir to "
+            "a writable location, or verify the server with warren_load_ca_file"
         ) from error
     return True
 
@@ -329,8 +329,8 @@ def resolve(address: str, security: Security, timeout: float = 5.0) -> Resolved:
     digest = hashlib.sha256(leaf).hexdigest()
     if version != "TLSv1.3":
         raise SecurityError(
-            f"{address} speaks {version} at most, and Warren's clients take nothing below TLS 1.3: allow it in the "
-            "proxy there, or name the manager's own API port, which warren_load_ca_file proves"
+            f"{address} speaks {version} at most, but Warren's clients require TLS 1.3: enable TLS 1.3 in the proxy, "
+            "or use the manager's own API port and verify it with warren_load_ca_file"
         )
     if security.ca_file:
         root = _read(security.ca_file, "CA file (warren_load_ca_file)")
@@ -339,8 +339,8 @@ def resolve(address: str, security: Security, timeout: float = 5.0) -> Resolved:
         return resolved
     if not security.first_use and not (security.pin_file and address in _pins(security.pin_file)):
         raise SecurityError(
-            f"{address} leads the cluster and is not among the listed managers, and its certificate was never seen "
-            "before this run: put it into the group managers, or set warren_load_ca_file"
+            f"{address} is the leader but is not a listed manager, and its certificate was never seen before this "
+            "run: add the host to the group managers, or set warren_load_ca_file"
         )
     root = ssl.DER_cert_to_PEM_cert(leaf).encode()
     resolved = Resolved(True, "pinned", security.server_name, root, client_pem, digest)

@@ -25,7 +25,7 @@ CALL_TIMEOUT = 10.0  # seconds; what Warren's own command line allows a call
 def whole(method: str, reply: bytes | None) -> bytes:
     """The bytes that raw() gave. WarrenError for an answer without a message, which is one for gRPC."""
     if reply is None:
-        raise classify("INTERNAL", "the reply is no whole message", method)
+        raise classify("INTERNAL", "the reply is an incomplete message", method)
     return reply
 
 
@@ -35,7 +35,7 @@ def decoded(method: str, reply: bytes | None) -> t.Any:
     try:
         return message(METHODS[method].response).FromString(reply)
     except DecodeError as error:
-        details = "the reply is no message of Warren's: see who answers there"
+        details = "the reply is not a Warren message: check which program listens on that address"
         raise classify("INTERNAL", details, method) from error
 
 

@@ -296,7 +296,7 @@ class Cluster:
         """
         wait = sent_at + ENQUEUE_TIMEOUT + ENQUEUE_SLACK - time.monotonic()
         if time.monotonic() + wait > end:
-            raise OutcomeUnknown("the deadline came before the outcome could be known", method="CreateService")
+            raise OutcomeUnknown("the deadline passed before the outcome was known", method="CreateService")
         await asyncio.sleep(max(0.0, wait))
         # Deleting what does not exist is a write without effect; it is acknowledged after all writes before it.
         barrier = message("DeleteServiceRequest")(id=f"barrier-{name}")

@@ -81,7 +81,7 @@ def too_large(method: str) -> ReplyTooLarge:
     """The error of a reply that was not read to its end."""
     limit = untrusted.megabytes(untrusted.REPLY)
     return ReplyTooLarge(
-        f"the reply has more than {limit}, which is the most that is read: see who answers there, or remove old "
+        f"the reply exceeds the limit of {limit}: check which program listens on that address, or remove old "
         "container records (playbook cleanup)",
         "RESOURCE_EXHAUSTED",
         method,

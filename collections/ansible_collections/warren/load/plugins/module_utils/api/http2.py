@@ -231,7 +231,7 @@ class Connection(asyncio.Protocol):
         except Exception as error:  # whatever it was: what follows can no longer be told apart
             if self.transport:
                 self.transport.write(frame(GOAWAY, 0, 0, bytes(4) + PROTOCOL_ERROR.to_bytes(4, "big")))
-            self.end(f"the server does not keep to HTTP/2 ({type(error).__name__}: {error})")
+            self.end(f"the server violates HTTP/2 ({type(error).__name__}: {error})")
         self._flush()
 
     def _read(self, data: bytes) -> None:
@@ -339,7 +339,7 @@ class Connection(asyncio.Protocol):
         """The call of a stream that is over; None where it was over before."""
         call = self.calls.pop(stream, None)
         if call is None:
-            _demand(stream % 2 and stream < self._next_stream, f"a frame on stream {stream}, which we never began")
+            _demand(stream % 2 and stream < self._next_stream, f"a frame on stream {stream}, which was never opened")
         elif call.left:
             del self._parts[stream]
         return call
@@ -362,7 +362,7 @@ class Connection(asyncio.Protocol):
             self.calls[stream].expire()
             self._cancel(stream)
         if self._next_stream > STREAM_LAST and not self.why:
-            self._close("the connection has no numbers left for calls")
+            self._close("the connection has run out of stream ids")
         self._room()
         return min((call.deadline for call in self.calls.values()), default=math.inf)
 
@@ -388,7 +388,7 @@ class Connection(asyncio.Protocol):
                 call.reply = call.reply[5:]
                 call.end()
             else:
-                call.end(classify("INTERNAL", "the reply is no whole message", call.method))
+                call.end(classify("INTERNAL", "the reply is an incomplete message", call.method))
         elif status is None:
             call.end(_of_http(trailers.get(":status", "200"), call.method))
         else:
@@ -451,7 +451,7 @@ class Connection(asyncio.Protocol):
             self._room()
 
     def _continuation(self, flags: int, stream: int, payload: bytes) -> None:
-        _demand(stream == self._block_stream and stream, "a header block goes on that never began")
+        _demand(stream == self._block_stream and stream, "CONTINUATION without HEADERS")
         self._block += payload
         _demand(len(self._block) <= HEADERS_MAX, f"headers of more than {HEADERS_MAX} bytes")
         if flags & END_HEADERS:
@@ -459,7 +459,7 @@ class Connection(asyncio.Protocol):
             self._header_block(self._block_flags & END_STREAM | END_HEADERS, stream, self._block)
 
     def _reset(self, _flags: int, stream: int, payload: bytes) -> None:
-        _demand(len(payload) == 4, "a reset of a wrong size")
+        _demand(len(payload) == 4, "RST_STREAM of the wrong size")
         call = self._take(stream)
         if call is None:
             return
@@ -477,14 +477,14 @@ class Connection(asyncio.Protocol):
         self._room()
 
     def _settings(self, flags: int, stream: int, payload: bytes) -> None:
-        _demand(not stream and not (flags & ACK and payload), "settings of a call")
+        _demand(not stream and not (flags & ACK and payload), "SETTINGS on a stream")
         if flags & ACK:
             return
         for name, value in _SETTING.iter_unpack(payload):
             if name == MAX_CONCURRENT_STREAMS:
                 self.max_streams = value
             elif name == ENABLE_PUSH:
-                _demand(not value, "it wants to be pushed")
+                _demand(not value, "the server set ENABLE_PUSH")
             elif name == INITIAL_WINDOW_SIZE:
                 _demand(value <= WINDOW_MAX, f"a window of {value} bytes")
                 self._stream_window = value
@@ -496,15 +496,15 @@ class Connection(asyncio.Protocol):
         self._room()
 
     def _push(self, _flags: int, _stream: int, _payload: bytes) -> None:
-        raise ValueError("it pushes, which we have switched off")
+        raise ValueError("PUSH_PROMISE although push is disabled")
 
     def _ping(self, flags: int, stream: int, payload: bytes) -> None:
-        _demand(not stream and len(payload) == 8, "a wrong ping")
+        _demand(not stream and len(payload) == 8, "an invalid PING")
         if not flags & ACK:
             self._write(frame(PING, ACK, 0, payload))
 
     def _goaway(self, _flags: int, stream: int, payload: bytes) -> None:
-        _demand(not stream and len(payload) >= 8, "a wrong GOAWAY")
+        _demand(not stream and len(payload) >= 8, "an invalid GOAWAY")
         last = int.from_bytes(payload[:4], "big") & STREAM_MAX
         text = untrusted.line(payload[8:200].decode(errors="replace"))
         code = _name(int.from_bytes(payload[4:8], "big"))
@@ -534,7 +534,7 @@ class Connection(asyncio.Protocol):
 
 
 def _unpadded(payload: bytes) -> bytes:
-    _demand(payload and payload[0] < len(payload), "more padding than frame")
+    _demand(payload and payload[0] < len(payload), "padding longer than the frame")
     return payload[1 : len(payload) - payload[0]]
 
 

@@ -23,6 +23,6 @@ def unfit(image: str, setting: str = "warren_load_image") -> str:
     if "@" not in whole and ":" not in whole.rpartition("/")[2]:
         whole += ":latest"
     return (
-        f"{setting} is {image!r}, which {lacking}: Warren completes no names, so workers could never pull it; "
-        f"say it in full, such as {whole}."
+        f"{setting} is {image!r}, which {lacking}: Warren does not expand short image names, so workers could never "
+        f"pull the image; use the full name, such as {whole}."
     )

@@ -42,4 +42,4 @@ def cycles_seen(seconds: float, clock_factor: float = 1.0) -> str:
     """The cycles of the assumed timers in so many seconds: ``12 scheduler ticks, 6 reconciler cycles, ...``."""
     counts = [(math.floor(seconds * clock_factor / period + 0.05), name) for name, period in SEEN]
     seen = [f"{count} {name}{'' if count == 1 else 's'}" for count, name in counts if count]
-    return ", ".join(seen) or "not one scheduler tick"
+    return ", ".join(seen) or "less than one scheduler tick"

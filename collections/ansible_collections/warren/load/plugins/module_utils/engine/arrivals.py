@@ -38,11 +38,11 @@ def schedule(kind: str, rate: float, calls: int, seed: int) -> list[float]:
     """
     kind = RENAMED.get(kind, kind)
     if kind not in KINDS:
-        raise ValueError(f"arrivals: {kind!r} is none of {', '.join(KINDS)}")
+        raise ValueError(f"arrivals: {kind!r} is not one of {', '.join(KINDS)}")
     if not rate > 0:
-        raise ValueError(f"rate: {rate} is not more than 0 calls a second")
+        raise ValueError(f"rate: {rate} must be more than 0 calls a second")
     if calls < 1:
-        raise ValueError(f"calls: {calls} is not at least 1")
+        raise ValueError(f"calls: {calls} is less than 1")
     if kind == "constant":
         return [index / rate for index in range(calls)]
     seeded = random.Random(seed)

@@ -228,12 +228,12 @@ def _beyond(audit: dict[str, t.Any]) -> list[str]:
     """Sentences on the limits that the generator did not keep to."""
     reasons = []
     if (lag := audit["send_lag_p99_ms"]) is not None and lag > SEND_LAG_LIMIT_MS:
-        late = f"one call in a hundred was sent more than {lag:.1f} ms after its planned time"
+        late = f"1 % of the calls were sent more than {lag:.1f} ms late"
         reasons.append(f"{late} (limit {SEND_LAG_LIMIT_MS:g} ms)")
     if (delay := audit["run_delay_ms_per_s"]) is not None and delay > RUN_DELAY_LIMIT:
         reasons.append(f"it waited {delay:.0f} ms of each second for a CPU (limit {RUN_DELAY_LIMIT:g} ms)")
     if (waited := audit["cpu_pressure_percent"]) is not None and waited > PRESSURE_LIMIT:
-        share = f"some process of its host waited for a CPU in {waited:.0f} % of the time"
+        share = f"some process on its host was waiting for a CPU {waited:.0f} % of the time"
         reasons.append(f"{share} (limit {PRESSURE_LIMIT:g} %)")
     return reasons
 
@@ -244,7 +244,7 @@ def _explanations(audit: dict[str, t.Any]) -> list[str]:
     if (delay := audit["run_delay_ms_per_s"]) is not None and RUN_DELAY_HIGH < delay <= RUN_DELAY_LIMIT:
         reasons.append(f"it waited {delay:.0f} ms of each second for a CPU")
     if (waited := audit["cpu_pressure_percent"]) is not None and PRESSURE_HIGH < waited <= PRESSURE_LIMIT:
-        reasons.append(f"some process of its host waited for a CPU in {waited:.0f} % of the time")
+        reasons.append(f"some process on its host was waiting for a CPU {waited:.0f} % of the time")
     if (stolen := audit["steal"]) is not None and stolen > STEAL_HIGH:
         reasons.append(f"the hypervisor took {stolen:.1f} % of the CPU time")
     if (pause := audit["gc_pause_max_ms"]) > SEND_LAG_LIMIT_MS:

@@ -68,7 +68,7 @@ class Reporter:
         """Why the phase must end now, as a clause for a sentence; None to go on."""
         return self._stop.reason or self._lease.ended()
 
-    def end_early(self, reason: str = "it was ended") -> None:
+    def end_early(self, reason: str = "it was stopped") -> None:
         """Keep the reason for which the phase ends now with work left: that of the stop, else the one given."""
         self.ended_early = self.stopped() or reason
 

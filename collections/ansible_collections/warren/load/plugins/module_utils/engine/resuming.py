@@ -23,8 +23,8 @@ def resumed(
     """finished_steps() of a built-in scenario. ``asked``: the options of phase create, as the journal holds them."""
     if scenario not in _LAST_PHASE:
         raise ValueError(
-            f"Run {run_id} cannot go on: only runs of {' and '.join(_LAST_PHASE)} can, and this is {scenario}; start a "
-            "new run."
+            f"Run {run_id} cannot be resumed: only runs of {' and '.join(_LAST_PHASE)} can, and this is {scenario}; "
+            "start a new run."
         )
     modes = {**dict.fromkeys(LOADED, "if finished"), _LAST_PHASE[scenario]: "again"}
     steps = [{"key": name, "phase": name, "beside": "", "resume": how, "asked": asked} for name, how in modes.items()]
@@ -47,20 +47,22 @@ def finished_steps(
         elif event.get("event") == ENDED and not event["result"].get("stopped"):
             results[key] = event["result"]
     if not begun:
-        raise ValueError(f"Run {run_id} left no journal on the generator, so it cannot go on: start a new run.")
+        raise ValueError(f"Run {run_id} left no journal on the generator, so it cannot be resumed: start a new run.")
     if never := next((step["phase"] for step in steps if step["resume"] == "never"), None):
         raise ValueError(
-            f"Run {run_id} cannot go on: a scenario with a {never} step must run in one piece; start a new run."
+            f"Run {run_id} cannot be resumed: a scenario with a {never} step must run without interruption; start a "
+            "new run."
         )
     if "cleanup" in begun:
         raise ValueError(
-            f"Run {run_id} was killed when it had begun to remove its services, so it cannot go on: start a new run. "
-            f"Playbook report shows what it measured (-e run={run_id})."
+            f"Run {run_id} was killed while removing its services, so it cannot be resumed: start a new run. Playbook "
+            f"report shows what it measured (-e run={run_id})."
         )
     phases = {step["key"]: step["phase"] for step in steps}
     if other := next((key for key, event in begun.items() if phases.get(key) != event.get("phase")), None):
         raise ValueError(
-            f"Run {run_id} had a step {other}, which this scenario lacks: use the one it was started with."
+            f"Run {run_id} had a step {other}, which this scenario lacks: use the scenario that the run was started "
+            "with."
         )
     for step in (one for one in steps if one["phase"] == "create" and one["key"] in results):
         if differ := _differences(begun[step["key"]].get("options") or {}, step["asked"]):

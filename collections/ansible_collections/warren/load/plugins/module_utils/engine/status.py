@@ -117,7 +117,7 @@ class Lease:
             stamp = self._path.stat().st_mtime_ns
             owner = self._path.read_text(encoding="utf-8").splitlines()
         except (OSError, ValueError):
-            return "the lease is gone, nobody waits for the result"
+            return "the lease is gone, so the controller is no longer waiting for the result"
         named = len(owner) == 3 and owner[1].isdecimal()
         if named and (alive := process_table.owner_alive(owner[0], int(owner[1]), owner[2])) is not None:
             return None if alive else "ansible-playbook has ended"

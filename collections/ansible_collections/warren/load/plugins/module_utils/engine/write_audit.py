@@ -138,15 +138,15 @@ def measurements(found: WriteAudit) -> dict[str, t.Any]:
 def sentences(found: WriteAudit) -> list[str]:
     """One for each thing that is wrong, or may be; none where the cluster kept its word."""
     told = (
-        (found.lost, "acknowledged and {is_} gone", "lost writes"),
-        (found.doubled, "there more than once", "doubled writes"),
+        (found.lost, "acknowledged but {is_} missing", "lost writes"),
+        (found.doubled, "present more than once", "doubled writes"),
         (
             found.resent_doubled,
-            "there more than once, and may have been sent again after nobody could say what became of the first",
-            "ambiguous: Warren's double or ours",
+            "present more than once, possibly because a create with an unknown outcome was retried",
+            "ambiguous: duplicated by Warren or by the retry",
         ),
-        (found.resurrected, "refused and {is_} there all the same", "refused writes that happened"),
-        (found.unasked, "there and {was} never asked for", "writes that nobody sent"),
+        (found.resurrected, "refused but {is_} present", "refused writes that happened"),
+        (found.unasked, "present but {was} never requested", "writes that nobody sent"),
     )
     lines = []
     for names, text, what in told:

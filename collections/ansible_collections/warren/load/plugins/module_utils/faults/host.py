@@ -22,7 +22,7 @@ from .process import process_of
 
 CGROUPS = "/sys/fs/cgroup"
 BLOCK_DEVICES = "/sys/dev/block"
-ANYWAY = "set warren_load_fault_anyway to true to do it to the whole machine"
+ANYWAY = "set warren_load_fault_anyway to true to apply the fault to the whole machine"
 MEMORY_LEFT = 64  # MB that memory pressure leaves to the host
 SLICE = 16 << 20  # bytes taken at a time, so that the undo never waits for all of them
 PAGE = mmap.PAGESIZE
@@ -41,13 +41,13 @@ class SlowDisk(Kind):
         group = _control_group(record.pid)
         if group is None:
             return (
-                "Fault slow_disk needs control groups of version 2 on the host, which has none: boot it with "
+                "Fault slow_disk needs cgroup v2, which the host lacks: boot the host with "
                 "systemd.unified_cgroup_hierarchy=1, or set warren_load_fault to pause."
             )
         if not os.path.exists(os.path.join(group, "io.max")):
             return (
-                f"Fault slow_disk needs {ask.name} in a control group with io.max, which {group} lacks: run it where "
-                "systemd runs the host, with IOAccounting, or set warren_load_fault to pause."
+                f"Fault slow_disk needs {ask.name} in a control group with io.max, which {group} lacks: use a systemd "
+                "host with IOAccounting enabled, or set warren_load_fault to pause."
             )
         if not os.access(os.path.join(group, "io.max"), os.W_OK):
             return "Fault slow_disk needs root on the host: set ansible_become to true."
@@ -55,11 +55,11 @@ class SlowDisk(Kind):
         if others:
             return (
                 f"Fault slow_disk would also slow process {others[0]}, which shares the control group of {ask.name}: "
-                "run it as a unit of systemd's, or set warren_load_fault to pause."
+                "run the node as a systemd unit, or set warren_load_fault to pause."
             )
         if _disk(ask.path) is None:
             return (
-                f"Fault slow_disk knows no disk behind {ask.path or 'no path'} (a file system in memory, or an "
+                f"Fault slow_disk found no disk behind {ask.path or 'no path'} (a file system in memory, or an "
                 "overlay): put the data on a disk (warren_load_data_dir), or set warren_load_fault to pause."
             )
         return None
@@ -95,10 +95,10 @@ class ClockStep(Kind):
 
     def refusal(self, ask: Ask) -> str | None:
         if ask.offset == 0:
-            return "offset is 0: say by how many seconds the clock is to be wrong (warren_load_fault_offset)."
+            return "offset is 0: give the clock offset in seconds (warren_load_fault_offset)."
         if ask.shares_kernel and not ask.anyway:
             return (
-                f"Fault clock_step needs a host with a clock of its own: {ask.name} shares its with this machine; take "
+                f"Fault clock_step needs a host with its own clock, but {ask.name} shares this machine's clock: use "
                 f"virtual machines, such as inventory lima, or {ANYWAY}."
             )
         if not sys.platform.startswith("linux") or os.geteuid() != 0:
@@ -130,19 +130,19 @@ class MemoryPressure(Kind):
 
     def refusal(self, ask: Ask) -> str | None:
         if ask.memory <= 0:
-            return f"memory is {ask.memory}: say how many MB are to be taken (warren_load_fault_memory)."
+            return f"memory is {ask.memory}: give the number of MB to allocate (warren_load_fault_memory)."
         if ask.shares_kernel and not ask.anyway:
             return (
-                f"Fault memory_pressure needs a host with memory of its own: {ask.name} shares its with this machine; "
-                f"take virtual machines, such as inventory lima, or {ANYWAY}."
+                f"Fault memory_pressure needs a host with its own memory, but {ask.name} shares this machine's "
+                f"memory: use virtual machines, such as inventory lima, or {ANYWAY}."
             )
         free = _memory_free()
         if free is None:
             return "Fault memory_pressure needs Linux on the host: set warren_load_fault to pause."
         if ask.memory > free - MEMORY_LEFT:
             return (
-                f"Fault memory_pressure of {ask.memory} MB leaves less than {MEMORY_LEFT} MB of the {free} MB that are "
-                "free: set warren_load_fault_memory to less."
+                f"Fault memory_pressure of {ask.memory} MB leaves less than {MEMORY_LEFT} MB of the {free} MB that "
+                "are free: lower warren_load_fault_memory."
             )
         return None
 

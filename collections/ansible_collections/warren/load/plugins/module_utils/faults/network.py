@@ -52,8 +52,8 @@ class Cut(Kind):
                 return f"addresses: {address!r} is not an address: write host:port, such as 10.0.0.1:8080."
             if LOOPBACK.match(host.strip("[]")):
                 return (
-                    f"Fault cut needs hosts of their own: {ask.name} talks over loopback ({address}), which no cut "
-                    "reaches; take inventory netns, or set warren_load_fault to pause."
+                    f"Fault cut needs separate hosts: {ask.name} uses loopback ({address}), which cannot be cut; use "
+                    "inventory netns, or set warren_load_fault to pause."
                 )
             if port in _login_ports():
                 return (
@@ -71,7 +71,7 @@ class Cut(Kind):
         refused = _ip("rule", "add", *trial)
         if refused is not None:
             return (
-                f"Fault cut needs routing rules by port, which this kernel or iproute2 refuses ({refused}): take Linux "
+                f"Fault cut needs routing rules by port, which this kernel or iproute2 refuses ({refused}): use Linux "
                 "4.17 or newer with CONFIG_IP_MULTIPLE_TABLES, or set warren_load_fault to pause."
             )
         _ip("rule", "del", *trial)
@@ -81,8 +81,8 @@ class Cut(Kind):
             return str(error)
         if ruled:
             return (
-                f"Fault cut needs the preference {RULE} of routing rules, which is used already: end the fault that "
-                f"made it with playbook cleanup, or remove it with ip {ruled} rule del pref {RULE}."
+                f"Fault cut needs routing rule preference {RULE}, which is already in use: end the earlier fault with "
+                f"playbook cleanup, or remove the rule with ip {ruled} rule del pref {RULE}."
             )
         return None
 
@@ -110,9 +110,10 @@ class Cut(Kind):
         left = _ruled(plan["preference"])
         if left:
             raise FaultError(
-                f"{plan['name']} is still cut off: remove it by hand with ip {left} rule del pref {plan['preference']}."
+                f"{plan['name']} is still cut off: remove the rule by hand with ip {left} rule del pref "
+                f"{plan['preference']}."
             )
-        return f"{plan['name']} reaches the others again" if gone else f"{plan['name']} was not cut off any more"
+        return f"{plan['name']} reaches the others again" if gone else f"{plan['name']} was already reconnected"
 
 
 class PacketLoss(Kind):
@@ -120,7 +121,7 @@ class PacketLoss(Kind):
 
     def refusal(self, ask: Ask) -> str | None:
         if not 0 < ask.loss <= 100:
-            return f"loss is {ask.loss:g}: say a percentage above 0 and up to 100 (warren_load_fault_loss)."
+            return f"loss is {ask.loss:g}: give a percentage above 0 and up to 100 (warren_load_fault_loss)."
         if not sys.platform.startswith("linux") or os.geteuid() != 0:
             return "Fault packet_loss needs Linux and root on the host: set ansible_become to true."
         if shutil.which("tc") is None or shutil.which("unshare") is None:
@@ -128,19 +129,22 @@ class PacketLoss(Kind):
         refused = _run("unshare", "--net", "tc", "qdisc", "add", "dev", "lo", "root", "netem", "loss", "1%")
         if refused is not None:
             return (
-                f"Fault packet_loss needs the kernel's netem, which this one lacks ({refused}): load module sch_netem, "
-                "or set warren_load_fault to cut."
+                f"Fault packet_loss needs the kernel's netem, which this kernel lacks ({refused}): load module "
+                "sch_netem, or set warren_load_fault to cut."
             )
         interface = ask.interface or _interface()
         if not interface:
             return "Fault packet_loss found no network interface: set warren_load_fault_interface."
         shown = commands.output(["tc", "qdisc", "show", "dev", interface])
         if not shown:
-            return f"interface: there is no {interface} on the host; set warren_load_fault_interface to one that is."
+            return (
+                f"interface: there is no {interface} on the host; set warren_load_fault_interface to an existing "
+                "interface."
+            )
         if re.search(r"\b(netem|htb|tbf|hfsc|cake)\b", shown):
             return (
-                f"Fault packet_loss would replace what shapes {interface} already ({shown.split()[1]}): set "
-                "warren_load_fault_interface to another, or remove what shapes it."
+                f"Fault packet_loss would replace the existing qdisc on {interface} ({shown.split()[1]}): set "
+                "warren_load_fault_interface to another interface, or remove the qdisc."
             )
         return None
 
@@ -151,7 +155,7 @@ class PacketLoss(Kind):
         words = ["dev", plan["interface"], "root", "netem", "loss", f"{plan['loss']:g}%"]
         refused = _run("tc", "qdisc", "add", *words)
         if refused is not None:
-            raise FaultError(f"{plan['name']} could not be made to lose packets: tc: {refused}.")
+            raise FaultError(f"Packet loss could not be set up on {plan['name']}: tc: {refused}.")
 
     def undo(self, plan: dict[str, Any]) -> str:
         interface = plan["interface"]
@@ -159,18 +163,18 @@ class PacketLoss(Kind):
         # With an interface goes what was done to it.
         if refused is not None and interface in [name for _number, name in socket.if_nameindex()]:
             raise FaultError(
-                f"Whether {plan['name']} still loses packets cannot be told ({refused}): see there with tc qdisc show "
-                f"dev {interface}, and run playbook cleanup."
+                f"Cannot determine whether {plan['name']} still loses packets ({refused}): check on the host with tc "
+                f"qdisc show dev {interface}, and run playbook cleanup."
             )
         if "netem" not in shown:
-            return f"{plan['name']} lost no packets any more"
+            return f"{plan['name']} had already stopped losing packets"
         refused = _run("tc", "qdisc", "del", "dev", interface, "root")
         if refused is not None:
             raise FaultError(
-                f"{plan['name']} still loses packets ({refused}): remove it by hand with tc qdisc del dev "
+                f"{plan['name']} still loses packets ({refused}): remove the qdisc by hand with tc qdisc del dev "
                 f"{interface} root."
             )
-        return f"{plan['name']} loses no packets any more"
+        return f"{plan['name']} no longer loses packets"
 
 
 def _ruled(preference: int) -> str:
@@ -179,8 +183,8 @@ def _ruled(preference: int) -> str:
         shown, refused = commands.run(["ip", family, "rule", "show"], TIMEOUT)
         if refused is not None and not _lacked(family, refused):
             raise FaultError(
-                f"The host does not show its routing rules (ip {family} rule show: {refused}), so a cut may be among "
-                "them: see why it does not, and run playbook cleanup."
+                f"The host's routing rules cannot be listed (ip {family} rule show: {refused}), so a cut may still be "
+                "in effect: fix that error, and run playbook cleanup."
             )
         if f"\n{preference}:" in "\n" + shown:
             return family

@@ -23,20 +23,20 @@ def process_of(ask: Ask) -> identity.Record:
     record = identity.read_record(ask.pid_file) if ask.pid_file else None
     if record is None:
         raise FaultError(
-            f"No such process: nothing is recorded of {ask.name} in {ask.pid_file or 'a pid file'}; start the cluster "
+            f"No such process: there is no record of {ask.name} in {ask.pid_file or 'a pid file'}; start the cluster "
             "with playbook cluster-up, or choose another target with warren_load_fault_target."
         )
     if ask.pid and record.pid != ask.pid:
         raise FaultError(
             f"The pid changed: {ask.name} was process {ask.pid} when it was chosen and is {record.pid} now; it was "
-            "started again meanwhile, so run the playbook again."
+            "restarted in the meantime, so run the playbook again."
         )
     if record.running:
         return record
     if process_table.start_time(record.pid) is not None:
         raise FaultError(
-            f"The pid changed: process {record.pid} is no longer {ask.name} but one that got its number later; start "
-            "the cluster again with playbooks cluster-down and cluster-up."
+            f"The pid changed: process {record.pid} is no longer {ask.name}, because the pid was reused; start the "
+            "cluster again with playbooks cluster-down and cluster-up."
         )
     raise FaultError(
         f"No such process: {ask.name} (process {record.pid}) has ended; start the cluster again with playbooks "
@@ -78,8 +78,8 @@ class _OfProcess(Kind):
             os.kill(record.pid, 0)
         except PermissionError:
             return (
-                f"Fault {ask.kind} needs the rights of who runs {ask.name} (process {record.pid}): log in as that "
-                "user, or set ansible_become to true."
+                f"Fault {ask.kind} needs permission to signal {ask.name} (process {record.pid}): log in as the "
+                "process's owner, or set ansible_become to true."
             )
         except ProcessLookupError:
             return f"No such process: {ask.name} (process {record.pid}) has ended; run the playbook again."
@@ -101,7 +101,7 @@ class Kill(_OfProcess):
     """SIGKILL: the process gets no chance to say goodbye. Nothing brings it back but a new start."""
 
     def undo(self, plan: dict[str, Any]) -> str:
-        return f"nothing brings {plan['name']} back but a new start"
+        return f"{plan['name']} stays down until it is restarted"
 
 
 class Pause(_OfProcess):
@@ -112,5 +112,5 @@ class Pause(_OfProcess):
     def undo(self, plan: dict[str, Any]) -> str:
         # A process that was never stopped takes no notice.
         if send(plan["pid"], plan["start_time"], signal.SIGCONT):
-            return f"{plan['name']} goes on"
+            return f"{plan['name']} is running again"
         return f"{plan['name']} has ended meanwhile"

@@ -153,7 +153,7 @@ def busy(folder: str) -> str | None:
 
 def _two_at_once(other: State) -> str:
     return (
-        f"Two fault runs at once: fault {other.kind} of {other.name} (run {other.run_id}) goes on here until "
+        f"Another fault is active: fault {other.kind} of {other.name} (run {other.run_id}) lasts on this host until "
         f"{_clock(other)}; wait for it, end it with playbook cleanup, or set warren_load_fault_together to true."
     )
 
@@ -220,7 +220,7 @@ def watchdog_runs(folder: str, fault_id: str) -> bool:
 def kind_of(name: str) -> Kind:
     """The kind by its name. Raises FaultError."""
     if name not in fault_kinds.KINDS:
-        raise FaultError(f"warren_load_fault is {name!r}: say one of {', '.join(fault_kinds.KINDS)}.")
+        raise FaultError(f"warren_load_fault is {name!r}: choose one of {', '.join(fault_kinds.KINDS)}.")
     return fault_kinds.KINDS[name]()
 
 
@@ -319,12 +319,15 @@ def main(arguments: list[str]) -> int:
 def _undo_here(own: str, kind: Kind, becomes: str, undone_by: str = "failed") -> State:
     state = read(own)
     if state is None:
-        raise FaultError(f"{own}: the record of the fault is gone; see with playbook diagnose what is left of it.")
+        raise FaultError(
+            f"{own}: the record of the fault is gone; run playbook diagnose to see whether the fault is still in "
+            "effect."
+        )
     if state.going:
         if state.boot == process_table.boot_id():
             _undone(state, kind, becomes, undone_by)
         else:
-            state.state, state.undone_by, state.outcome = "undone", "restart", f"{state.name}'s host started again"
+            state.state, state.undone_by, state.outcome = "undone", "restart", f"{state.name}'s host rebooted"
         try:
             _write(own, state)
         except OSError as error:  # so the next one undoes it once more
@@ -349,7 +352,7 @@ def _sentence(error: BaseException, state: State) -> str:
         where = f" ({error.filename})" if error.filename else ""
         return f"Fault {state.kind} of {state.name}: {error.strerror or error}{where}."
     if isinstance(error, MemoryError):
-        return f"Fault {state.kind} of {state.name}: there is too little memory; set warren_load_fault_memory to less."
+        return f"Fault {state.kind} of {state.name}: there is too little memory; lower warren_load_fault_memory."
     return str(error)
 
 
@@ -363,7 +366,7 @@ def check(fault_id: str, seconds: float, lease: float) -> None:
             f"seconds is {seconds:g}: a fault lasts more than 0 and at most {LONGEST:g} s (warren_load_fault_seconds)."
         )
     if lease < 0:
-        raise FaultError(f"lease is {lease:g}: say a number of seconds, or 0 for none.")
+        raise FaultError(f"lease is {lease:g}: give a number of seconds, or 0 for none.")
 
 
 def _unit(own: str, fault_id: str) -> str:

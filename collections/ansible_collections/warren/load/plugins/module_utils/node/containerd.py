@@ -81,7 +81,7 @@ def ask(address: str, *words: str, patience: float = PATIENCE, lenient: bool = F
             timeout=patience,
         )
     except FileNotFoundError as error:
-        raise ContainerdError("the program ctr, which comes with containerd, is not there") from error
+        raise ContainerdError("the program ctr, which comes with containerd, is not installed") from error
     except OSError as error:
         raise ContainerdError(f"ctr: {error.strerror}") from error
     except subprocess.TimeoutExpired as error:

@@ -102,12 +102,12 @@ def look(targets: list[sampling.Target]) -> dict[str, Any]:
     for target in targets:
         pid, why = sampling.find(target)
         if pid is None:
-            unavailable.append(f"What {target.name} holds is not known: {why}.")
+            unavailable.append(f"The footprint of {target.name} is unknown: {why}.")
             continue
         row = _row(target, pid, unreadable)
         rows.append(row)
         if row["containers"] and row["containers_known"] is None:
-            unavailable.append(f"What containerd knows on the host of {target.name} is not known: ctr does not say.")
+            unavailable.append(f"The containers on the host of {target.name} cannot be counted: ctr did not list them.")
     return {"rows": rows, "unavailable": unavailable, "unreadable": unreadable.rows(), "time": time.time()}
 
 

@@ -42,11 +42,11 @@ def look(path: str, name: str) -> tuple[dict[str, Any], list[str]]:
     }
     names = {
         "cpu_model": "The CPU's model",
-        "memory": "How much memory there is",
-        "memory_available": "How much memory is free",
-        "disk_free": f"How much room the disk of {path} has",
+        "memory": "The total memory",
+        "memory_available": "The free memory",
+        "disk_free": f"The free disk space for {path}",
     }
-    return facts, [f"{what} is not known of {name}." for key, what in names.items() if facts[key] is None]
+    return facts, [f"{what} is unknown for {name}." for key, what in names.items() if facts[key] is None]
 
 
 def open_files_limit(pid: int) -> int | None:

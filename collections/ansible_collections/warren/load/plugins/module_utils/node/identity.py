@@ -131,16 +131,16 @@ def find(
         if len(found) == 1:
             return found[0], ""
         if found:
-            return None, f"{len(found)} processes there could be it"
+            return None, f"{len(found)} processes on the host match"
         if alike:
             owner = " and ".join(sorted(map(state_folder.user_name, process_table.users(alike[0]))))
-            return None, f"process {alike[0]} there looks like it, but belongs to {owner}, not to root or the login"
+            return None, f"process {alike[0]} matches, but belongs to {owner}, not to root or the login user"
         if port and process_table.hidden_listener(int(port), host):
-            return None, f"the login may not see whose process listens on {listens} there: log in as root"
-        return None, "no such process runs there"
+            return None, f"the login user cannot see which process listens on {listens}: log in as root"
+        return None, "no such process is running on the host"
     if pid_file:
-        return None, f"the process of {pid_file} does not run"
-    return None, "Ansible was not told how to log in to its host (list it in the inventory)"
+        return None, f"the process in {pid_file} is not running"
+    return None, "Ansible has no login details for its host (list it in the inventory)"
 
 
 def _may_be(pid: int, port: int, host: str) -> bool:

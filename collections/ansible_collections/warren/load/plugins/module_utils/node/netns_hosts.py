@@ -160,8 +160,8 @@ def up(directory: str, name: str, wanted: Wanted, only_look: bool = False) -> Ou
     _check(name, wanted)
     if wanted.containers and "workers" in wanted.hosts.values() and not cgroup_mounts():
         raise NetnsError(
-            "Real workers (warren_load_worker_kind) run containers, which need control groups, and none can be written "
-            "to in /sys/fs/cgroup here: run hosts-up where they are mounted (ip netns exec hides them, nsenter --net "
+            "Real workers (warren_load_worker_kind) run containers, which need control groups, but /sys/fs/cgroup has "
+            "no writable ones: run hosts-up where control groups are mounted (ip netns exec hides them, nsenter --net "
             "does not), or set warren_load_worker_kind to hollow."
         )
     with _locked(directory):
@@ -170,8 +170,8 @@ def up(directory: str, name: str, wanted: Wanted, only_look: bool = False) -> Ou
         todo = place.todo(network, wanted)
         if todo.shaped and wanted.shaping and not _can_shape():
             raise NetnsError(
-                "warren_load_netns_latency and warren_load_netns_loss need the kernel's netem, which this one lacks "
-                "(module sch_netem, CONFIG_NET_SCH_NETEM): load it, or leave both at 0."
+                "warren_load_netns_latency and warren_load_netns_loss need the kernel's netem, which this kernel "
+                "lacks (module sch_netem, CONFIG_NET_SCH_NETEM): load it, or leave both at 0."
             )
         if todo.changed and not only_look:
             place.bring_up(network, wanted, todo)
@@ -298,8 +298,8 @@ class _Place:
             _check_owner(network, wanted.owner, self.name)
         if network and network.range != wanted.range:
             raise NetnsError(
-                f"warren_load_netns_range is {wanted.range}, but the hosts that are there have {network.range}: "
-                "take them down first (playbook hosts-down), or leave the range as it is."
+                f"warren_load_netns_range is {wanted.range}, but the existing hosts use {network.range}: take them "
+                "down first (playbook hosts-down), or leave the range as it is."
             )
         used = overlap(wanted.range, _ip_json("address"), _ip_json("route", "show", "table", "all"), self.interface)
         if used:
@@ -309,7 +309,7 @@ class _Place:
         if network is None:
             if _ip_json("link", "show", "dev", self.interface, may_fail=True):
                 raise NetnsError(
-                    f"Interface {self.interface} is there already, and no hosts of this inventory are: give another "
+                    f"Interface {self.interface} exists but does not belong to this inventory: give another "
                     "warren_load_netns_name."
                 )
             gateway = str(ipaddress.ip_network(wanted.range)[-2])
@@ -445,15 +445,15 @@ class _Place:
             return namespaces.hold(name, binds, f"{self.folder}/{name}")
         except namespaces.NamespaceError as error:
             raise NetnsError(
-                f"The kernel makes no namespaces for host {name} ({error}): see that this is root of the machine and "
-                "not of a container, and the limits in /proc/sys/user."
+                f"The kernel cannot create namespaces for host {name} ({error}): run as root on the machine itself, "
+                "not in a container, and check the limits in /proc/sys/user."
             ) from error
 
     def _end(self, pids: Iterable[int]) -> None:
         left = namespaces.end(pids)
         if left:
             raise NetnsError(
-                f"Process {left[0]} of a host goes on after SIGKILL: see what it waits for, and try again."
+                f"Process {left[0]} of a host survived SIGKILL: check what it is blocked on, and try again."
             )
 
     def _connected(self, switch: int, network: Network) -> bool:
@@ -568,16 +568,16 @@ def _check(name: str, wanted: Wanted) -> None:
 
 def _check_machine(name: str) -> None:
     if os.uname().sysname != "Linux":
-        raise NetnsError("Hosts in network namespaces need Linux: take inventories/lima on this machine.")
+        raise NetnsError("Hosts in network namespaces need Linux: use inventories/lima on this machine.")
     if not state_folder.is_root():
         raise NetnsError(
-            "Hosts in network namespaces need root: run the playbook as root (sudo), or take another inventory, "
-            "such as inventories/lima."
+            "Hosts in network namespaces need root: run the playbook as root (sudo), or use another inventory, such "
+            "as inventories/lima."
         )
     if not re.fullmatch(r"[a-z0-9]([a-z0-9-]{0,10}[a-z0-9])?", name):
         raise NetnsError(
             f"warren_load_netns_name is {name!r}: give at most 12 lower-case letters, digits and dashes, since the "
-            "interface is called after it."
+            "interface is named after it."
         )
     for tool, package in (("ip", "iproute2"), ("nsenter", "util-linux")):
         if shutil.which(tool) is None:

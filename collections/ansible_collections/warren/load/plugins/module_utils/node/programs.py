@@ -107,7 +107,9 @@ def features(path: str) -> dict[str, Any]:
     root = commands.output([path, "--help"], PATIENCE)
     init = commands.output([path, "cluster", "init", "--help"], PATIENCE)
     if "cluster" not in root or "--data-dir" not in init:
-        raise ProgramError(f"{path} is no Warren program that runs on this host: see what {path} --help says there.")
+        raise ProgramError(
+            f"{path} is not a Warren program that runs on this host: check the output of {path} --help on the host."
+        )
     said = commands.output([path, "--version"], PATIENCE).split("\n")[0].strip()
     return {
         # The command came with TLS and the names of v1.1.

@@ -61,9 +61,9 @@ def find(named: str = "") -> Python:
             older = f"{path} is Python {version[0]}.{version[1]}"
     wanted = ".".join(map(str, OLDEST))
     raise PythonError(
-        f"Hosts that send load or run hollow workers need Python {wanted} or newer, and "
-        f"{older or f'{named or NAMES[0]} is no Python'} on {platform.node()}: install a newer one there (such as the "
-        "package python3.12), or name it in generator_base_python."
+        f"Hosts that send load or run hollow workers need Python {wanted} or newer, but "
+        f"{older or f'{named or NAMES[0]} is not Python'} on {platform.node()}: install a newer one there (such as "
+        "the package python3.12), or name it in generator_base_python."
     )
 
 
@@ -84,7 +84,7 @@ def take(archive: str, sha256: str, folder: str, python: Python) -> None:
     Raises PythonError, StateFolderError, OSError.
     """
     if programs.sha256(archive) != sha256:
-        raise PythonError("The libraries changed on their way to this host: see that its disk is sound.")
+        raise PythonError("The libraries were corrupted in transfer to this host: check the host's disk.")
     parent = os.path.dirname(folder)
     state_folder.make(parent)
     part = f"{folder}.{os.getpid()}"
@@ -147,8 +147,8 @@ def _prove(folder: str, compiled: list[str], python: Python) -> None:
     if done.returncode:
         reason = untrusted.line((done.stderr.strip().splitlines() or ["no reason was given"])[-1])
         raise PythonError(
-            f"The libraries that send load do not run on {platform.node()} ({reason}): install what is missing there, "
-            "or set warren_load_state_dir to a folder on a disk that programs may run from."
+            f"The load engine's libraries do not run on {platform.node()} ({reason}): install what is missing there, "
+            "or set warren_load_state_dir to a folder on a file system that allows execution."
         )
 
 

@@ -115,7 +115,9 @@ def check_removal(path: str) -> None:
     if os.path.isdir(path) and not (os.path.islink(path) and made_here(os.path.dirname(path))):
         check(path)
         if os.listdir(path) and not made_here(path):
-            raise StateFolderError(f"{_foreign(path)} Nothing in it was removed: if it may go, remove it yourself.")
+            raise StateFolderError(
+                f"{_foreign(path)} Nothing in it was removed: remove it yourself if it is no longer needed."
+            )
 
 
 def remove(path: str) -> None:
@@ -158,7 +160,7 @@ def reading(path: str) -> Iterator[IO[str]]:
 def _opened(path: str, make: bool) -> int:
     """A descriptor of the folder. Raises StateFolderError, OSError."""
     if not os.path.isabs(path):
-        raise StateFolderError(f"{path} is no whole path: begin it with /.")
+        raise StateFolderError(f"{path} is not an absolute path: start it with /.")
     names = _names(path)
     handle, place, links = os.open("/", LOOK), "/", 0
     try:
@@ -186,8 +188,8 @@ def _opened(path: str, make: bool) -> int:
                 # Such as /tmp of macOS. In a folder where others write, or in place of ours, a link is a trap.
                 if not closed or not names or known.st_uid not in _trusted() or links > MOST_LINKS:
                     raise StateFolderError(
-                        f"{where} is a link of {user_name(known.st_uid)}'s, which is not followed: remove it, or set "
-                        "warren_load_state_dir to the folder that is meant."
+                        f"{where} is a link owned by {user_name(known.st_uid)}, and is not followed: remove it, or "
+                        "set warren_load_state_dir to the target folder."
                     ) from error
                 target = os.readlink(name, dir_fd=handle)
                 names = _names(target) + names
@@ -214,7 +216,7 @@ def _judge(path: str, found: os.stat_result, last: bool) -> bool:
 
     In a parent with the sticky bit, such as /tmp, others can add names but not exchange ours.
     """
-    danger = f"who could have anything run as {user_name(os.geteuid())} from there"
+    danger = f"who could use it to run code as {user_name(os.geteuid())}"
     instead = "set warren_load_state_dir to a folder of your own"
     if found.st_uid not in ({os.geteuid()} if last else _trusted()):
         raise StateFolderError(
@@ -225,8 +227,8 @@ def _judge(path: str, found: os.stat_result, last: bool) -> bool:
         others = 0
     if others and (last or not found.st_mode & stat.S_ISVTX):
         raise StateFolderError(
-            f"{path}, which belongs to {user_name(found.st_uid)}, can be written to by other users, {danger}: take "
-            f"that right away (chmod go-w), or {instead}."
+            f"{path}, which belongs to {user_name(found.st_uid)}, can be written to by other users, {danger}: remove "
+            f"that permission (chmod go-w), or {instead}."
         )
     return not others
 
@@ -260,7 +262,7 @@ def user_name(uid: int) -> str:
 
 def _foreign(path: str) -> str:
     example = min(os.listdir(path), default="nothing")
-    return f"{path} holds what warren.load did not put there ({example})."
+    return f"{path} contains files that warren.load did not create ({example})."
 
 
 def _is_marked(path: str) -> bool:

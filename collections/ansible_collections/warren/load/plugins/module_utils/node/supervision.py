@@ -102,8 +102,8 @@ def start(program: Program) -> tuple[Record, float]:
     remove(program.wipe)
     for path in existing(program.unused):
         raise SupervisionError(
-            f"{program.name} cannot start again on what an earlier start left in {path}: have it removed with "
-            "-e wipe=true, or start elsewhere."
+            f"{program.name} cannot start on the data that an earlier start left in {path}: remove the data with -e "
+            "wipe=true, or use another folder."
         )
     more = [program.chdir] if program.chdir and not os.path.isdir(program.chdir) else []
     _make_directories(
@@ -151,11 +151,13 @@ def stop(pid_file: str, timeout: float, wipe: Sequence[str] = (), addresses: Seq
             _forget_unit(record)
         if record.running:
             raise SupervisionError(
-                f"{record.name} cannot be stopped: process {record.pid} goes on after SIGKILL; see what it waits for."
+                f"{record.name} cannot be stopped: process {record.pid} survived SIGKILL; check what it is blocked on."
             )
         stopped, record = True, lost_record(pid_file, addresses)
     if record is not None:
-        raise SupervisionError(f"{record.name} cannot be stopped: something starts it again (process {record.pid}).")
+        raise SupervisionError(
+            f"{record.name} cannot be stopped: something keeps restarting it (process {record.pid})."
+        )
     remove([*wipe, pid_file])
     return stopped, killed
 
@@ -164,7 +166,7 @@ def send(pid_file: str, name: str) -> None:
     """Send the signal, such as USR1, to what the pid file names, if it runs."""
     number = getattr(signal, "SIG" + name.upper(), None)
     if not isinstance(number, signal.Signals):
-        raise SupervisionError(f"signal: there is no signal {name}; say USR1, for example.")
+        raise SupervisionError(f"signal: there is no signal {name}; use USR1, for example.")
     record = running_record(pid_file)
     if record is not None:
         _signal(record.pid, number, group=False)
@@ -179,7 +181,7 @@ def check_wipe(pid_file: str, paths: Sequence[str], later: Sequence[str] = ()) -
     for path in [*paths, *later]:
         real = os.path.realpath(path)
         if real != home and not real.startswith(home + os.sep):
-            raise SupervisionError(f"wipe: {path} does not lie in {home}, the directory of pid_file.")
+            raise SupervisionError(f"wipe: {path} is not inside {home}, the directory of pid_file.")
     for path in paths:
         state_folder.check_removal(path)
 
@@ -205,8 +207,8 @@ def check_rights(program: Program) -> None:
     if refused:
         user = state_folder.user_name(os.geteuid())
         raise SupervisionError(
-            f"{program.name} cannot start: it needs to {refused}, which {user} may not; set ansible_become to true for "
-            "this host."
+            f"{program.name} cannot start: it needs to {refused}, which {user} is not allowed to do; set "
+            "ansible_become to true for this host."
         )
 
 
@@ -368,7 +370,7 @@ def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
             before, cpu = cpu, (usage.cpu if usage else None) or 0.0
             computing = cpu - before >= COMPUTING * program.ready_timeout
             if not computing or waits == MOST_WAITS:
-                waited = f"{waits * program.ready_timeout:g} s{' of computing' if computing else ''}"
+                waited = f"{waits * program.ready_timeout:g} s{' of CPU time' if computing else ''}"
                 missing = f"its log does not show {program.ready_pattern!r}" if not told else "it does not listen yet"
                 raise SupervisionError(
                     f"{program.name} was not ready after {waited}: {missing}.", log_tail(program.log_file)

@@ -481,7 +481,7 @@ def _note(row: Row, judgement: Judgement, measured: Measured, verdict: str) -> s
     if verdict == "fail" and measured.example:
         return f"for example, {measured.example}"
     if verdict == "pass" and measured.largest is not None and measured.high is None and _is_sampled(row, measured):
-        worth = f"{measured.n} {row.samples}, worth {measured.effective} independent ones"
+        worth = f"{measured.n} {row.samples}, equivalent to {measured.effective} independent samples"
         return (
             f"{worth}, are too few to bound {row.statistic}, but the largest is {quantity(measured.largest, row.unit)}"
         )
@@ -508,7 +508,7 @@ def _more_samples(row: Row, judgement: Judgement, measured: Measured) -> str:
         worth = ""
         if measured.effective is not None and 0 < measured.effective < count:
             needed = _round_up(math.ceil(needed * count / measured.effective))
-            worth = f", worth {measured.effective} independent ones,"
+            worth = f", equivalent to {measured.effective} independent samples,"
         missing = needed - count
         reason = f"{count} {row.samples}{worth} are too few to bound {row.statistic} against the limit of {shown}"
         return f"{reason}; needs about {missing} more {row.samples}" if missing > 0 else reason

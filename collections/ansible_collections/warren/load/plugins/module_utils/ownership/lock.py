@@ -68,7 +68,7 @@ class Lock:
         if over > 0:
             reason = f"it expired {int(over)} s ago"
         elif lease and silent > self.silence:
-            reason = f"nothing was heard of its owner {self.owner} for {int(silent)} s"
+            reason = f"its owner {self.owner} has been silent for {int(silent)} s"
         else:
             return None
         return None if _is_renewed(lease) else reason
@@ -82,8 +82,8 @@ class Locked(Exception):
         until = time.strftime("%H:%M:%S", time.localtime(lock.expires))
         confirm = "" if lock.pid else " with -e confirm=yes"
         super().__init__(
-            f"Cluster {lock.cluster} is in use by {lock.owner} (run {lock.run_id}, since {since}, until {until} at the "
-            f"latest): wait for it to end, or run the cleanup playbook{confirm} if it is dead."
+            f"Cluster {lock.cluster} is in use by {lock.owner} (run {lock.run_id}, since {since}, until {until} at "
+            f"the latest): wait for that run to end, or run the cleanup playbook{confirm} if that run is dead."
         )
         self.lock = lock
 
@@ -165,7 +165,7 @@ def release(
         if run_id is not None and held.run_id != run_id:
             return None
         os.unlink(path)
-        return held, reason or "its run gave it up"
+        return held, reason or "its run released it"
 
 
 def end_runs(runs_dir: str, patience: float) -> list[str]:

@@ -51,8 +51,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     events = journal.read(reporter.run_dir / "journal.jsonl", damaged.of("journal.jsonl"))
     said = {name: write for name, write in writes(events).items() if run_id_of(name) == options.run_id}
     if not said:
-        raise ValueError(f"the journal in {reporter.run_dir} knows no create of run {options.run_id}: create first")
-    reporter.progress(0, len(said), "writes", f"{len(said)} creates to look for", now=True)
+        raise ValueError(
+            f"the journal in {reporter.run_dir} has no creates of run {options.run_id}: run the create phase first"
+        )
+    reporter.progress(0, len(said), "writes", f"{len(said)} creates to check", now=True)
     # What was sent last and never answered may be proposed until then.
     unsettled = max((write.time for write in said.values() if write.said == AMBIGUOUS), default=0.0)
     await reporter.pause(unsettled + SETTLES - time.time())
@@ -69,7 +71,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     found = audit(said, [(one.name, one.id) for one in listed if run_id_of(one.name) == options.run_id], SETTLES)
     reporter.problems.extend(sentences(found))
     verdict = "all as acknowledged" if found.kept else f"{measurements(found)['broken']} are not as acknowledged"
-    reporter.progress(len(said), len(said), "writes", f"{len(said)} creates looked for, {verdict}", now=True)
+    reporter.progress(len(said), len(said), "writes", f"{len(said)} creates checked, {verdict}", now=True)
     measured = {"manager": answer.manager, "listed": len(listed), **measurements(found)}
     if damaged.rows():
         # A damaged line may have acknowledged a create that is now lost.

@@ -145,8 +145,8 @@ class _Sightings:
         if len({one.error.replace(one.id, "") for one in over}) > 1:
             return None  # what fails each time for another reason may come to run
         return (
-            f"{sum(ended.values())} containers ended or never began, {ATTEMPTS} for each that was asked for, and none "
-            "runs: what the workers logged first is among the findings"
+            f"{sum(ended.values())} containers exited or never started ({ATTEMPTS} attempts per requested container), "
+            "and none is running: the findings show the workers' first errors"
         )
 
     @property
@@ -227,7 +227,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             if settled:
                 break
             if reporter.stopped() or hopeless:
-                reporter.end_early(hopeless or "it was ended")
+                reporter.end_early(hopeless or "it was stopped")
                 break
             interval = max(options.interval, LOOK_SHARE * polls.last_time)
             slowest = max(slowest, interval)
@@ -294,7 +294,7 @@ def _by_clocks(found: dict[str, t.Any], impossible: int) -> dict[str, t.Any]:
     """What clocks that were set make of the times that were measured by them: they can fail, but not pass."""
     told: dict[str, t.Any] = {"impossible": impossible}
     if impossible:
-        known = {"complete": False, "coverage": f"the times of {many(impossible, 'container')} cannot be"}
+        known = {"complete": False, "coverage": f"the times of {many(impossible, 'container')} are impossible"}
         for name in ("scheduling_latency", "create_to_running"):
             told[name] = {key: {**one, **known} for key, one in found[name].items()}
         rate = {**found["scheduler"]["rate"], "unjudged": known["coverage"]}  # one wrong stamp decides it

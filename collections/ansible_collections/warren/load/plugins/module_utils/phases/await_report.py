@@ -167,8 +167,9 @@ def missing(
     found += [_down(node, now) for node in nodes or () if node.id not in waiting and node.status == "down"][:MOST_NODES]
     if nodes and not ready:
         found.append(
-            f"None of {many(len(nodes), 'node')} is ready: a worker reports to one manager for its life, and only the "
-            "leader takes that, so all are lost once another manager leads; playbook cluster-up starts them again."
+            f"None of {many(len(nodes), 'node')} is ready: a worker always reports to the same manager, and only the "
+            "leader accepts heartbeats, so all workers are lost when the leader changes; playbook cluster-up restarts "
+            "them."
         )
     return found + _failures(failed)
 
@@ -210,7 +211,7 @@ def _failures(failed: list[t.Any]) -> list[str]:
         images = sorted({one.image for one in failed if not one.error.split() and one.image})
         of = f" of {images[0]}" if len(images) == 1 else ""
         found.append(
-            f"{many(silent, 'container')}{of} failed without a text: Warren tells why only in the worker's log, and "
-            "an image that cannot be pulled is its most frequent reason (is warren_load_image fully qualified?)."
+            f"{many(silent, 'container')}{of} failed without an error message: Warren logs the reason only on the "
+            "worker, and the usual cause is an image that cannot be pulled (is warren_load_image fully qualified?)."
         )
     return found

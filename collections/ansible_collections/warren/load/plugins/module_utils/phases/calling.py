@@ -83,7 +83,7 @@ class CallOptions:
         )
         for name, seconds in (("calibration", self.calibration), ("warm_up", self.warm_up)):
             if not 0 <= seconds < math.inf:
-                raise ValueError(f"{name}: {seconds} is no time of 0 s or more")
+                raise ValueError(f"{name}: {seconds} must be 0 s or more")
         try:
             parse_mix(self.methods)
         except ValueError as error:
@@ -360,7 +360,7 @@ def shortfall(recording: Recording, offsets: Sequence[float]) -> str:
     if recording.gave_up:
         return f"{withheld} of {len(offsets)} planned calls were not sent, as {recording.unserved} had failed by then"
     if withheld:
-        return f"{withheld} of {len(offsets)} planned calls were not sent, by no fault of the server"
+        return f"{withheld} of {len(offsets)} planned calls were not sent, for reasons unrelated to the server"
     planned = offsets[-1]
     if recording.sending > 1.05 * planned + LATE:
         return f"{len(offsets)} calls planned for {planned:.1f} s were sent in {recording.sending:.1f} s"

@@ -77,7 +77,7 @@ class Options:
         if not self.one_run:
             return
         if self.run_id is None:
-            raise ValueError("run_id: give the id of a run, or some in runs, or set all_runs")
+            raise ValueError("run_id: give a run id, list several in runs, or set all_runs")
         check_run_id(self.run_id)
 
     @property
@@ -382,7 +382,7 @@ def why_left(records: Iterable[t.Any]) -> list[str]:
         wanted = one.desired_state == "running"
         turns[wanted, one.actual_state if one.actual_state == ("failed" if wanted else "complete") else ""] += 1
     reasons = {
-        (True, "failed"): "reported failed, which Warren's reconciler has not taken up",
+        (True, "failed"): "reported failed, but not yet processed by Warren's reconciler",
         (True, ""): "reported running again by the worker, each time before Warren's reconciler saw the failure",
         (False, "complete"): "complete, but not deleted by Warren's reconciler",
         (False, ""): "told to stop, but still reported by the worker",
@@ -423,8 +423,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     vanished = cleanup.vanished
     if vanished and not options.losses_judged:
         reporter.end_early(
-            f"{many(vanished, 'service')} of this run had vanished before it ended: deleted by somebody else, or "
-            "lost by Warren, so what was measured is not what was asked for"
+            f"{many(vanished, 'service')} of this run had vanished before it ended: deleted by somebody else, or lost "
+            "by Warren, so the measured load differs from the requested load"
         )
     if options.claim_only:
         await release(cluster, cleanup.claims, cleanup.retries)
@@ -443,7 +443,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         try:
             await cleanup.look()
         except WarrenError as error:
-            reporter.problems.append(f"what is left could not be counted in the end ({error}); the last count is given")
+            reporter.problems.append(f"the final count of leftovers failed ({error}); the previous count is reported")
     if options.tell_containers:
         # With what came meanwhile, and when each service was deleted.
         reporter.returned["containers"]["services"] = of_run(journal.read(reporter.journal.path))
@@ -452,7 +452,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         try:
             await release(cluster, cleanup.claims, cleanup.retries)
         except WarrenError as error:
-            reporter.problems.append(f"the cluster is still claimed for this run ({error}); cleanup.yml gives it up")
+            reporter.problems.append(
+                f"the cluster is still claimed for this run ({error}); cleanup.yml releases the claim"
+            )
         left = [one for one in cleanup.containers_left.values() if one.id not in cleanup.stuck]
         tried = [one for one in left if one.id in cleanup.failed_once or one.desired_state != "running"]
         reporter.problems += why_left(tried)

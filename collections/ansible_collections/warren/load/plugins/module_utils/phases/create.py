@@ -183,7 +183,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     unfollowed = recording.errors()
     for failure, times in unfollowed.items():  # each was under way, so what became of it nobody knows
         counts["ambiguous"] += times
-        reporter.problems.append(f"{times} creates were not followed to their end ({failure})")
+        reporter.problems.append(f"{times} creates were not tracked to completion ({failure})")
     there = [row for row in rows if row.status in ("created", "found")]
     duration = max(row.done for row in there) - min(row.sent for row in rows) if there else None
     answered = recording.only(acknowledged.__contains__)

@@ -51,9 +51,9 @@ class Options:
 
     def __post_init__(self) -> None:
         if self.count < 1:
-            raise ValueError(f"count: {self.count} is not at least 1")
+            raise ValueError(f"count: {self.count} is less than 1")
         if self.count > 1 and self.role == "leader":
-            raise ValueError("count: a cluster has one leader; take 1, or set warren_load_fault_target to worker")
+            raise ValueError("count: a cluster has one leader; use 1, or set warren_load_fault_target to worker")
 
     @property
     def gone(self) -> list[str]:
@@ -81,14 +81,17 @@ def choose(found: Mapping[str, t.Any], options: Options) -> Choice:
 def _manager(found: Mapping[str, t.Any], options: Options) -> Choice:
     leader, voters = found["leader"], list(found["voters"])
     if leader is None:
-        raise ValueError("the cluster has no leader, so there is no fault to see: see that a majority of managers runs")
+        raise ValueError(
+            "the cluster has no leader, so a fault cannot be measured: check that a majority of the managers is running"
+        )
     answering = [row["name"] for row in found["managers"] if row["reachable"] and row["name"] not in options.gone]
     followers = sorted(name for name in answering if name != leader and name in voters and name not in options.hit)
     alone = len(voters) == 1
     if options.role == "follower" and len(followers) < options.count:
         raise ValueError(
-            f"a fault of {_followers(options.count)} needs as many that answer, and {leader} has {len(followers)}"
-            f"{_more(options)}: start a cluster of 3 managers, or set warren_load_fault_target to leader"
+            f"a fault of {_followers(options.count)} needs that many reachable followers, but {leader} has "
+            f"{len(followers)}{_more(options)}: start a cluster of 3 managers, or set warren_load_fault_target to "
+            "leader"
         )
     targets = [leader] if options.role == "leader" else followers[: options.count]
     refusals, notes = [], []
@@ -97,9 +100,8 @@ def _manager(found: Mapping[str, t.Any], options: Options) -> Choice:
         # From v1.1 on there is no cluster of more.
         of = " of a Warren before v1.1" if found["dialect"] == Dialect.CONTAINERS.value else ""
         refusals.append(
-            f"The cluster has one manager, {leader}: nobody takes over, so nothing is written or read "
-            f"{'ever again' if fatal else 'until the fault is undone'}; start 3 managers{of}, or "
-            f"{ANYWAY}."
+            f"The cluster has one manager, {leader}: no other manager can take over, so nothing is written or read "
+            f"{'ever again' if fatal else 'until the fault is undone'}; start 3 managers{of}, or {ANYWAY}."
         )
     left = len([name for name in answering if name in voters and name not in targets])
     majority = len(voters) // 2 + 1
@@ -117,8 +119,8 @@ def _manager(found: Mapping[str, t.Any], options: Options) -> Choice:
             notes.append(f"{said}: nothing is written until the fault is undone.")
     if fatal and found["dialect"] == Dialect.CONTAINERS.value:
         refusals.append(
-            f"{all_of(targets)} cannot come back: from Warren v1.1 on no manager can join a cluster, and none starts "
-            f"on used data; take fault pause (warren_load_fault), or {ANYWAY}."
+            f"{all_of(targets)} cannot come back: from Warren v1.1 on no manager can join a cluster, or start on a "
+            f"used data directory; use fault pause (warren_load_fault), or {ANYWAY}."
         )
     elif fatal and not alone:
         notes.append(
@@ -127,8 +129,8 @@ def _manager(found: Mapping[str, t.Any], options: Options) -> Choice:
         )
     if options.role == "leader" and silent and found["workers_ready"]:
         notes.append(
-            f"Workers know one manager alone: those of {leader} stay with it, so from 30 s on all are taken for down, "
-            "and they never attach to the new leader."
+            f"Each worker knows only one manager: the workers of {leader} never connect to the new leader, so Warren "
+            "starts to mark them down after 30 s."
         )
     return Choice(targets, refusals, notes)
 
@@ -140,8 +142,8 @@ def _worker(found: Mapping[str, t.Any], options: Options) -> Choice:
     ranked = sorted(held.keys() - set(options.hit), key=lambda name: (-held[name], name))
     if len(ranked) < options.count:
         raise ValueError(
-            f"a fault of {_workers(options.count)} needs as many that are ready, and there are "
-            f"{len(ranked)}{_more(options)}: start more workers (-e workers=N), or set warren_load_fault_count to less"
+            f"a fault of {_workers(options.count)} needs that many ready workers, but there are "
+            f"{len(ranked)}{_more(options)}: start more workers (-e workers=N), or lower warren_load_fault_count"
         )
     targets, refusals, notes = ranked[: options.count], [], []
     # In a later turn, those of who was hit before may be nowhere yet.
@@ -154,7 +156,9 @@ def _worker(found: Mapping[str, t.Any], options: Options) -> Choice:
             f"the containers cannot be rescheduled; start more workers (-e workers=N), or {ANYWAY}."
         )
     if len(held) > 1 and held[targets[0]] == sum(held.values()) > 0:
-        notes.append(f"{targets[0]} holds all {held[targets[0]]} containers, as Warren's scheduler places them.")
+        notes.append(
+            f"{targets[0]} holds all {held[targets[0]]} containers, because Warren's scheduler placed them all there."
+        )
     return Choice(targets, refusals, notes)
 
 
@@ -196,7 +200,7 @@ async def _due(folder: Path, after: float) -> None:
 def _under_load(folder: Path) -> None:
     if (folder / LOAD_OVER).exists():
         raise ValueError(
-            "the load was over before the fault was due, so nothing was done: give it a smaller "
+            "the load was over before the fault was due, so no fault was injected: set a lower "
             "warren_load_create_rate, or an earlier warren_load_fault_after"
         )
 

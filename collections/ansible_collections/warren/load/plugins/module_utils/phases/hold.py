@@ -70,7 +70,7 @@ class Options:
             churn_interval=self.churn_interval,
         )
         if not 0 <= self.churn <= 100:
-            raise ValueError(f"churn: {self.churn:g} is no percentage: give 0 to 100")
+            raise ValueError(f"churn: {self.churn:g} is not a percentage: give 0 to 100")
         if self.churn and not self.image:
             raise ValueError("image: no image was given")
         self.workload()

@@ -44,7 +44,7 @@ def parse_mix(words: Iterable[str]) -> Mix:
     for word in words:
         name, _colon, weight = word.strip().partition(":")
         if name not in METHODS:
-            raise ValueError(f"{name!r} is none of {', '.join(METHODS)}")
+            raise ValueError(f"{name!r} is not one of {', '.join(METHODS)}")
         if name in mix:
             raise ValueError(f"{name} is named twice")
         if weight and not (weight.isascii() and weight.isdigit() and 0 < int(weight) <= 1_000_000):

@@ -55,7 +55,7 @@ def most_frequent(texts: Counter[str], most: int = 20) -> dict[str, int]:
     common = texts.most_common()
     shown = dict(common[:most])
     if len(common) > most:
-        shown[f"{len(common) - most} other texts"] = sum(count for _text, count in common[most:])
+        shown[f"{len(common) - most} other errors"] = sum(count for _text, count in common[most:])
     return shown
 
 

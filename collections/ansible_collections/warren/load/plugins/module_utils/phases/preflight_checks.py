@@ -111,7 +111,7 @@ def nobody(details: str, hosts: list[dict[str, t.Any]]) -> str:
     if absent:
         return (
             f"{said}, and no manager process runs for {some(absent)}: start it (warren cluster init, or playbook "
-            "cluster-up with warren_load_binary; without a Warren at hand, it starts the sandbox)"
+            "cluster-up with warren_load_binary; without a binary, cluster-up starts the sandbox)"
         )
     return f"{said}; start the cluster, or correct warren_load_endpoint or the managers' addresses in the inventory"
 
@@ -120,8 +120,8 @@ def leaderless(found: dict[str, t.Any], waited: float) -> str:
     """Why there is no leader, as a clause."""
     answer = [manager["name"] for manager in found["managers"] if manager["reachable"]]
     return (
-        f"no manager named one within {waited:g} s, and of its {many(len(found['voters']), 'manager')} "
-        f"{some(answer) or 'none'} answered"
+        f"no manager reported a leader within {waited:g} s, and of the cluster's "
+        f"{many(len(found['voters']), 'manager')}, {some(answer) or 'none'} answered"
     )
 
 
@@ -161,15 +161,15 @@ def _members(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
         # By address too: every first manager is called manager-1 unless somebody names it.
         if manager["reachable"] and not theirs.items() & found["voter_addresses"].items():
             others = ", ".join(f"{name} at {address}" for name, address in list(theirs.items())[:NAMED])
-            cluster = f"belongs to another cluster (that of {others})" if theirs else "has joined no cluster"
+            cluster = f"belongs to another cluster (with {others})" if theirs else "has joined no cluster"
             yield (
-                f"Manager {manager['name']} ({manager['api_address']}) {cluster}, not to that of "
-                f"{found['leader']}: take it out of the inventory's group managers, or join it."
+                f"Manager {manager['name']} ({manager['api_address']}) {cluster}: take it out of the inventory's "
+                f"group managers, or join it to the cluster of {found['leader']}."
             )
         elif not manager["reachable"] and not _is_voter(manager, found):
             yield (
-                f"Manager {manager['name']} ({manager['api_address']}) does not answer, and the cluster counts no such "
-                f"manager (it has {some(found['voters'])}): start it and let it join, take it out of the inventory's "
+                f"Manager {manager['name']} ({manager['api_address']}) does not answer, and the cluster has no such "
+                f"member (it has {some(found['voters'])}): start it and let it join, take it out of the inventory's "
                 "group managers, or set its warren_load_raft_address."
             )
 
@@ -197,8 +197,8 @@ def _hosts(wanted: Wanted) -> Iterator[str]:
         calls = FILES + 2 * wanted.outstanding
         if host["kind"] == "generator" and limit is not None and limit < calls:
             yield (
-                f"The generator {host['name']} may have {limit} files open, and {wanted.outstanding} calls at a time "
-                f"need about {calls}: raise its limit (ulimit -n), or lower warren_load_create_concurrency."
+                f"The generator {host['name']} is limited to {limit} open files, but {wanted.outstanding} calls at a "
+                f"time need about {calls}: raise its limit (ulimit -n), or lower warren_load_create_concurrency."
             )
         for process in answer["processes"]:
             if process["kind"] != "manager":
@@ -207,20 +207,20 @@ def _hosts(wanted: Wanted) -> Iterator[str]:
             if free is not None and free < needed and wanted.hold:
                 yield (
                     f"The disk of {process['name']} has {free} MB left for {process['data_dir']}, and a load of "
-                    f"{wanted.containers} containers that is held for {clock(wanted.hold)} may need {needed} MB there: "
-                    "hold it for less (warren_load_hold), or make room."
+                    f"{wanted.containers} containers that is held for {clock(wanted.hold)} may need {needed} MB "
+                    "there: shorten warren_load_hold, or free some space."
                 )
             elif free is not None and free < needed:
                 yield (
                     f"The disk of {process['name']} has {free} MB left for {process['data_dir']}, and "
-                    f"{wanted.containers} containers may need {needed} MB there: make room, or lower "
+                    f"{wanted.containers} containers may need {needed} MB there: free some space, or lower "
                     "warren_load_services or warren_load_replicas."
                 )
             limit, files = process["open_files_limit"], FILES + 2 * wanted.workers
             if limit is not None and limit < files:
                 yield (
-                    f"{process['name']} may have {limit} files open, and {many(wanted.workers, 'worker')} need about "
-                    f"{files}: start it again with a higher limit (ulimit -n, or LimitNOFILE of its systemd unit)."
+                    f"{process['name']} is limited to {limit} open files, but {many(wanted.workers, 'worker')} need "
+                    f"about {files}: restart it with a higher limit (ulimit -n, or LimitNOFILE of its systemd unit)."
                 )
 
 
@@ -230,8 +230,8 @@ def _memory(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
         yield (
             f"{there['name']} has {there['available']} MB of memory left, and {wanted.containers} containers of "
             f"{wanted.container_memory:g} MB each, all of which v1.6.0 would place there, need {there['needed']} MB: "
-            "lower warren_load_services or warren_load_replicas, or set warren_load_container_memory to what a "
-            f"container of this image takes with its shim.{_if_spread(found, wanted)}"
+            "lower warren_load_services or warren_load_replicas, or set warren_load_container_memory to the memory "
+            f"that one container of this image needs, including its shim.{_if_spread(found, wanted)}"
         )
 
 
@@ -300,7 +300,7 @@ def _workers_beside(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
         )
     if wanted.listed and wanted.worker_names and ready > wanted.workers:
         more = ready - wanted.workers
-        yield f"{ready} workers are ready, {more} more than the inventory and warren_load_workers say."
+        yield f"{ready} workers are ready, {more} more than the inventory and warren_load_workers specify."
 
 
 def _hosts_seen(wanted: Wanted) -> Iterator[str]:
@@ -308,7 +308,7 @@ def _hosts_seen(wanted: Wanted) -> Iterator[str]:
     for answer in wanted.hosts:
         if answer.get("unreachable"):
             yield (
-                f"Ansible cannot log in to {answer['name']}, so nothing is known of that host and its processes: "
+                f"Ansible cannot log in to {answer['name']}, so there is no data on that host and its processes: "
                 f"correct its ansible_host or its key ({_line(answer.get('msg'))})."
             )
         if "host" not in answer:
@@ -322,7 +322,7 @@ def _hosts_seen(wanted: Wanted) -> Iterator[str]:
         free, needed = host["memory_available"], TARGET * max(len(managers), 1)
         if free is not None and free < needed:
             what = f"{many(len(managers), 'manager')} of the guide's {TARGET} MB" if managers else "sending the load"
-            yield f"{host['name']} has {free} MB of memory left, which is little for {what}: it may swap."
+            yield f"{host['name']} has {free} MB of memory left, which is low for {what}: the host may swap."
     if len(programs) > 1:
         told = "; ".join(f"{some(names)}: {digest[:12]}" for digest, names in programs.items())
         yield f"The managers run {len(programs)} different programs ({told})."
@@ -337,8 +337,8 @@ def _clocks(wanted: Wanted) -> Iterator[str]:
         if max(ahead, behind) > CLOCKS:
             yield (
                 f"The clock of {host['name']} is at least {max(ahead, behind):.1f} s "
-                f"{'ahead of' if ahead > behind else 'behind'} the generator's, which shifts Warren's time stamps, and "
-                "its 30 s for silent nodes when the leader changes: set it by NTP."
+                f"{'ahead of' if ahead > behind else 'behind'} the generator's, which shifts Warren's timestamps and, "
+                "after a leader change, its 30 s heartbeat timeout: synchronize the clock with NTP."
             )
 
 

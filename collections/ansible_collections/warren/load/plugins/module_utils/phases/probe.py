@@ -72,13 +72,13 @@ class Options:
         check_positive(seconds=self.seconds, timeout=self.timeout, least_outage=self.least_outage)
         if self.rate < COARSEST:
             raise ValueError(
-                f"rate: {self.rate:g} probes a second see nothing shorter than {1000 / max(self.rate, 0.001):.0f} ms; "
-                f"take at least {COARSEST:g} (warren_load_probe_rate)"
+                f"rate: {self.rate:g} probes a second cannot detect outages shorter than "
+                f"{1000 / max(self.rate, 0.001):.0f} ms; use at least {COARSEST:g} (warren_load_probe_rate)"
             )
         if self.least_outage < 2 / self.rate:
             raise ValueError(
-                f"least_outage: {self.least_outage:g} s is less than two probes at {self.rate:g}/s are apart; take "
-                "more of either"
+                f"least_outage: {self.least_outage:g} s is shorter than the interval between two probes at "
+                f"{self.rate:g}/s; raise either value"
             )
 
 

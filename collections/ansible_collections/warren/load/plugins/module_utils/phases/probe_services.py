@@ -47,7 +47,7 @@ LONGEST_POLL_PAUSE = 5.0  # but at most this many seconds
 def check_probes(count: int, image: str) -> None:
     """ValueError for the options ``probes`` and ``probe_image`` of a module."""
     if not 0 <= count <= MOST:
-        raise ValueError(f"probes: {count} is not from 0 to {MOST}")
+        raise ValueError(f"probes: {count} is not between 0 and {MOST}")
     if count and not image:
         raise ValueError("probe_image: give the image of the probe services, or set probes to 0")
 
@@ -125,7 +125,7 @@ class ProbeServices:
         await asyncio.gather(*map(self._delete, self._pending))
         if self._undeleted:
             self._reporter.problems.append(
-                f"{many(self._undeleted, 'probe service')} could not be deleted, which is left to the cleanup"
+                f"{many(self._undeleted, 'probe service')} could not be deleted, so the cleanup will try again"
             )
         for one in self._probes:
             if stalls:

@@ -218,7 +218,7 @@ async def _watch(cluster: Cluster, options: Options, reporter: Reporter, changes
             break
         if reporter.stopped():
             reporter.end_early()
-            why = reporter.stopped() or "it was ended"
+            why = reporter.stopped() or "it was stopped"
             break
         await reporter.pause(max(options.interval, LOOK_SHARE * polls.last_time) - (time.monotonic() - looked))
     return {

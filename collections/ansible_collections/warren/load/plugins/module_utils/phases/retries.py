@@ -48,7 +48,7 @@ class Query:
 
     def stopped(self) -> str | None:
         """Whether there is no time for another attempt, as a clause for a sentence."""
-        return "its time is up" if time.monotonic() + PAUSE > self._end else None
+        return "the deadline has passed" if time.monotonic() + PAUSE > self._end else None
 
     async def pause(self, seconds: float) -> None:
         """Sleep."""

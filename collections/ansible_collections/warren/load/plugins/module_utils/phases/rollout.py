@@ -61,7 +61,7 @@ class Rollout:
             waiting = sum(sum(map(is_running, self._records[one.id])) != one.replicas for one in ours)
             if not waiting:
                 return ours
-            text = f"{waiting} of {many(len(ours), 'service')} do not run the replicas that they ask for"
+            text = f"{waiting} of {many(len(ours), 'service')} are not running their desired number of replicas"
             if reason := self._reporter.stopped():
                 raise ValueError(f"nothing was changed, because {text} and {reason}")
             self._reporter.progress(0, len(ours), "services", f"waiting: {text}")

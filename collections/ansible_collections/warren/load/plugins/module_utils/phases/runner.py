@@ -102,7 +102,7 @@ def sentence(error: Exception) -> str:
     elif isinstance(error, Unreachable) and not error.method:
         text = f"no manager can be reached: {error.details}; start the cluster, or correct the managers' addresses"
     elif isinstance(error, NoLeader):
-        text = f"the cluster has no leader: {error.details}; see that a majority of its managers runs"
+        text = f"the cluster has no leader: {error.details}; check that a majority of its managers is running"
     elif isinstance(error, Unimplemented):
         text = f"{error}; the managers may speak another dialect: set warren_load_dialect to auto"
     else:
@@ -179,9 +179,7 @@ def _guarded(module: AnsibleModule, body: Callable[[Stop], t.Any], log: Path | N
                 where = f"; its traceback is in {log}"
             except OSError:
                 pass
-        return module.fail_json(
-            msg=f"Unexpected {type(error).__name__}: {error}{where}. This is a defect of warren.load."
-        )
+        return module.fail_json(msg=f"Unexpected {type(error).__name__}: {error}{where}. This is a bug in warren.load.")
 
 
 def run_phase(
@@ -243,7 +241,7 @@ def run_phase(
     except state_folder.StateFolderError as error:
         module.fail_json(msg=f"work_dir: {error}")
     except OSError as error:
-        module.fail_json(msg=f"work_dir: {work_dir} cannot be made ({error.strerror}).")
+        module.fail_json(msg=f"work_dir: {work_dir} cannot be created ({error.strerror}).")
     result = _guarded(module, body, work_dir / f"{step}-error.txt")
     # Whoever waits for this may be killed first.
     kept = journal.Journal(run_dir / "journal.jsonl")

@@ -141,7 +141,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         }
         reporter.problems += [sentence for loop in loops for sentence in loop.calls.closings()]
         if not highest:
-            reporter.problems.append("The server held no rate in the closed loops, so no rate could be planned")
+            reporter.problems.append(
+                "The server sustained no call rate in the closed loops, so the open-loop rate could not be chosen"
+            )
         elif not reporter.stopped():
             rate = highest * SHARE if options.planned_calls else min(highest * SHARE, MOST_PLANNED / options.seconds)
             count = options.planned_calls or max(1, round(rate * mean_share(options.arrivals) * options.seconds))
@@ -197,13 +199,15 @@ def _whose_limit(best: _Loop, loops: Sequence[_Loop], *, grew: bool) -> dict[str
     widest = max(loops, key=lambda loop: loop.outstanding)
     streams = widest.calls.streams
     if used + waited >= BUSY or waited >= WAITED:
-        what = f", and waited for one in {waited:.0f} % of the time" if waited >= 1 else ", and has no more than one"
-        return {"of": "generator", "because": f"it used {used:.0f} % of a CPU{what}"}
+        what = f", and waited for a CPU {waited:.0f} % of the time" if waited >= 1 else ", and cannot use more than one"
+        return {"of": "generator", "because": f"the generator used {used:.0f} % of a CPU{what}"}
     if streams <= widest.outstanding and (grew or streams <= loops[0].outstanding):
-        return {"of": "streams", "because": f"the server takes {streams} calls at a time on a connection"}
+        return {"of": "streams", "because": f"the server accepts {streams} calls at a time on a connection"}
     if grew or widest.outstanding <= loops[0].outstanding:
         return {"of": "callers", "because": f"no more than {widest.outstanding} outstanding calls were tried"}
-    because = f"{widest.outstanding} outstanding calls gave no more, and the generator used {used:.0f} % of a CPU"
+    because = (
+        f"{widest.outstanding} outstanding calls did not raise the rate, and the generator used {used:.0f} % of a CPU"
+    )
     return {"of": "server", "because": because}
 
 

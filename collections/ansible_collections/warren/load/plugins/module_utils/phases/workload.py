@@ -78,5 +78,5 @@ def workload(kinds: str, image: str, replicas: int) -> Workload:
     except (TypeError, ValueError) as error:
         raise ValueError(f"kinds: {error}") from None
     if not found:
-        raise ValueError("kinds: there is none")
+        raise ValueError("kinds: the list is empty")
     return Workload(found)

@@ -78,7 +78,7 @@ def matching(text: str, names: Iterable[str]) -> set[str]:
     try:
         search = _Search(_parsed(text))
     except RecursionError:
-        raise re.error("its groups lie too deep in each other") from None
+        raise re.error("its groups are nested too deeply") from None
     return {name for name in names if search.finds(name)}
 
 
@@ -219,7 +219,7 @@ def _parsed(text: str) -> Part:
     for token in _TOKEN.finditer(text):
         one, parts = token.group(), groups[-1].alternatives[-1]
         if token["wrong"] or (token["times"] and (again or not parts)) or token["group"] in names:
-            raise re.error(f"{one} means nothing in Go", text, token.start())
+            raise re.error(f"{one} is not valid in Go", text, token.start())
         again = bool(token["times"])
         if again:
             parts.append(_repeated(parts.pop(), *_times(token)))
@@ -237,14 +237,14 @@ def _parsed(text: str) -> Part:
             groups[-1].alternatives.append([])
         elif one == ")":
             if len(groups) == 1:
-                raise re.error("a group ends that did not begin", text, token.start())
+                raise re.error("unmatched closing parenthesis", text, token.start())
             ended = groups.pop()
             flags = ended.flags
             groups[-1].alternatives[-1].append(_any(ended.alternatives))
         else:
             parts.append(_one(_written(token, "s" in flags), "i" in flags))
     if len(groups) > 1:
-        raise re.error("a group does not end", text, len(text))
+        raise re.error("missing closing parenthesis", text, len(text))
     return _any(groups[0].alternatives)
 
 
@@ -259,7 +259,7 @@ def _times(token: re.Match[str]) -> tuple[int, int | None]:
     least = int(token["least"][:9])
     most = int(token["most"][:9]) if token["most"] else None if token["comma"] else least
     if not least <= (least if most is None else most) <= MOST_TIMES:
-        raise re.error(f"{token.group()} is no number of times", token.string, token.start())
+        raise re.error(f"{token.group()} is not a valid repeat count", token.string, token.start())
     return least, most
 
 
@@ -294,7 +294,7 @@ def _in_set(found: re.Match[str]) -> str:
     if parts["code"]:
         code = int(parts["code"], 16)
         if code > sys.maxunicode:
-            raise re.error(f"{found.group()} is no character")
+            raise re.error(f"{found.group()} is not a valid character")
         return f"\\U{code:08x}"
     return found.group()
 
@@ -320,5 +320,5 @@ def _ranges(name: str) -> str:
             last = codes[-1] if codes[-1] < _LAST_LETTER - 1 else sys.maxunicode
             parts.append(f"\\U{codes[0]:08x}-\\U{last:08x}")
     if not parts:
-        raise re.error(f"the class {wanted} is not known here")
+        raise re.error(f"the class {wanted} is not supported")
     return "".join(parts)

@@ -153,7 +153,7 @@ def _page(root: Node, kind: ValueType, title: str, *, compared: bool, ours: str 
     summary = f"{kind.type}: {html.escape(kind.text(root.value))}"
     if compared:
         summary += f", before {html.escape(kind.text(root.before))}; <b class=more>more</b>, <b class=less>less</b>, "
-        summary += "<b class=same>no more than chance</b>"
+        summary += "<b class=same>within sampling noise</b>"
     else:
         if seconds:
             summary += f" in {number(seconds)} s"
@@ -203,7 +203,7 @@ def _frame(node: Node, root: Node, kind: ValueType, at: tuple[int, float], compa
         text += f"{'+' if change > 0 else ''}{kind.text(change)}" + (f" ± {kind.text(error)}" if error else "")
         text += f", now {kind.text(node.value)}, before {kind.text(node.before)}"
         if change and colour == "same":
-            text += "\nno more than the chance of the sampling"
+            text += "\nwithin sampling noise"
         style = f"--s:{strength:.2f};"
     else:
         colour, style = ("ours" if ours and node.name.startswith(ours) else origin(node.name)), ""

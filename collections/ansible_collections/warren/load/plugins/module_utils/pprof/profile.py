@@ -201,7 +201,8 @@ def difference(profile: Profile, base: Profile, of_base: bool = False) -> Profil
     profile, base = (_of_types(each, common) for each in (profile, base))
     if not common or profile.period_type != base.period_type:
         raise ProfileError(
-            f"A profile of {_kinds(base)} cannot be the base of one of {_kinds(profile)}: give two of the same kind."
+            f"A profile of {_kinds(base)} cannot be the base for a profile of {_kinds(profile)}: give two of the same "
+            "kind."
         )
     merged: dict[tuple[tuple[Location, ...], tuple[Label, ...]], list[int]] = {}
     mark = (DIFF_BASE,) if of_base else ()

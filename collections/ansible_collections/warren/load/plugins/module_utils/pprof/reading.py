@@ -30,7 +30,7 @@ OTHERS = (
     (b"\xfd7zXZ\0", "packed with xz, which pprof does not read: unpack it first, with xz -d"),
     (b"BZh", "packed with bzip2, which pprof does not read: unpack it first, with bzip2 -d"),
     (b"PK\x03\x04", "a zip archive: unpack it, and name a profile that was in it"),
-    (b"PERFILE2", "a recording of Linux's perf: make a profile of it first, with perf_to_profile"),
+    (b"PERFILE2", "a recording of Linux's perf: convert it first with perf_to_profile"),
 )
 TRACE = re.compile(rb"go \d+\.\d+ trace\0")
 TEMPLATE = re.compile(r"[<>\[\]]|::")
@@ -54,7 +54,7 @@ class _Several(_Broken):
 def read(path: Path) -> Profile:
     """The profile in a file; ProfileError says in a sentence why it cannot be read."""
     try:
-        data = untrusted.read_file(path, untrusted.PROFILE, "it is no profile of a Go program")
+        data = untrusted.read_file(path, untrusted.PROFILE, "it is not a Go profile")
     except OSError as error:
         raise ProfileError(f"{path} cannot be read: {error.strerror or error}.") from error
     except untrusted.TooLarge as error:
@@ -75,18 +75,18 @@ def parse(data: bytes, name: str = "the profile") -> Profile:
     try:
         return _profile(data)
     except _Several as error:
-        raise ProfileError(f"{name} holds several profiles, one after another: give each a file.") from error
+        raise ProfileError(f"{name} holds several profiles, one after another: put each in its own file.") from error
     except (_Broken, OverflowError) as error:
         _refuse_others(data, name)
         if isinstance(error, _Short):
             raise ProfileError(f"{name} is cut short: capture it again.") from error
-        raise ProfileError(f"{name} is corrupt, or no profile of a Go program ({error}): capture it again.") from error
+        raise ProfileError(f"{name} is corrupt, or not a Go profile ({error}): capture it again.") from error
 
 
 def _unpacked(data: bytes, name: str) -> bytes:
     limit = untrusted.profile_limit(len(data))
     try:
-        return untrusted.unpack(data, f"{name} is no profile: it", limit, "capture it again")
+        return untrusted.unpack(data, f"{name} is not a profile: it", limit, "capture it again")
     except untrusted.TooLarge as error:
         raise ProfileError(str(error)) from error
     except EOFError as error:
@@ -101,15 +101,15 @@ def _refuse_others(data: bytes, name: str) -> None:
         if data.startswith(beginning):
             raise ProfileError(f"{name} is {sentence}.")
     if TRACE.match(data):
-        raise ProfileError(f"{name} is an execution trace, no profile: look at it with go tool trace.")
+        raise ProfileError(f"{name} is an execution trace, not a profile: open it with go tool trace.")
     begin = data[:512].lstrip()
     if TEXTS.match(begin):
-        raise ProfileError(f"{name} is a profile as text, not as data: capture it without debug= in its address.")
+        raise ProfileError(f"{name} is a profile in text format, not binary: capture it without debug= in its address.")
     if begin.startswith(b"<"):
-        raise ProfileError(f"{name} is a web page, no profile: the address is not that of Go's profiles.")
+        raise ProfileError(f"{name} is a web page, not a profile: the address is not a Go pprof endpoint.")
     first = begin.split(b"\n", 1)[0].decode("utf-8", "replace").strip()
     if first and first.isprintable() and "\ufffd" not in first:
-        raise ProfileError(f"{name} is a text, no profile ({first[:100]!r}): look at the address it was captured from.")
+        raise ProfileError(f"{name} is text, not a profile ({first[:100]!r}): check the address it was captured from.")
 
 
 def _varints(data: bytes) -> list[int]:
@@ -216,9 +216,9 @@ def _profile(data: bytes) -> Profile:
             period = _numbers(value)
 
     if not texts or texts[0]:
-        raise _Broken("no table of texts")
+        raise _Broken("no string table")
     if not raw_types:
-        raise _Broken("no types of values")
+        raise _Broken("no sample types")
     try:
         types = tuple(ValueType(texts[raw.get(1, 0)], texts[raw.get(2, 0)]) for raw in raw_types)
         locations = _locations(raw_locations, raw_functions, raw_mappings, texts)
@@ -236,7 +236,7 @@ def _profile(data: bytes) -> Profile:
             totals=totals(samples, len(types)),
         )
     except (IndexError, KeyError) as error:
-        raise _Broken(f"a reference leads nowhere: {error}") from error
+        raise _Broken(f"a dangling reference: {error}") from error
 
 
 def _locations(
@@ -261,7 +261,7 @@ def _locations(
         locations[identity] = _tuple(Location, (address - begin, key, file, tuple(frames)))
     read = len(functions) + len(mappings) + len(locations)
     if read < len(raw_functions) + len(raw_mappings) + len(raw_locations):
-        raise _Broken("two parts of one number")
+        raise _Broken("two entries with the same id")
     return locations
 
 

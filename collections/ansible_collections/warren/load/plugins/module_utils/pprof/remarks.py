@@ -134,7 +134,7 @@ def _of_whom(found: list[Part], what: str) -> str:
     if len(ordered) > NAMED:
         most = ordered[0]
         return (
-            f"up to {_percent(most.share)} % of the {what} of {len(ordered)} processes, the most of {most.process} "
+            f"up to {_percent(most.share)} % of the {what} of {len(ordered)} processes, highest in {most.process} "
             f"({_percent(most.low)} to {_percent(most.high)} %)"
         )
     texts = [
@@ -167,7 +167,7 @@ def of_heap(profiles: Mapping[str, Profile], *, ours: str = "", known: Known = (
             for number, (process, each, total) in enumerate(ordered[:NAMED])
         ]
         more = (
-            f", and some of {many(len(ordered) - NAMED, 'process', 'processes')} more" if len(ordered) > NAMED else ""
+            f", and some in {many(len(ordered) - NAMED, 'process', 'processes')} more" if len(ordered) > NAMED else ""
         )
         yield Remark("profile-heap", f"{shortened(where)} holds {listed(texts)}{more}.", _reason(known, where))
 
@@ -195,7 +195,7 @@ def of_growth(
             share_of = each.per(services or hours)
             of = f"for each of {many(services, 'service')}" if services else "an hour"
             sentence += f", {kind.text(share_of.value)} ({_range(share_of, kind.text)}) {of}"
-        sentence += ", and grew to the end" if len(captures) > 2 else ""
+        sentence += ", and was still growing at the end" if len(captures) > 2 else ""
         sentence += _moved(captures, each, ours, kind) + "."
         yield Remark("profile-growth", sentence, _reason(known, each.place))
     if not found:
@@ -207,7 +207,10 @@ def _moved(captures: Sequence[Profile], grown: Growth, ours: str, kind: ValueTyp
     least = min(growth(captures[0], captures[-1], places=places(ours), alarm=0), key=lambda each: each.value)
     if least.high >= 0 or -least.value < MOVED * grown.value:
         return ""
-    return f", while {shortened(least.place)} holds {kind.text(-least.value)} less: it may have moved"
+    return (
+        f", while {shortened(least.place)} holds {kind.text(-least.value)} less: the memory may only have moved "
+        "between functions"
+    )
 
 
 def nothing_grew(processes: Mapping[str, Sequence[Profile]], *, ours: str = "", finer: str = "") -> Remark:
@@ -225,10 +228,10 @@ def nothing_grew(processes: Mapping[str, Sequence[Profile]], *, ours: str = "", 
     whose = f" of {listed(names)}" if 0 < len(names) <= NAMED else f" of {len(names)} processes" if names else ""
     return Remark(
         "profile-no-growth",
-        f"Nothing in the heap{whose} grew by more than chance; a leak of {kind.text(least)} in a function that "
-        "replaces nothing else would have been seen in 95 of 100 runs.",
-        f"One object in {kind.text(period)} is noted there; with {finer or f'GODEBUG=memprofilerate={FINE}'} more are, "
-        "and the program works more."
+        f"Nothing in the heap{whose} grew by more than sampling noise; a leak of {kind.text(least)} in one function, "
+        "unless offset by a decrease elsewhere, would be detected in 95 of 100 runs.",
+        f"Go samples one allocation per {kind.text(period)}; {finer or f'GODEBUG=memprofilerate={FINE}'} samples "
+        "more, but uses more CPU."
         if period > FINE
         else "",
     )
@@ -282,7 +285,7 @@ def of_goroutines(
     whose = f" of {process}" if process else ""
     told = (each for each in stacks(captures, ours) if each.more >= least or each.leaks(services))
     for each in itertools.islice(told, MOST):
-        begun = f"; begun as {shortened(each.begun)}" if each.begun != each.place else ""
+        begun = f"; started as {shortened(each.begun)}" if each.begun != each.place else ""
         more = f"{many(each.more, 'goroutine')}{whose} more than before {'is' if each.more == 1 else 'are'}"
         sentence = f"{more} in {shortened(each.place)} ({each.counts[-1]} now, {each.counts[0]} before{begun})"
         if services:

@@ -220,7 +220,7 @@ def leaks(
     are those of the whole time. ProfileError for less than two captures.
     """
     if len(captures) < 2:
-        raise ProfileError("Growth needs two captures of the heap or more.")
+        raise ProfileError("Measuring growth needs at least two heap profiles.")
     grown = [each for each in growth(captures[0], captures[-1], sample_type, places, alarm) if each.significant]
     if len(captures) == 2 or not grown:
         return grown

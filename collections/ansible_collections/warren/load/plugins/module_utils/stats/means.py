@@ -34,7 +34,7 @@ def mean_interval(values: Sequence[float], confidence: float = 0.95) -> tuple[fl
     """
     n = len(values)
     if n == 0:
-        raise ValueError("no mean of no samples")
+        raise ValueError("a mean needs at least one sample")
     mean = math.fsum(values) / n
     # A few large values hide how long the memory of the others is.
     usual = effective_size_beyond(values, statistics.median(values))

@@ -29,7 +29,7 @@ def slope(
     middle, level = math.fsum(xs) / n, math.fsum(ys) / n
     width = math.fsum((x - middle) ** 2 for x in xs)
     if not width:
-        raise ValueError("no slope without two different places")
+        raise ValueError("a slope needs two different x values")
     rise = math.fsum((x - middle) * (ys[at] - level) for at, x in enumerate(xs)) / width
     freedom = n - 2
     if freedom < 1:

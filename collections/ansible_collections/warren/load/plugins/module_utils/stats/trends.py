@@ -53,7 +53,7 @@ def trend(times: Sequence[float], values: Sequence[float], confidence: float = 0
     points = thinned(times, values)
     n = len(points)
     if n < 2:
-        raise ValueError("no trend of less than two points")
+        raise ValueError("a trend needs at least two points")
     slopes = sorted(
         (later[1] - point[1]) / (later[0] - point[0])
         for index, point in enumerate(points)

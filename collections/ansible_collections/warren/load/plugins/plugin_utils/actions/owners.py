@@ -39,7 +39,9 @@ def find_ended(look: Callable[[], dict[str, t.Any]], *, patient: bool = True) ->
     over = {claim["run_id"]: claim["renewed"] for claim in _over(result)}
     if over and patient:
         runs = " and ".join(over)
-        Display().display(f"Run {runs} should have ended by now. Checking for {SILENCE:.0f} s whether it still runs.")
+        Display().display(
+            f"Run {runs} should have ended by now. Checking for {SILENCE:.0f} s whether it is still running."
+        )
         time.sleep(SILENCE)
         result = look()
     claims = result.get("claims", [])

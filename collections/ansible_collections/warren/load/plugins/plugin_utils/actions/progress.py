@@ -358,7 +358,8 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             if poll is None:
                 if now - answered > LONELY:
                     return self._failure(
-                        f"the host has not answered for {LONELY:.0f} s; the engine there stops by itself within 30 s"
+                        f"the host has not answered for {LONELY:.0f} s; the load engine on that host stops by itself "
+                        "within 30 s"
                     )
                 continue
             answered = now
@@ -379,8 +380,8 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
                 return self._failure(f"its process ({pid}) is gone and left no result")
             if not poll.raw and not poll.status and now - begun > START:
                 return self._failure(
-                    f"it has said nothing for {START:.0f} s, and {results_file} is not there: free space on its disk, "
-                    "or set warren_load_state_dir"
+                    f"it has reported nothing for {START:.0f} s, and {results_file} does not exist: free space on the "
+                    "host's disk, or set warren_load_state_dir"
                 )
             if now - moved > limit + GRACE:
                 since = "its last progress" if moved > begun else "its start"
@@ -414,7 +415,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         if found.get("failed") and "data" in found and "Traceback" in str(found.get("msg")):
             # The wrapper could not read the module's output: the module was killed, or died before it could say why.
             said = str(found.get("stderr") or "").strip().splitlines()
-            return self._failure(f"its process ended ({said[-1][:200] if said else 'as if it had been killed'})")
+            return self._failure(f"its process ended ({said[-1][:200] if said else 'apparently killed'})")
         if found.get("failed") and found.get("msg") == "Timeout exceeded":
             return self._failure(f"it was killed {GRACE:.0f} s after its deadline")
         return ansible_compat.module_result(self, poll.raw, found)
@@ -425,8 +426,8 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         return {
             "failed": True,
             "changed": True,
-            "msg": f"The phase {self.phase} ended without a result: {reason}; what it had done is in {journal}. "
-            "Run cleanup.yml if anything of it is left.",
+            "msg": f"The phase {self.phase} ended without a result: {reason}; its progress is recorded in {journal}. "
+            "Run cleanup.yml to remove any leftovers.",
         }
 
 

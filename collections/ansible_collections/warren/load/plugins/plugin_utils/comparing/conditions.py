@@ -37,11 +37,11 @@ _RECORDED = (
     ("number of measured calls", "measurements.latency.calls", ("latency_calls",)),
     ("planned rate", "measurements.latency.rate_planned", ("latency_rate",)),
     ("arrivals", "measurements.latency.arrivals", ("latency_arrivals",)),
-    ("latency measurement time", "measurements.latency.window.seconds", ("latency_seconds",)),
-    ("hold time", "measurements.hold.seconds", ("hold",)),
+    ("time of measuring latency", "measurements.latency.window.seconds", ("latency_seconds",)),
+    ("time of holding the load", "measurements.hold.seconds", ("hold",)),
     ("churn", "measurements.hold.churn.percent", ("churn",)),
     ("rounds", "measurements.leaks.rounds", ("rounds",)),
-    ("level at which a run fails", "run.fail_at", ("fail_at",)),
+    ("level from which on a run fails", "run.fail_at", ("fail_at",)),
     ("warren.load", "environment.controller.collection", ()),
 )
 # After a throughput step these follow from what it found, so they are results.

@@ -51,8 +51,7 @@ def find(source: str, digests: t.Any, folder: Path, opener: Opener, only_look: b
         built, digest = architecture(str(path)), sha256(str(path))
         if built not in (ANY, name) and name != ANY:
             raise SourceError(
-                f"warren_load_binary: {path} was built for {built}, not for {name}, as its name says: see how it was "
-                "built."
+                f"warren_load_binary: {path} was built for {built}, but its name says {name}: check how it was built."
             )
         _check(str(path), digest, known.get(name) or known.get(ANY))
         found[built if name == ANY else name] = {"path": str(path), "sha256": digest}
@@ -73,17 +72,18 @@ def _digests(source: str, given: t.Any) -> dict[str, str]:
             raise SourceError(f"warren_load_binary_sha256 is {value!r}: a SHA-256 has 64 hexadecimal digits.")
         if name not in (*ARCHITECTURES, ANY):
             raise SourceError(
-                f"warren_load_binary_sha256 has {name!r}, which is no architecture: say {' or '.join(ARCHITECTURES)}."
+                f"warren_load_binary_sha256 has {name!r}, which is not an architecture: use "
+                f"{' or '.join(ARCHITECTURES)}."
             )
     if is_url(source) and not named:
         raise SourceError(
-            "warren_load_binary is a URL, and what it loads must be known before it runs: set "
-            "warren_load_binary_sha256 to its SHA-256."
+            "warren_load_binary is a URL, and a download must be verified before it runs: set "
+            "warren_load_binary_sha256 to the file's SHA-256."
         )
     if is_url(source) and PLACE in source and ANY in named:
         raise SourceError(
-            "warren_load_binary names a file for each architecture, so warren_load_binary_sha256 has to have one "
-            "SHA-256 for each: say {amd64: …, arm64: …} with those that there are."
+            "warren_load_binary names a file for each architecture, so warren_load_binary_sha256 needs one SHA-256 "
+            "for each: write {amd64: …, arm64: …} with the architectures that you use."
         )
     return named
 
@@ -91,8 +91,8 @@ def _digests(source: str, given: t.Any) -> dict[str, str]:
 def _check(what: str, digest: str, wanted: str | None) -> None:
     if wanted and digest != wanted:
         raise SourceError(
-            f"warren_load_binary: {what} is sha256:{digest}, not sha256:{wanted}, as warren_load_binary_sha256 says: "
-            "it is not used; see where it comes from."
+            f"warren_load_binary: {what} has sha256:{digest}, but warren_load_binary_sha256 expects sha256:{wanted}: "
+            "the file is not used; check its source."
         )
 
 
@@ -117,7 +117,9 @@ def _loaded(
                     _load(url, shown, wanted, path, opener)
         built = architecture(str(path))
         if built not in (ANY, name) and name != ANY:
-            raise SourceError(f"warren_load_binary: {shown} was built for {built}, not for {name}: see what it names.")
+            raise SourceError(
+                f"warren_load_binary: {shown} was built for {built}, not for {name}: check the path or URL."
+            )
         found[built if name == ANY else name] = {"path": str(path), "sha256": sha256(str(path))}
     return found
 
@@ -136,8 +138,8 @@ def _load(url: str, shown: str, wanted: str, path: Path, opener: Opener) -> None
             )
             reason = untrusted.line(re.sub(r"\?\S+", "", " ".join(str(said).split())))
             raise SourceError(
-                f"warren_load_binary: {shown} cannot be loaded ({reason}): see that the URL is right and that this "
-                "machine gets there."
+                f"warren_load_binary: {shown} cannot be downloaded ({reason}): check that the URL is correct and "
+                "reachable from this machine."
             ) from None
         _check(shown, sha256(str(part)), wanted)
         if tarfile.is_tarfile(part):
@@ -146,7 +148,7 @@ def _load(url: str, shown: str, wanted: str, path: Path, opener: Opener) -> None
             except (tarfile.TarError, zlib.error, lzma.LZMAError, EOFError, OSError) as error:
                 raise SourceError(
                     f"warren_load_binary: {shown} cannot be unpacked ({untrusted.line(str(error))}): compare its "
-                    "SHA-256 with that of the release, and see that the disk has room."
+                    "SHA-256 with that of the release, and check that the disk has free space."
                 ) from error
             part.unlink()
             part = path.with_name("unpacked")
@@ -164,8 +166,8 @@ def _copy(source: t.IO[bytes], target: t.IO[bytes], what: str) -> None:
         left -= len(part)
         if left < 0:
             raise SourceError(
-                f"warren_load_binary: {what} has more than {untrusted.megabytes(LARGEST)}, which is "
-                "too large for Warren: see that it names the program or its release."
+                f"warren_load_binary: {what} has more than {untrusted.megabytes(LARGEST)}, which is too large for "
+                "Warren: check that the setting names the program or its release archive."
             )
         target.write(part)
 
@@ -179,7 +181,7 @@ def _unpack(archive: Path, target: Path, what: str) -> None:
             if number >= FILES or total > LARGEST:
                 raise SourceError(
                     f"warren_load_binary: {what} unpacks to more than {untrusted.megabytes(LARGEST)} or {FILES} "
-                    "files: see that it is a release of Warren."
+                    "files: check that it is a Warren release."
                 )
             if each.isfile() and Path(each.name).name.startswith("warren"):
                 members.append(each)
@@ -188,7 +190,9 @@ def _unpack(archive: Path, target: Path, what: str) -> None:
         ]
         if len(programs) != 1:
             names = ", ".join(untrusted.line(each.name) for each in programs) or "none"
-            raise SourceError(f"warren_load_binary: {what} must hold one program called warren, and holds {names}.")
+            raise SourceError(
+                f"warren_load_binary: {what} must contain one program called warren, but contains {names}."
+            )
         content = stream.extractfile(programs[0])
         if content is not None:
             with content, open(target, "wb") as out:

@@ -90,7 +90,7 @@ class Kind:
         """What a host says of itself (see node/pythons.py), with releases that take the same wheels made one."""
         found = TARGET.fullmatch(target)
         if found is None:
-            raise WheelsError(f"There are no wheels for a host that says it is {untrusted.line(target)!r}.")
+            raise WheelsError(f"There are no wheels for a host whose platform is {untrusted.line(target)!r}.")
         python, machine, system, major, minor = found.groups()
         release = int(major or 0)
         if system == "glibc":
@@ -158,8 +158,8 @@ class Source:
             return path, programs.sha256(str(path))
         except OSError as error:
             raise WheelsError(
-                f"The libraries that send load cannot be kept in {self.cache} ({error.strerror}): free space there, or "
-                "set warren_load_state_dir to another folder."
+                f"The load engine's libraries cannot be stored in {self.cache} ({error.strerror}): free space there, "
+                "or set warren_load_state_dir to another folder."
             ) from error
 
     def _fetch(self, kind: Kind, folder: Path) -> None:
@@ -212,9 +212,9 @@ class Source:
             return _silent()
         if OTHER_FILE.search(said):
             return (
-                "The package index gave a library that is not the tested one (its SHA-256 differs), so none is used: "
-                "name an index that you trust in PIP_INDEX_URL (of uv, UV_DEFAULT_INDEX), or a folder of wheels in "
-                "warren_load_wheels."
+                "The package index returned a library whose SHA-256 differs from the tested one, so no library is "
+                "installed: name an index that you trust in PIP_INDEX_URL (UV_DEFAULT_INDEX for uv), or a folder of "
+                "wheels in warren_load_wheels."
             )
         found = NO_WHEEL.search(said)
         if found or "--python-platform" in said:  # uv knows a few kinds only
@@ -228,15 +228,15 @@ class Source:
         reasons = [line for line in said.splitlines() if "error" in line.lower()] or said.splitlines()[-1:]
         reason = masked(untrusted.line(reasons[0]))
         return (
-            f"The libraries that send load cannot be fetched ({reason}): see what pip is set to on this machine, or "
+            f"The load engine's libraries cannot be fetched ({reason}): check pip's configuration on this machine, or "
             "name a folder of wheels in warren_load_wheels."
         )
 
 
 def _silent() -> str:
     return (
-        "The libraries that send load cannot be fetched, since this machine reaches no package index: name one in "
-        "PIP_INDEX_URL (of uv, UV_DEFAULT_INDEX), or a folder of wheels in warren_load_wheels."
+        "The load engine's libraries cannot be fetched, since this machine reaches no package index: name one in "
+        "PIP_INDEX_URL (UV_DEFAULT_INDEX for uv), or a folder of wheels in warren_load_wheels."
     )
 
 
@@ -248,7 +248,7 @@ def installer(kind: Kind) -> list[str]:
     uv = [sys.executable, "-m", "uv"] if importlib.util.find_spec("uv") else [shutil.which("uv") or ""]
     if not uv[0]:
         raise WheelsError(
-            f"The libraries that send load need pip or uv to be fetched: install pip for {sys.executable}, or uv."
+            f"The load engine's libraries cannot be fetched without pip or uv: install pip for {sys.executable}, or uv."
         )
     return [*uv, "pip", "install", "--link-mode", "copy", "--python", sys.executable, *kind.uv()]
 

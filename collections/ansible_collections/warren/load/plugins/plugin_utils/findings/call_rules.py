@@ -92,7 +92,7 @@ def latency(evidence: Evidence) -> Iterator[Finding]:
         if own is not None and own < 0.5 * lag:
             whose = "send lag: calls waited for a new connection, or for the server to accept more concurrent calls"
         yield Finding(
-            "send-lag", "warning", f"{number(lag)} of the {number(response)} ms response time at p99 are {whose}"
+            "send-lag", "warning", f"{number(lag)} of the {number(response)} ms response time at p99 is {whose}"
         )
 
 

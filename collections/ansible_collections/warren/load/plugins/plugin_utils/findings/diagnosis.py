@@ -88,7 +88,11 @@ def _alike(check: str, known: t.Mapping[str, str], one: str, several: str, remed
 def _last_words(row: dict[str, t.Any]) -> str:
     """What the log of a process that ended shows last, or why nothing runs."""
     words = " / ".join(row.get("last_words") or [])
-    return f"Last log line: {words}" if words else f"{row.get('why') or 'no such process runs there'}.".capitalize()
+    return (
+        f"Last log line: {words}"
+        if words
+        else f"{row.get('why') or 'no such process is running on the host'}.".capitalize()
+    )
 
 
 def _quoted(sign: dict[str, t.Any]) -> str:
@@ -346,7 +350,7 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
                 "containers",
                 f"{_names(each[0] for each in seen)} {what}; {_many(ended)} exited or never started.",
                 f"{name}, for a container created {age:.0f} s ago: {line}",
-                f"{remedy}; v1.6.0 replaces each failed container within 10 s, again and again.",
+                f"{remedy}; v1.6.0 replaces each failed container within 10 s, in an endless loop.",
             )
     young = [age for age in ended.values() if age < LOOP]
     if len(young) >= MANY_ENDS and not explained:

@@ -92,8 +92,8 @@ def containers_left(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "left-on-hosts",
             "warning",
-            f"Warren left {many(running + stopped, 'container')} of the run on the hosts: {running} ran, {stopped} had "
-            f"ended; {removed} {'was' if removed == 1 else 'were'} removed",
+            f"Warren left {many(running + stopped, 'container')} of the run on the hosts: {running} were running, "
+            f"{stopped} had exited; {removed} {'was' if removed == 1 else 'were'} removed",
             "In v1.6.0 a restarted worker forgets its containers, and containers that exit on their own are never "
             "deleted.",
         )

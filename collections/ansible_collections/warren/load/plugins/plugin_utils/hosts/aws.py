@@ -77,7 +77,7 @@ class Aws(Provider):
         burstable = any(re.match(r"t\d", name) for name in facts["types"].values())
         excluded = "traffic, tax and the CPU credits of busy T instances" if burstable else "traffic and tax"
         spot = "; spot costs less" if facts["spot"] else ""
-        return f"on demand in us-east-1, other places up to twice as much; without {excluded}{spot}"
+        return f"on-demand prices in us-east-1, up to twice as much elsewhere; excludes {excluded}{spot}"
 
     def capacity_remedy(self, facts: Facts) -> str:
         return "choose another warren_load_zone or warren_load_machine_types"

@@ -101,8 +101,8 @@ def derive(public: Public, around: Around) -> dict[str, t.Any]:
             else "There is no SSH key in ~/.ssh"
         )
         errors.append(
-            f"{what}: give the public half of the key that you log in with, such as "
-            "-e warren_load_ssh_public_key=~/.ssh/id_ed25519.pub (ssh-keygen -t ed25519 makes one)."
+            f"{what}: give your SSH public key, such as -e warren_load_ssh_public_key=~/.ssh/id_ed25519.pub "
+            "(ssh-keygen -t ed25519 makes one)."
         )
     expires = around.now + dt.timedelta(hours=hours)
     return {
@@ -151,7 +151,7 @@ def _missing(cloud: Provider, around: Around) -> t.Iterator[str]:
     if cloud.secrets and not any(around.environment.get(name) for name in cloud.secrets):
         yield (
             f"There are no credentials for {cloud.title}: set {' or '.join(cloud.secrets)} in the environment to an "
-            "API token that may read and write."
+            "API token with read and write access."
         )
 
 
@@ -160,20 +160,22 @@ def _from_inventory(public: Public, cloud: Provider, around: Around) -> tuple[st
     path = next((each for source in around.sources for each in _files(source, cloud.file, around)), "")
     if not path:
         public.errors.append(
-            f"The inventory has no file that ends in {cloud.file}, which says where hosts are made and what they are "
-            f"called: use -i inventories/{public.get('provider')}, or a copy of it."
+            f"The inventory has no file that ends in {cloud.file}, which sets the location and name of the hosts: use "
+            f"-i inventories/{public.get('provider')}, or a copy of it."
         )
         return "", ""
     content = around.read(path)
     name = public.get("cluster") or cloud.run_name(content)
     if not NAME.fullmatch(name):
         public.errors.append(
-            f"The hosts' name is {name!r} ({TAG}-run in {path}, or warren_load_cluster): it takes up to 40 small "
+            f"The hosts' name is {name!r} ({TAG}-run in {path}, or warren_load_cluster): use up to 40 lower-case "
             "letters, digits and inner hyphens."
         )
     places = content.get(cloud.place) or []
     if not isinstance(places, list) or len(places) != 1:
-        public.errors.append(f"{cloud.place} in {path} must name exactly one, in which the hosts are made.")
+        public.errors.append(
+            f"{cloud.place} in {path} must have exactly one value, which is where the hosts are created."
+        )
         return name, ""
     return name, str(places[0])
 
@@ -205,8 +207,7 @@ def _prices(public: Public) -> dict[str, float]:
         return {str(kind): float(price) for kind, price in given.items()}
     except (AttributeError, TypeError, ValueError):
         public.errors.append(
-            f"warren_load_machine_prices is {given!r}: give what an hour of each type costs, such as "
-            "{c6i.large: 0.1}."
+            f"warren_load_machine_prices is {given!r}: give the hourly price of each type, such as {{c6i.large: 0.1}}."
         )
         return {}
 
@@ -224,8 +225,8 @@ def _networks(public: Public) -> list[str]:
             continue
         if network.prefixlen == 0:
             public.errors.append(
-                f"warren_load_ssh_from is {word}, which is everybody: Warren's hosts are for you alone, so give the "
-                "address or network that you log in from."
+                f"warren_load_ssh_from is {word}, which would open SSH to the whole internet: give the address or "
+                "network that you log in from."
             )
         found.append(str(network))
     return found
@@ -313,7 +314,7 @@ def _plan_lines(
     yield f"Hosts of {facts['name']} on {facts['title']}, {facts['place']}, owner {facts['owner']}"
     for role in ROLES:
         there = f", {len(have[role])} there" if have[role] else ""
-        make = f"{missing[role]} to make" if missing[role] else "none to make"
+        make = f"{missing[role]} to create" if missing[role] else "none to create"
         kind = f"  {facts['types'][role]}" if missing[role] else ""
         listed = f"  {_span(names[role])}" if missing[role] and cloud.names_hosts else ""
         yield f"  {role + 's':<11} {make}{there}{kind}{listed}"
@@ -339,8 +340,8 @@ def cost(facts: t.Mapping[str, t.Any], missing: t.Mapping[str, int]) -> str:
     cloud = CLOUDS[facts["provider"]]
     if unknown:
         return (
-            f"unknown for {', '.join(unknown)}: warren_load_machine_prices says what an hour costs, such as "
-            f'-e \'{{"warren_load_machine_prices": {{"{unknown[0]}": 0.1}}}}\''
+            f"unknown for {', '.join(unknown)}: give the hourly price in warren_load_machine_prices, such as -e "
+            f'\'{{"warren_load_machine_prices": {{"{unknown[0]}": 0.1}}}}\''
         )
     hour = math.fsum(missing[role] * facts["prices"][facts["types"][role]] for role in ROLES if missing[role])
     hour += sum(missing.values()) * cloud.surcharge(facts)
@@ -351,7 +352,7 @@ def cost(facts: t.Mapping[str, t.Any], missing: t.Mapping[str, int]) -> str:
 def table(there: t.Sequence[t.Mapping[str, str]], now: dt.datetime, where: str) -> str:
     """The hosts of all names as a table, forgotten ones marked and counted."""
     if not there:
-        return f"No hosts of warren.load are there ({where})."
+        return f"No warren.load hosts exist ({where})."
     over = [row for row in there if expired(row, now)]
     head = ("name", "role", "host", "type", "state", "address", "place", "owner", "expires")
     lines = [head, *(_cells(row, now) for row in there)]

@@ -22,17 +22,17 @@ REFUSALS = (
     ),
     (
         r"AuthFailure|InvalidClientTokenId|SignatureDoesNotMatch|ExpiredToken|RequestExpired|unauthorized",
-        "it does not take the credentials",
+        "the credentials were rejected",
         "check AWS_PROFILE, the keys or HCLOUD_TOKEN in the environment, and whether they have expired",
     ),
     (
         r"UnauthorizedOperation|AccessDenied|forbidden|token_readonly",
-        "the credentials may not do that",
-        "use some that may make and remove instances and networks",
+        "the credentials lack permission",
+        "use credentials that can create and delete instances and networks",
     ),
     (
         r"RequestLimitExceeded|Throttling|rate_limit_exceeded",
-        "it is still throttling API requests",
+        "the provider is still throttling API requests",
         "wait a few minutes, with other clients of this account paused",
     ),
     (
@@ -42,12 +42,12 @@ REFUSALS = (
     ),
     (
         r"InsufficientInstanceCapacity|InsufficientFreeAddresses|Unsupported\b|resource_unavailable|placement_error",
-        "it has no machine of that type free there",
+        "the location has no capacity for that machine type",
         "{capacity}",
     ),
     (
         r"Could not connect|EndpointConnectionError|Connection refused|Max retries|Name or service not known|timed out",
-        "it cannot be reached",
+        "the API cannot be reached",
         "check the network, and the region's name in the inventory",
     ),
 )
@@ -62,15 +62,15 @@ def refusal(provider: Provider, facts: Facts, words: str, there: t.Sequence[Row]
         named = f" ({code[1]})" if code and re.search(r"LimitExceeded|Insufficient|_", code[1]) else ""
         why, remedy = f"{known[0]}{named}", known[1].format(capacity=provider.capacity_remedy(facts))
     else:
-        why, remedy = f"it says {said[:300].rstrip('.')!r}", "put that right"
+        why, remedy = f"the API returned {said[:300].rstrip('.')!r}", "fix that error"
     if there is None:
-        return f"{facts['title']} does not tell which hosts are there, since {why}: {remedy}."
+        return f"{facts['title']} could not list the hosts, because {why}: {remedy}."
     mine = [row for row in there if row["run"] == facts["name"]]
     wanted = sum(facts["counts"].values())
-    made = f"{len(mine)} of {wanted} are there, tagged and paid for" if mine else f"none of the {wanted} is there"
+    made = f"{len(mine)} of {wanted} exist, are tagged and are being billed" if mine else f"none of the {wanted} exists"
     return (
-        f"{facts['title']} did not make all hosts of {facts['name']}, since {why}: {made}; hosts-down removes what was "
-        f"made, or {remedy}, and run hosts-up again, which makes only what is missing."
+        f"{facts['title']} did not create all hosts of {facts['name']}, because {why}: {made}. Either run hosts-down "
+        f"to remove what was created, or {remedy}, and run hosts-up again to create the missing hosts."
     )
 
 
@@ -93,7 +93,9 @@ def removal_report(facts: Facts, there: t.Sequence[Row] | None, removal: Facts) 
     if billed:
         lines += ["Still costing money:", *(f"  {clean(line)}" for line in billed)]
     if unknown:
-        lines.append(f"Cannot list all that still costs money: look for {TAG}-run={name} in the provider's console.")
+        lines.append(
+            f"Cannot list all resources that still cost money: look for {TAG}-run={name} in the provider's console."
+        )
     elif not billed:
         lines.append(f"Nothing of {name} costs money any more.")
     others = [row["run"] for row in there or [] if row["run"] != name]

@@ -55,7 +55,7 @@ class Hetzner(Provider):
         }
 
     def cost_note(self, facts: Facts) -> str:
-        return "by the hour, with tax; without traffic"
+        return "hourly prices including tax; excludes traffic"
 
     def check_limits(self, facts: Facts, mine: t.Sequence[Row], missing: t.Mapping[str, int]) -> Findings:
         found = Findings()

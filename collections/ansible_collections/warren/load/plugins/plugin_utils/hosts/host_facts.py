@@ -29,8 +29,8 @@ def derive(public: Public, sources: t.Sequence[str]) -> dict[str, t.Any]:
         ones = [f"inventories/{name}" for name in PROVIDERS]
         what = f"warren_load_provider is {provider!r}" if provider else "This inventory has no warren_load_provider"
         public.errors.append(
-            f"{what}, so there is no telling how to make its hosts: use -i {', -i '.join(ones[:-1])} or -i {ones[-1]}, "
-            f"or set warren_load_provider to one of {', '.join(PROVIDERS)}."
+            f"{what}, so its hosts cannot be created: use -i {', -i '.join(ones[:-1])} or -i {ones[-1]}, or set "
+            f"warren_load_provider to one of {', '.join(PROVIDERS)}."
         )
     kind = public.get("worker_kind")
     return {

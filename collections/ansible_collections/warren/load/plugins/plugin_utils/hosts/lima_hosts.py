@@ -112,15 +112,14 @@ def foreign(
             if name in half:
                 continue
             return (
-                f"{instance['dir']} is there and has no lima.yaml that Lima can read, so there is no telling whose it "
-                "is: remove that folder if it is nobody's, or set lima_hosts_prefix, so that the VMs have other "
-                "names."
+                f"{instance['dir']} exists but has no readable lima.yaml, so its owner is unknown: remove that folder "
+                "if it is unused, or set lima_hosts_prefix to give the VMs other names."
             )
         if owner_of(instance) != mark:
             whose = f"inventory {owner_of(instance)}" if owner_of(instance) else "somebody else"
             return (
-                f"VM {name} in {instance['home']} was made by {whose}, and is left alone: set lima_hosts_prefix, so "
-                "that the VMs have other names, or lima_hosts_home for another LIMA_HOME."
+                f"VM {name} in {instance['home']} was created by {whose}, and is left alone: set lima_hosts_prefix to "
+                "give the VMs other names, or lima_hosts_home for another LIMA_HOME."
             )
     return ""
 
@@ -137,8 +136,8 @@ def misfits(wanted: t.Sequence[Wanted], there: t.Mapping[str, records.Instance])
     if not ones:
         return []
     return [
-        f"{', '.join(ones)}: made with other sizes than lima_hosts_cpus, lima_hosts_memory and lima_hosts_disk say "
-        "now, and kept as they are: hosts-down and hosts-up recreate them."
+        f"{', '.join(ones)}: created with sizes that differ from lima_hosts_cpus, lima_hosts_memory and "
+        "lima_hosts_disk, and left unchanged: run hosts-down, then hosts-up to recreate the VMs."
     ]
 
 
@@ -153,7 +152,7 @@ def shortages(
     if (vm_type or ("vz" if machine.system == "Darwin" else "qemu")) == "qemu":
         for program, package in ((f"qemu-system-{arch}", "QEMU"), ("qemu-img", "qemu-utils")):
             if program not in machine.programs:
-                found.append(f"There is no {program} on PATH, which runs Lima's VMs: install {package}.")
+                found.append(f"Lima needs {program} to run VMs, but it is not on PATH: install {package}.")
         if machine.system == "Linux" and not emulate and (arch != machine.arch or not machine.kvm):
             why = (
                 "This user may not use /dev/kvm"
@@ -161,20 +160,21 @@ def shortages(
                 else f"This machine is {machine.arch}, not {arch}"
             )
             found.append(
-                f"{why}, so VMs would be emulated, some 20 times slower, and no measure of Warren: load the kernel's "
-                "kvm module and join group kvm, or accept it with -e lima_hosts_emulation=true."
+                f"{why}, so VMs would be emulated, which is about 20 times slower and makes the measurements "
+                "meaningless: load the kernel's kvm module and join group kvm, or accept it with -e "
+                "lima_hosts_emulation=true."
             )
     memory = sum(each.sizes[1] for each in starting)
     if machine.memory is not None and memory > machine.memory:
         found.append(
-            f"The {len(starting)} VMs to start take {gib(memory)} of memory, and {gib(machine.memory)} are free here: "
+            f"The {len(starting)} VMs to start need {gib(memory)} of memory, but only {gib(machine.memory)} are free: "
             "ask for fewer (-e managers=… -e workers=…) or for smaller ones (lima_hosts_memory)."
         )
     disk = disk_each * len(new)
     if machine.disk is not None and disk > machine.disk:
         found.append(
-            f"The {len(new)} VMs to make take about {gib(disk)} of disk, and {gib(machine.disk)} are free where Lima "
-            "keeps them: ask for fewer (-e managers=… -e workers=…), or set lima_hosts_home to a place with more."
+            f"The {len(new)} VMs to create need about {gib(disk)} of disk, but only {gib(machine.disk)} are free in "
+            "Lima's folder: ask for fewer (-e managers=… -e workers=…), or set lima_hosts_home to a larger disk."
         )
     return found
 
@@ -240,7 +240,7 @@ class Notes:
                 fcntl.flock(stream, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except OSError:
                 raise LimactlError(
-                    f"Another hosts-up or hosts-down changes the VMs in {self._home} now: wait for it to end."
+                    f"Another hosts-up or hosts-down is changing the VMs in {self._home}: wait for it to end."
                 ) from None
             yield
 
@@ -274,7 +274,7 @@ class Maker:
         if short:
             raise LimactlError("\n".join(short))
         if self.check:
-            change.done = [f"{each.name} would be made and started" for each in new]
+            change.done = [f"{each.name} would be created and started" for each in new]
             change.done += [f"{each.name} would be started" for each in starting if each not in new]
             for line in change.done:
                 self.say(line)
@@ -348,7 +348,9 @@ class Maker:
         told = ""
         while others := self.others():
             if time.monotonic() > end:
-                raise LimactlError(f"`{others[0]}` still runs, and Lima allows no other change meanwhile: end it.")
+                raise LimactlError(
+                    f"`{others[0]}` is still running, and Lima allows only one change at a time: stop that command."
+                )
             if others[0] != told:
                 told = others[0]
                 self.say(f"waits for `{told}`, since Lima allows one change at a time")
@@ -363,9 +365,9 @@ class Maker:
         self.notes.remove(instance["name"])
 
     def _remove_half(self, instance: records.Instance, change: Change) -> None:
-        self.say(f"{instance['name']} is only half-made: it is recreated")
+        self.say(f"{instance['name']} is incomplete and will be recreated")
         self._remove(instance)
-        change.done.append(f"{instance['name']} was half-made and removed")
+        change.done.append(f"{instance['name']} was incomplete and was removed")
 
     def _make(self, new: list[Wanted], there: t.Mapping[str, records.Instance], change: Change) -> None:
         if self.clone_from and len(new) >= self.clone_from and self._can_clone():
@@ -382,7 +384,7 @@ class Maker:
             return
         for number, each in enumerate(new, 1):
             self._create(each, change)
-            self.say(f"{each.name} is made ({number} of {len(new)})")
+            self.say(f"{each.name} is created ({number} of {len(new)})")
 
     def _can_clone(self) -> bool:
         version = records.version_in(self.limactl.check_version())
@@ -401,7 +403,7 @@ class Maker:
         finally:
             os.unlink(path)
         self.notes.remove(each.name)
-        change.done.append(f"{each.name} was made")
+        change.done.append(f"{each.name} was created")
 
     def _make_golden(self, like: Wanted, there: t.Mapping[str, records.Instance], change: Change) -> None:
         """One VM that has booted once, and is stopped, to be cloned."""
@@ -433,10 +435,10 @@ class Maker:
         error = self._try_to_start(each.name)
         if error and self._status(each.name) == "Running":
             # Degraded, or slower than --timeout: whether it can be used says SSH.
-            change.warnings.append(f"{each.name} runs, but Lima is not content with it: {error}")
+            change.warnings.append(f"{each.name} is running, but Lima reports a problem: {error}")
             error = ""
         if error:
-            self.say(f"{each.name} did not start, and is repaired: {error}")
+            self.say(f"{each.name} did not start, and is being repaired: {error}")
             error = self._repair(each, change, fresh=fresh)
         if error:
             log = os.path.join(self.limactl.home, each.name, "ha.stderr.log")

@@ -61,7 +61,7 @@ class Done:
         lines = [line for line in self.stderr.splitlines() if line.strip()]
         worst = [line for line in lines if re.search(r"level=(fatal|error)\b|^panic:", line)] or lines
         said = re.search(r'\bmsg="((?:[^"\\]|\\.)*)"', worst[-1]) if worst else None
-        text = said[1].replace('\\"', '"') if said else (worst[-1].strip() if worst else "it said nothing")
+        text = said[1].replace('\\"', '"') if said else (worst[-1].strip() if worst else "it printed no output")
         return log_lines.shown(text.removeprefix("panic: "))
 
 
@@ -126,12 +126,12 @@ class Limactl:
         command = " ".join(["limactl", *done.argv[1:]])
         if done.code is None:
             raise LimactlError(
-                f"`{command}` (LIMA_HOME {self.home}) had not ended after {done.timeout:g} s and was ended: a host "
-                "agent of Lima may hang (see ha.stderr.log of its VM); `limactl stop -f NAME` repairs that."
+                f"`{command}` (LIMA_HOME {self.home}) timed out after {done.timeout:g} s and was killed: a Lima host "
+                "agent may be hung (see ha.stderr.log of its VM); `limactl stop -f NAME` repairs that."
             )
         if "must not run as the root user" in done.stderr:
             raise LimactlError(
-                "limactl refuses to run as root: run Ansible as the user whose VMs they are.", everywhere=True
+                "limactl refuses to run as root: run Ansible as the user who owns the VMs.", everywhere=True
             )
         self.check_version(done)
         said = done.complaint.rstrip(".")
@@ -145,8 +145,8 @@ class Limactl:
         version = records.version_in(done.stdout)
         if version is not None and version < OLDEST:
             raise LimactlError(
-                f"{self.program} is Lima {'.'.join(map(str, version))}, and too old: install Lima 1.0 or later, or "
-                "name another one with option limactl.",
+                f"{self.program} is Lima {'.'.join(map(str, version))}, which is too old: install Lima 1.0 or later, "
+                "or name another one with option limactl.",
                 everywhere=True,
             )
         return done.stdout.strip()
@@ -181,7 +181,8 @@ class Limactl:
             got += objects
             if not objects:
                 warnings.append(
-                    f"Lima cannot tell of its instance {name} in {self.home} ({done.complaint}): it was left out."
+                    f"Lima cannot describe instance {name} in {self.home} ({done.complaint}), so the instance was "
+                    "skipped."
                 )
         return sorted(got, key=lambda record: str(record["name"])), warnings
 

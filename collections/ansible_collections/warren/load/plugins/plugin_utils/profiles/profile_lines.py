@@ -75,5 +75,5 @@ def cost(profiles: Mapping[str, t.Any]) -> str:
         return text
     largest = max(told, key=lambda one: float(one["cpu"]["value"]))
     spent = f"{number(1e3 * largest['cpu']['value'])} ms of CPU"
-    besides = ", besides its profile of CPU" if largest["cpu_profiled"] else ""
-    return f"{text}; they cost " + (f"it {spent}" if len(told) == 1 else f"at most {spent} a process") + besides
+    besides = ", excluding the CPU profile" if largest["cpu_profiled"] else ""
+    return f"{text}; they cost " + (f"it {spent}" if len(told) == 1 else f"at most {spent} per process") + besides

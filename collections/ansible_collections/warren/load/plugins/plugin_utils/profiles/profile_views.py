@@ -85,10 +85,14 @@ def answer(question: Question) -> tuple[list[Line], list[dict[str, t.Any]]]:
     if not rows and before is not None and not views.top(shown, question.sample_type):
         lines = [[("Nothing changed.", "")]]
     elif not rows:
-        where = f" in functions that match {question.function!r}: view top has their names" if question.function else ""
-        raise ProfileError(f"{question.file} has nothing to show of {scale.kind.type}{where}.")
+        where = (
+            f" in functions that match {question.function!r}: view top lists the function names"
+            if question.function
+            else ""
+        )
+        raise ProfileError(f"{question.file} has no samples of {scale.kind.type}{where}.")
     title = f"{scale.kind.type} of {Path(question.file).name}" + (f", less {Path(base).name}" if base else "")
-    head: list[Line] = [[(title, "title")], [(f"Shares are of {scale.value(scale.total)}.", "")]]
+    head: list[Line] = [[(title, "title")], [(f"Percentages are relative to {scale.value(scale.total)}.", "")]]
     head += [[(bars.why, "dim")]] if bars.why else []
     left = len(rows) - question.rows
     rest: list[Line] = [[(f"{left} more (rows=0 shows all)", "dim")]] if question.rows and left > 0 else []
@@ -246,12 +250,13 @@ def _check(question: Question) -> None:
         )
     if question.base and question.diff_base:
         raise ProfileError(
-            "base and diff_base are both given: the first has shares of the difference, the second of the base."
+            "base and diff_base are both given: use base for percentages of the difference, or diff_base for "
+            "percentages of the base."
         )
     if question.view in OF_A_FUNCTION and not question.function:
-        raise ProfileError(f"View {question.view} is of a function: name it with function, a regular expression.")
+        raise ProfileError(f"View {question.view} needs a function: set the option function to a regular expression.")
     if question.rows < 0:
-        raise ProfileError(f"rows is {question.rows}: it must be 0, for all, or more.")
+        raise ProfileError(f"rows is {question.rows}: it must be 0 (all rows) or more.")
 
 
 def _table(rows: list[dict[str, t.Any]], scale: Scale, bars: _Bars) -> Iterator[Line]:
@@ -261,5 +266,5 @@ def _table(rows: list[dict[str, t.Any]], scale: Scale, bars: _Bars) -> Iterator[
         flat = f"{scale.value(row['flat']):>10} {scale.share(row['flat']):>8}{_interval(row, scale, bars)}"
         cum = f"{scale.value(row['cum']):>10} {scale.share(row['cum']):>8}{_interval(row, scale, bars, 'cum_')}"
         name = row["name"] + (f" ({row['inlined']})" if row["inlined"] else "")
-        grew = " - grew by more than chance" if row.get("significant") else ""
+        grew = " - grew by more than sampling noise" if row.get("significant") else ""
         yield [(f"{flat} {cum}  {name}{grew}", "problem" if grew else "")]

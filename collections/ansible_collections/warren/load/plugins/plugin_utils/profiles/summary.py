@@ -51,14 +51,17 @@ KNOWN: remarks.Known = (
         r"api\.\(\*Server\)\.List(Tasks|Containers)",
         "In v1.6.0 each worker polls its containers every 3 s, which reads and decodes all records.",
     ),
-    (r"\(\*WarrenFSM\)", "This is what replicated writes cost once they are agreed upon."),
+    (r"\(\*WarrenFSM\)", "This is the cost of applying committed Raft writes."),
     (
         r"hashicorp/raft|bolt\.fdatasync",
-        "This is what Raft costs: each write goes to a log on disk, and to all managers.",
+        "This is Raft's overhead: each write goes to a log on disk, and to all managers.",
     ),
-    (r"^runtime\.(gcBgMarkWorker|bgsweep)", "This is Go's collector of garbage, which works for all that allocate."),
-    (r"^runtime\.systemstack", "This is Go itself: it keeps what a goroutine needs for the next one."),
-    (r"^runtime\.mcall", "This is Go itself, between goroutines that wait and wake up often."),
+    (
+        r"^runtime\.(gcBgMarkWorker|bgsweep)",
+        "This is Go's garbage collector, whose cost comes from all code that allocates.",
+    ),
+    (r"^runtime\.systemstack", "This is the Go runtime, which keeps goroutine structures for reuse."),
+    (r"^runtime\.mcall", "This is the Go scheduler, switching between goroutines that often block and wake up."),
 )
 # What holds memory because we look: profiles, and the page of metrics.
 LOOKING = r"^(net/http|runtime)/pprof\.|prometheus\.\(\*Registry\)\.Gather|^github\.com/prometheus/.*/promhttp\."
@@ -111,7 +114,7 @@ def unpack(archive: Path, folder: Path, rows: list[Row]) -> tuple[list[Row], lis
                 kept.append({**row, "top": top})
     except tarfile.TarError as error:
         raise OSError(f"the archive of the profiles is damaged ({error})") from error
-    return kept, notes + [f"{name} was not in what its host sent: capture it again." for name in known]
+    return kept, notes + [f"{name} is missing from the files that its host sent: capture it again." for name in known]
 
 
 def top_of(profile: Profile, kind: str) -> dict[str, t.Any] | None:
@@ -213,7 +216,7 @@ def study(
     for number_of, process in enumerate(processes):
         restarted = _restarted(rows, process)
         if restarted:
-            found.notes.append(f"{process.name} was started again in between: its heaps are not compared.")
+            found.notes.append(f"{process.name} was restarted between the captures, so its heaps are not compared.")
         before = {} if restarted else _earlier(process, earlier)
         try:
             process.read()
@@ -230,7 +233,9 @@ def study(
     del stacks[STACKS:]
     found.findings.extend(remark._asdict() for remark in _said(processes))
     if len(processes) > DRAWN:
-        found.notes.append(f"Flame graphs are of the first {DRAWN} processes: the others' profiles are there as files.")
+        found.notes.append(
+            f"Flame graphs are drawn only for the first {DRAWN} processes. The other profiles are saved as files."
+        )
     return found
 
 
@@ -384,7 +389,7 @@ def since(rows: list[Row], earlier: Earlier) -> str:
     ago = f"{number(round(minutes))} min" if minutes >= 1 else f"{number(round(60 * minutes))} s"
     then, here = (_load_of(of) for of in (old, now))
     loads = f" ({then} then, {here} now)" if then and here else ""
-    return f"Heaps are compared with those of {ago} before in {shown(earlier.folder.absolute())}{loads}."
+    return f"Heaps are compared with those captured {ago} earlier in {shown(earlier.folder.absolute())}{loads}."
 
 
 def _load_of(rows: list[Row]) -> str:
@@ -478,7 +483,7 @@ def _pages(
     first, last = own.get(("baseline", "heap")), own.get(("after", "heap"))
     if first is not None and last is not None and compared:
         before, after = (reading.read(folder / row["file"]) for row in (first, last))
-        title = f"{clean(process['process'])}: heap in use, {_moment(last)} compared with before it"
+        title = f"{clean(process['process'])}: heap in use, {_moment(last)} compared with before the load"
         name = first["file"].replace("-baseline-heap.pb.gz", "")
         yield f"{name}-heap-change.html", flame.diff_flame_graph(before, after, title=title)
 
@@ -493,7 +498,12 @@ def _changes(process: _Process, before: dict[str, Path]) -> Iterator[tuple[str, 
 
 
 def _moment(row: Row) -> str:
-    words = {"load": "during the load", "during": "during the load", "after": "after the load", "now": "as it was"}
+    words = {
+        "load": "during the load",
+        "during": "during the load",
+        "after": "after the load",
+        "now": "at capture time",
+    }
     return words.get(row["moment"], "before the load")
 
 

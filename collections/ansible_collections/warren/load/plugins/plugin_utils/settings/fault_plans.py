@@ -124,9 +124,9 @@ def meaning(fault: dict[str, t.Any]) -> list[str]:
     found = []
     if fault["role"] == "leader" and fault["kind"] in SILENCING:
         found.append(
-            "The cluster refuses writes until another manager leads. In Warren up to v1.6.0 that takes 1 to 3 s, and "
-            "workers stay connected to the old leader: 30 to 40 s later all are marked down, their containers fail, "
-            "and nothing replaces them."
+            "The cluster refuses writes until another manager leads. In Warren up to v1.6.0 the election takes 1 to 3 "
+            "s, and workers stay connected to the old leader: 30 to 40 s later all workers are marked down, their "
+            "containers fail, and nothing replaces them."
         )
     elif fault["role"] == "worker" and fault["kind"] in SILENCING and not fault["noticed"]:
         found.append(

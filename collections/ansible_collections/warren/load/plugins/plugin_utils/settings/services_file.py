@@ -234,5 +234,5 @@ def _shown(value: t.Any, *, secret: bool = False) -> str:
     if isinstance(value, (dict, list)):
         return "a mapping" if isinstance(value, dict) else "a list"
     if secret or isinstance(value, user_yaml.Vaulted):
-        return "a text"
+        return "a string"
     return repr(value if len(value) <= 60 else f"{value[:59]}…")

@@ -93,7 +93,7 @@ class Images:
         except RecursionError:
             raise ArchiveError(f"{path} has a manifest that is nested too deeply: save the image again.") from None
         except (tarfile.TarError, ValueError, KeyError, TypeError, AttributeError) as error:
-            raise ArchiveError(f"{path} is no archive of images (a tar file, not compressed): {error}.") from error
+            raise ArchiveError(f"{path} is not an image archive (a tar file, not compressed): {error}.") from error
         if not self.names:
             raise ArchiveError(f"{path} holds no image: write it with docker save, podman save or ctr images export.")
         if lacking:
@@ -150,7 +150,7 @@ class Images:
         if blob is None:
             return  # of an architecture that was not exported
         if not depth:
-            raise ValueError("an index in it leads to itself")
+            raise ValueError("an index in it refers to itself")
         content = self._json(blob)
         kind = "index" if "manifests" in content else "manifest"
         said = media_type or content.get("mediaType") or f"{OCI}{kind}.v1+json"

@@ -915,7 +915,7 @@
   advice:
     - measurements.audit_writes in results.json names the services; samples/journal.jsonl says when each was sent and acknowledged.
     - A write that only one manager stored is lost with that manager; a majority must store a write before it is acknowledged.
-    - Warren v1.6.0 accepts duplicate names. Duplicates from the run's own retries, after a create with an unknown outcome, are counted separately (resent_doubled).
+    - Warren v1.6.0 accepts duplicate names. Duplicates caused by the run's own retries of unanswered creates are counted separately (resent_doubled).
 
 - id: wrong-target
   label: Wrong target

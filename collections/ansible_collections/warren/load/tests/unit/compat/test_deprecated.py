@@ -97,7 +97,7 @@ def test_the_simulator_goes_into_a_users_folder_with_the_given_mode(run, tmp_pat
         assert ["'mode'" in notice for notice in result["notices"]] == [True] * bool(mode)
     assert (dest.read_bytes(), sorted(os.listdir(tmp_path))) == (b"program", ["simulator.pyz", "thesis.txt"])
     refused = run(simulator_archive, dest=str(dest), content=CONTENT, own_folder=True)
-    assert "holds what warren.load did not put there" in refused["msg"]
+    assert "contains files that warren.load did not create" in refused["msg"]
 
 
 def test_the_callback_has_its_former_name(tmp_path):

@@ -127,7 +127,7 @@ def test_it_is_recognised_and_marked_only_by_a_change(tmp_path, kind):
 @pytest.mark.parametrize("kind", FOREIGN)
 def test_a_folder_that_looks_similar_is_refused(tmp_path, kind):
     folder = lay_out(tmp_path / "sandbox", FOREIGN[kind])
-    assert "holds what warren.load did not put there" in state_folder.foreign(str(folder))
+    assert "contains files that warren.load did not create" in state_folder.foreign(str(folder))
     state_folder.make(str(folder))
     with pytest.raises(state_folder.StateFolderError):
         state_folder.remove(str(folder))

@@ -108,7 +108,7 @@ def collect(folder: str, run_id: str) -> dict[str, Any]:
     except (OSError, ValueError, TypeError):
         return {"rows": [], "archive": "", "unavailable": ["No profiles were taken on this host: none were asked for."]}
     if settings["run_id"] != run_id:
-        note = f"No profiles of this run are on this host: they are those of run {settings['run_id']}."
+        note = f"No profiles of this run are on this host: the profiles here belong to run {settings['run_id']}."
         return {"rows": [], "archive": "", "unavailable": [note]}
     ran = bool(stop(folder, patiently=True))
     lost = list(_lost(folder, targets, settings, ran=ran))
@@ -122,12 +122,12 @@ def _lost(folder: str, targets: list[sampling.Target], settings: dict[str, Any],
     began = os.path.getmtime(os.path.join(folder, "settings.json"))
     died = not ran and time.time() - began < settings["seconds"]
     if died:
-        reason = "the program that takes it was not running any more"
-        reason += f" (its last words: {said[-1].strip().rstrip('.')})" if said else ""
+        reason = "the profiler was no longer running"
+        reason += f" (last log line: {said[-1].strip().rstrip('.')})" if said else ""
     elif not os.path.exists(os.path.join(folder, profiling.LOAD)):
-        reason = "the program that takes it was not told of a load"
+        reason = "the profiler was not notified that the load had started"
     else:
-        reason = said[-1].strip().rstrip(".") if said else "the run ended before it began"
+        reason = said[-1].strip().rstrip(".") if said else "the run ended before the profile started"
     rows = profiling.read_rows(folder)
     told = {row["process"] for row in rows if row["moment"] == "load" and row["profile"] in ("cpu", "")}
     lost = [each for each in targets if each.kind == "manager" and each.name not in told and settings["cpu_seconds"]]
@@ -135,7 +135,7 @@ def _lost(folder: str, targets: list[sampling.Target], settings: dict[str, Any],
         where = f"{urlsplit(profiling.base_url(target)).netloc} on {platform.node()}"
         yield f"{target.name} has no CPU profile of the load: {where}, {reason}."
     if died and not lost:
-        yield f"The program that takes profiles on {platform.node()} was not running any more when the run ended."
+        yield f"The profiler on {platform.node()} was no longer running when the run ended."
 
 
 def packed(folder: str, lost: Sequence[str] = ()) -> dict[str, Any]:

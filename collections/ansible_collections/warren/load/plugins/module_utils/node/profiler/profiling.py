@@ -109,21 +109,23 @@ def get(url: str, patience: float, largest: int = LARGEST) -> bytes:
         answer = connection.getresponse()
         content = _body(answer, deadline, largest)
     except http.client.IncompleteRead as error:
-        raise CaptureError("the profile was cut short: the connection ended before it was whole") from error
+        raise CaptureError(
+            "the profile was cut short: the connection closed before the profile was complete"
+        ) from error
     except (socket.timeout, TimeoutError) as error:  # one and the same from 3.10 on
         raise Stuck(f"no answer came within {patience:.0f} s") from error
     except ConnectionResetError as error:
         raise CaptureError("the profile was cut short: the connection ended without an answer") from error
     except http.client.HTTPException as error:
-        raise CaptureError(f"what answers there does not speak HTTP ({type(error).__name__})") from error
+        raise CaptureError(f"the server does not speak HTTP ({type(error).__name__})") from error
     except OSError as error:
         raise CaptureError(f"the profile was cut short: {error.strerror or error}") from error
     finally:
         connection.close()
     if answer.status == 404:
-        raise NotServed("it serves no such profile")
+        raise NotServed("the server has no such profile")
     if answer.status != 200:
-        raise CaptureError(f"it answers {answer.status}: {_said(content)}")
+        raise CaptureError(f"the server answers {answer.status}: {_said(content)}")
     check(content)
     return content
 
@@ -136,7 +138,7 @@ def _connect(connection: http.client.HTTPConnection) -> None:
     except (socket.timeout, TimeoutError):
         raise
     except OSError as error:
-        raise NoWay(f"it cannot be connected to: {error.strerror or error}") from error
+        raise NoWay(f"the connection failed: {error.strerror or error}") from error
 
 
 def _body(answer: http.client.HTTPResponse, deadline: float, largest: int) -> bytes:
@@ -165,7 +167,7 @@ def check(content: bytes) -> None:
     if not content:
         raise CaptureError("the profile is empty")
     if content[:2] != GZIP:
-        raise CaptureError(f"what is served there is not a profile: {_said(content)!r}")
+        raise CaptureError(f"the response is not a profile: {_said(content)!r}")
     limit = untrusted.profile_limit(len(content))
     try:
         unpacked = untrusted.unpack(content, "it", limit)
@@ -176,7 +178,7 @@ def check(content: bytes) -> None:
     except EOFError as error:
         raise CaptureError("the profile was cut short") from error
     if not _is_message(unpacked):
-        raise CaptureError("what is served there is not a profile")
+        raise CaptureError("the response is not a profile")
 
 
 def _is_message(content: bytes) -> bool:
@@ -236,7 +238,7 @@ def taken_port(target: sampling.Target, pid: int) -> str:
     sentence = f"{target.name} has no profile: {where.netloc} on {platform.node()}, "
     sentence += f"{f'process {owner}' if owner else 'another process'} listens there"
     if target.kind == "worker":
-        return f"{sentence}, not its process {pid}: end that, and start the worker again."
+        return f"{sentence}, not the worker's process {pid}: stop the other process, and restart the worker."
     return f"{sentence}, and on one host only the first manager gets the port: give each manager a host of its own."
 
 
@@ -245,16 +247,16 @@ def unreachable(target: sampling.Target, error: CaptureError, pid: int | None, w
     where = urlsplit(base_url(target)).netloc
     sentence = f"{target.name} has no profile: {where} on {platform.node()}, {error}"
     if isinstance(error, NoWay):
-        return f"{sentence}: see whether this is the address that its host knows the process by."
+        return f"{sentence}: check that this address is valid on the process's host."
     if pid is None and (target.pid or target.pid_file or target.match):
-        reason = "no such process runs there" if why.startswith("0 ") else why
+        reason = "no such process is running on the host" if why.startswith("0 ") else why
         return f"{sentence}, and {reason}: start it, with playbook cluster-up for instance."
     sentence += f", though its process {pid} runs" if pid else ""
     if target.kind == "worker":
         return f"{sentence}; start the worker with --enable-pprof, which serves profiles on port {PORTS['worker']}."
     return (
-        f"{sentence}; every manager serves profiles on port {PORTS['manager']} of its own loopback, "
-        "with or without --enable-pprof: see whether it runs, and whether another program took the port."
+        f"{sentence}; every manager serves profiles on port {PORTS['manager']} of its own loopback, with or without "
+        "--enable-pprof: check whether the manager is running, and whether another program took the port."
     )
 
 
@@ -337,7 +339,7 @@ class Taker:
             content = get(url, PATIENCE + seconds)
         except Stuck as error:
             where = f"{urlsplit(url).netloc} on {platform.node()}"
-            row["error"] = f"{target.name} has no {profile} profile: {where}, {error}; see whether the process hangs."
+            row["error"] = f"{target.name} has no {profile} profile: {where}, {error}; check whether the process hangs."
             row["silent"] = True
         except (NotServed, Silent) as error:
             if profile in ("mutex", "block"):
@@ -352,7 +354,7 @@ class Taker:
         if pid and (before is None or after is None or before.start != after.start):
             now, _why = sampling.find(target)
             instead = f", and process {now} runs in its place" if now not in (None, pid) else ""
-            what = f"{target.name} has no whole {profile} profile"
+            what = f"{target.name} has no complete {profile} profile"
             row["error"] = f"{what}: its process {pid} ended meanwhile{instead}; see its log."
             row["silent"] = True
         cpu = used_after - used if used is not None and used_after is not None else None

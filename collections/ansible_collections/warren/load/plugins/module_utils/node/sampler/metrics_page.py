@@ -43,7 +43,7 @@ def get(url: str, timeout: float, *, first_line: bool = False, largest: int = LA
     """
     where = urlsplit(url)
     if where.scheme != "http" or not where.hostname:
-        raise ValueError(f"{url} is no http:// address")
+        raise ValueError(f"{url} is not an http:// address")
     deadline = time.monotonic() + timeout
     path = (where.path or "/") + (f"?{where.query}" if where.query else "")
     answer = bytearray()
@@ -65,7 +65,9 @@ def get(url: str, timeout: float, *, first_line: bool = False, largest: int = LA
     if len(words) < 2 or words[1] != b"200":
         raise OSError(f"it answers {head.splitlines()[0].decode('ascii', 'replace') if head else 'nothing'}")
     if re.search(rb"\ntransfer-encoding:[^\n]*chunked", head, re.IGNORECASE):
-        raise ValueError("its page comes in chunks, which are not for HTTP/1.0")  # a chunk may end within a number
+        raise ValueError(
+            "its page uses chunked encoding, which HTTP/1.0 does not allow"
+        )  # a chunk may end within a number
     return body.decode("utf-8", "replace")
 
 

@@ -53,10 +53,12 @@ LIMITS = (4.0, 1.0)  # MB/min, of loads that end soon and of those that are held
 RESOLUTION = LIMITS[0]  # an interval that reaches from no growth to more than that says nothing yet
 MAX_WAIT_POINTS = 7200  # of a manager's cpu_wait: longer series are thinned
 KINDS = ("manager", "worker", "other")
-IN_MANAGER = "{} is a part of its host's manager (Warren's hybrid mode), whose memory and CPU are those of both."
+IN_MANAGER = (
+    "{} runs inside its host's manager (Warren's hybrid mode), so the manager's memory and CPU figures cover both."
+)
 LOST = (
-    "Errors and warnings in the log of {} were counted only in part: it was rotated, and some of it is gone or is not "
-    "packed by gzip (keep more of its files)."
+    "Errors and warnings in the log of {} were counted only in part: the log was rotated, and some files are gone or "
+    "not compressed with gzip (keep more rotated files)."
 )
 
 
@@ -150,7 +152,7 @@ def collect(
         return _nothing(f"There is no process data for {platform.node()}: no sampler was started there.")
     if settings["run_id"] != run_id:
         return _nothing(
-            f"There is no process data for {platform.node()}: its sampler works for run {settings['run_id']}."
+            f"There is no process data for {platform.node()}: its sampler belongs to run {settings['run_id']}."
         )
     # Who went away since the last sample is missed by nobody else.
     ran = bool(stop(folder))
@@ -194,12 +196,12 @@ def collect(
     _add_counters(told["rows"], series, os.path.join(folder, FILES["metrics"]))
     if not ran and own.times:
         told["unavailable"].append(
-            f"The sampler on {platform.node()} ended {now - own.times[-1]:.0f} s before the run did: what came later "
-            "is not known."
+            f"The sampler on {platform.node()} ended {now - own.times[-1]:.0f} s before the run did: there is no data "
+            "for that time."
         )
     if not process_table.has_proc():
         told["unavailable"].append(
-            f"{platform.node()} has no /proc: its processes were asked for with ps, without open files and threads."
+            f"{platform.node()} has no /proc: its processes were sampled with ps, without open files and threads."
         )
     told["sampler"] = sampler_row(own, metrics.get(sampling.OWN, {}), settings["interval"])
     if told["sampler"]:
@@ -580,7 +582,7 @@ def growth(series: Series, window: tuple[float | None, float | None], shortest: 
     told: dict[str, Any] = {"rate": None, "window": None, "needs": None, "why": ""}
     begin, end = window
     if begin is None:
-        return {**told, "why": "the load never was steady, as not all containers ran"}
+        return {**told, "why": "the load was never steady, because not all containers ran"}
     kept = [
         (now, size / MEGABYTE)
         for now, size, who in zip(series.times, series.private, series.identities)
@@ -590,20 +592,20 @@ def growth(series: Series, window: tuple[float | None, float | None], shortest: 
     told["window"] = _number(span, "s", len(kept), 1)
     short = f"the load was steady for only {span:.0f} s"
     if span < shortest or len(kept) < 4:
-        return {**told, "needs": shortest, "why": f"{short}, and it takes {shortest:.0f} s to tell"}
+        return {**told, "needs": shortest, "why": f"{short}, and a trend needs {shortest:.0f} s"}
     found = trends.sustained([now / 60 for now, _size in kept], [size for _now, size in kept], CONFIDENCE)
     rate = (found.slope, found.low, found.high)
     gap = max(later[0] - before[0] for before, later in zip(kept, kept[1:]))
     if found.high is None and gap > span / trends.BLOCKS:
-        return {**told, "why": f"in {gap:.0f} of the {span:.0f} s of steady load nothing was sampled"}
+        return {**told, "why": f"nothing was sampled for {gap:.0f} of the {span:.0f} s of steady load"}
     if found.high is None or (found.high >= RESOLUTION and (found.low is None or found.low <= 0)):
         # The interval of a slope shrinks with the time watched to the power of 3/2.
         reach = found.high - found.slope if found.high is not None else 0.0
         first, told["needs"] = (-(-span * max(1.5, (reach / limit) ** (2 / 3)) // 30) * 30 for limit in LIMITS)
-        needs = f"about {first:.0f} s to tell"
+        needs = f"about {first:.0f} s to detect"
         if told["needs"] > first:
-            needs += f" growth of {LIMITS[0]:g} MB a minute, and {told['needs']:.0f} s to tell {LIMITS[1]:g}"
-        return {**told, "why": f"{short}, and its memory changes so unevenly that it takes {needs}"}
+            needs += f" growth of {LIMITS[0]:g} MB a minute, and {told['needs']:.0f} s to detect {LIMITS[1]:g}"
+        return {**told, "why": f"{short}, and its memory changes so unevenly that a trend needs {needs}"}
     value, low, high = (None if part is None else round(part, 3) for part in rate)
     told["rate"] = {"value": value, "unit": "MB/min", "low": low, "high": high, "n": int(found.effective)}
     return told
@@ -711,13 +713,13 @@ def _missing(target: sampling.Target, row: dict[str, Any]) -> list[str]:
     told = []
     if row["source"] == "metrics":
         told.append(
-            f"Of {{}} only the metrics page {target.metrics_url} is known: CPU share, threads, crashes and "
-            "its log are not (list its host in the inventory)."
+            f"Only the metrics page {target.metrics_url} is available for {{}}: its CPU share, threads, crashes and "
+            "log are unknown (list its host in the inventory)."
         )
     elif row["log"] is None and target.kind != "other":
         told.append(
-            "Errors and warnings in the log of {} were not counted: it is no file and no journal that the login may "
-            "read, or journalctl failed or timed out (name it with the host variable warren_load_log_file)."
+            "Errors and warnings in the log of {} were not counted: the login user cannot read the log file or "
+            "journal, or journalctl failed or timed out (name the log with the host variable warren_load_log_file)."
         )
     if target.metrics_url and row["goroutines"] is None:
         if row["pid"] and not sampling.owns_page(target, row["pid"]):

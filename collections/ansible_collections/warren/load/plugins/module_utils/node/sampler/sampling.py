@@ -109,7 +109,7 @@ def find(target: Target, *, everywhere: bool = True) -> tuple[int | None, str]:
     """(pid, "") of the target's process, or (None, half a sentence that says why not)."""
     if target.pid:
         runs = process_table.start_time(target.pid) is not None
-        return (target.pid, "") if runs else (None, f"no process has the number {target.pid}")
+        return (target.pid, "") if runs else (None, f"no process has pid {target.pid}")
     return identity.find(pid_file=target.pid_file, match=target.match if everywhere else None, listens=target.listens)
 
 

@@ -33,10 +33,10 @@ COMMANDS: dict[tuple[str, ...], Command] = {
     ("cluster", "join-token"): Command("client_commands", "add_token_flags", "join_token", "Generate a join token"),
     ("cluster", "info"): Command("client_commands", "add_manager_flag", "cluster_info", "Show the Raft cluster"),
     ("cluster", "join"): Command("client_commands", "add_stub_flags", "cluster_join", "Does nothing, as in Warren"),
-    ("init",): Command("client_commands", "add_cli_flags", "init_cli", "Get the command line a certificate"),
+    ("init",): Command("client_commands", "add_cli_flags", "init_cli", "Request a certificate for the CLI"),
     ("manager", "join"): Command("startup", "add_join_flags", "start_joining", "Start a manager that joins a cluster"),
     ("worker", "start"): Command(
-        "hollow_cli", "add_worker_flags", "start_worker", "Start one worker, hollow unless told"
+        "hollow_cli", "add_worker_flags", "start_worker", "Start one worker (hollow by default)"
     ),
     ("hollow-workers", "start"): Command("hollow_cli", "add_fleet_flags", "start_fleet", "Start many hollow workers"),
     ("service", "create"): Command("client_commands", "add_create_flags", "service_create", "Create a service"),
@@ -72,7 +72,7 @@ def _add_global_flags(parser: argparse.ArgumentParser) -> None:
 
 def _overview(group: str | None = None) -> str:
     chosen = {words: command for words, command in COMMANDS.items() if group in {None, words[0]}}
-    lines = [f"{PROGRAM}: a simulator of Warren, for load tests without one.", "", "Commands:"]
+    lines = [f"{PROGRAM}: a simulator of Warren, for load tests without a real cluster.", "", "Commands:"]
     lines += [f"  {' '.join(words):<22} {command.help}" for words, command in chosen.items()]
     return "\n".join(lines)
 

@@ -50,7 +50,7 @@ def _number(low: float, high: float, what: str) -> Callable[[str], float]:
 
 def _count(text: str) -> int:
     if not text.isdecimal() or int(text) < 1:
-        raise argparse.ArgumentTypeError(f"{text!r} is not a whole number from 1")
+        raise argparse.ArgumentTypeError(f"{text!r} is not a whole number of 1 or more")
     return int(text)
 
 
@@ -65,16 +65,30 @@ def _manager_map(text: str) -> dict[str, str]:
 
 def _add_common_flags(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
-    add("--manager", type=_address, default="127.0.0.1:8080", help="API address of the manager to work for")
+    add("--manager", type=_address, default="127.0.0.1:8080", help="API address of the manager to connect to")
     add(
-        "--dialect", choices=("auto", "tasks", "containers"), default="auto", help="the server's dialect (auto: ask it)"
+        "--dialect",
+        choices=("auto", "tasks", "containers"),
+        default="auto",
+        help="the server's dialect (auto: detect it)",
     )
-    add("--heartbeats", choices=("full", "changes"), default="full", help="states of all containers, or only changes")
+    add(
+        "--heartbeats",
+        choices=("full", "changes"),
+        default="full",
+        help="report the states of all containers, or only changes",
+    )
     add("--start-delay", type=_number(0, 86400, "a number of seconds"), default=0.0, metavar="S")
     add("--fail-fraction", type=_number(0, 1, "a fraction between 0 and 1"), default=0.0, metavar="X")
     add("--clock-factor", type=_number(0.01, 1000, "a factor between 0.01 and 1000"), default=1.0, metavar="F")
-    add("--defect", action="append", choices=DEFECTS, default=[], help="a real worker's defect to show; repeatable")
-    add("--stats-file", metavar="PATH", help="JSON file that says once a second what the workers do")
+    add(
+        "--defect",
+        action="append",
+        choices=DEFECTS,
+        default=[],
+        help="a defect of real workers to simulate; repeatable",
+    )
+    add("--stats-file", metavar="PATH", help="JSON file for the workers' status, written once a second")
 
 
 def add_fleet_flags(parser: argparse.ArgumentParser) -> None:
@@ -83,15 +97,21 @@ def add_fleet_flags(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
     which = parser.add_mutually_exclusive_group(required=True)
     which.add_argument("--count", type=_count, metavar="N", help="how many workers")
-    which.add_argument("--node-id", metavar="ID", help="the id of one worker alone")
-    add("--address", default="localhost", help="the address that they register with")
-    add("--first", type=_count, default=1, metavar="N", help="number of the first one")
-    add("--prefix", default="worker-", help="their ids are this and a number")
-    add("--managers", type=_manager_map, default={}, metavar="RAFT=API,…", help="where to register when not the leader")
+    which.add_argument("--node-id", metavar="ID", help="node id, for a single worker")
+    add("--address", default="localhost", help="the address that the workers register with")
+    add("--first", type=_count, default=1, metavar="N", help="number of the first worker")
+    add("--prefix", default="worker-", help="prefix of the workers' ids")
+    add(
+        "--managers",
+        type=_manager_map,
+        default={},
+        metavar="RAFT=API,…",
+        help="where to register if the manager is not the leader",
+    )
     add("--ca-file", metavar="PATH", help="PEM file of the cluster's CA; without it the first certificate is trusted")
     add("--server-name", default="localhost", help="name that the manager's certificate must carry")
     add("--plaintext", action="store_true", help="no TLS")
-    add("--seed", type=int, default=0, help="seed of the failures that --fail-fraction asks for")
+    add("--seed", type=int, default=0, help="random seed for --fail-fraction")
     add("--cpu", type=_count, default=4, metavar="CORES")
     add("--memory", type=_count, default=8, metavar="GB")
 
@@ -105,7 +125,7 @@ def add_worker_flags(parser: argparse.ArgumentParser) -> None:
     add("--cpu", type=_count, default=4, metavar="CORES")
     add("--memory", type=_count, default=8, metavar="GB")
     tokens.add_flags(parser, "join token (TLS managers, first start only)")
-    add("--enable-pprof", action="store_true", help="accepted; a hollow worker has no profiles")
+    add("--enable-pprof", action="store_true", help="ignored; a hollow worker has no profiles")
     add("--run-containers", action="store_true", help="run its containers for real, through ctr")
 
 

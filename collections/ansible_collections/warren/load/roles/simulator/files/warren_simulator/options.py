@@ -52,8 +52,10 @@ def _add_manager_flags(parser: argparse.ArgumentParser, *, number: int) -> None:
     own = parser.add_argument_group("the simulator's own flags")
     own.add_argument("--dialect", choices=[each.value for each in Dialect], default=Dialect.TASKS.value)
     own.add_argument("--http-addr", default="127.0.0.1:9090", help="address for metrics and profiles")
-    own.add_argument("--clock-factor", type=float, default=1.0, metavar="F", help="timers are divided by F")
-    own.add_argument("--costs", choices=COST_MODELS, default="ideal", help="what commits and scans cost")
+    own.add_argument(
+        "--clock-factor", type=float, default=1.0, metavar="F", help="speed up all timers by a factor of F"
+    )
+    own.add_argument("--costs", choices=COST_MODELS, default="ideal", help="cost model for commits and scans")
     own.add_argument(
         "--defect", action="append", default=[], metavar="NAME[=N]", help=f"repeatable: {', '.join(sorted(DEFECTS))}"
     )
@@ -64,8 +66,8 @@ def _add_manager_flags(parser: argparse.ArgumentParser, *, number: int) -> None:
         "--raft-key-file",
         default="",
         metavar="PATH",
-        help="what the managers prove to each other that they have (default: raft.key in the data directory); "
-        "`cluster init` makes it, `manager join` needs a copy",
+        help="shared key with which the managers authenticate each other (default: raft.key in the data directory); "
+        "`cluster init` creates it, `manager join` needs a copy",
     )
 
 

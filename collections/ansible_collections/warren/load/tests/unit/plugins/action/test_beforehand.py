@@ -86,14 +86,14 @@ def test_results_that_would_fill_the_disk(options, disk, tmp_path):
     assert len(told) == 2
     for name, folder, sentence in zip(("results", "state"), ("results", "state"), told, strict=True):
         assert sentence.startswith(f"warren_load_{name}_dir is {tmp_path / folder}, whose disk has 1 MB left, and this")
-        assert sentence.endswith("make room, or choose a folder on another disk.")
+        assert sentence.endswith("free some space, or choose a folder on another disk.")
 
 
 def test_a_disk_that_takes_no_more_files(options, disk, monkeypatch):
     known = os.statvfs(options["objectives_file"])
     monkeypatch.setattr(os, "statvfs", lambda _path: Mock(wraps=known, f_files=1000, f_favail=3))
     told = run(options)["msg"]
-    assert "whose disk takes only 3 more files (df -i)" in told
+    assert "whose disk has inodes for only 3 more files (df -i)" in told
 
 
 def test_a_load_that_is_held_for_longer_than_the_disk_lasts(options, disk):
@@ -102,4 +102,4 @@ def test_a_load_that_is_held_for_longer_than_the_disk_lasts(options, disk):
     assert not run(options).get("failed")
     (told,) = run(held)["msg"].splitlines()
     assert "a load that is held for 239976:00:00 may need" in told
-    assert "hold it for less (warren_load_hold)" in told
+    assert "shorten warren_load_hold" in told

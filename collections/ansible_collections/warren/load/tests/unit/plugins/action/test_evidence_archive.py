@@ -28,7 +28,7 @@ def repacked(folder: Path, names: list[str], content: bytes = b"") -> Path:
 
 @pytest.mark.parametrize("name", ["../../.ssh/authorized_keys", "/etc/passwd", ".profile", "a\x1b[2J"])
 def test_only_plain_names_are_accepted(tmp_path: Path, name: str) -> None:
-    with pytest.raises(ValueError, match="is no archive of ours"):
+    with pytest.raises(ValueError, match=r"is not a warren\.load archive"):
         repacked(tmp_path, [name])
 
 

@@ -180,7 +180,7 @@ def test_check_mode_writes_nothing(shown, tmp_path):
 def test_a_folder_that_cannot_be_written_still_gets_its_summary(shown, tmp_path):
     store(tmp_path, run(0))
     (tmp_path / "history").touch()
-    assert "history cannot be made" in act(tmp_path)["msg"]
+    assert "history cannot be created" in act(tmp_path)["msg"]
     assert "History: 1 run" in printed(shown)
 
 

@@ -49,8 +49,8 @@ def test_a_folder_that_is_called_latest_is_refused(home):
 @pytest.mark.parametrize(
     ("variables", "said"),
     [
-        ({"ansible_run_tags": ["bring_up"]}, "--tags bring_up leaves out what sends the load"),
-        ({"ansible_skip_tags": ["load"]}, "--skip-tags load leaves out what sends the load"),
+        ({"ansible_run_tags": ["bring_up"]}, "--tags bring_up skips the tasks that send the load"),
+        ({"ansible_skip_tags": ["load"]}, "--skip-tags load skips the tasks that send the load"),
         (
             {"ansible_limit": "manager-1", "ansible_play_hosts_all": ["manager-1"]},
             "--limit manager-1 leaves out the host that sends the load, localhost,",

@@ -194,7 +194,8 @@ def test_a_broken_vm_is_named_and_can_be_had(stub: Stub) -> None:
     left_out = inventory(stub)
     assert left_out.code == 0
     assert (
-        "Instance warren-manager-1 is Broken, and was left out: `limactl stop -f warren-manager-1`" in left_out.warning
+        "Instance warren-manager-1 is Broken, and was left out: to repair it, run `limactl stop -f warren-manager-1`"
+        in left_out.warning
     )
     assert inventory(stub, statuses=["Broken"]).hosts["warren-manager-1"]["ansible_port"] == 38593
 
@@ -240,8 +241,8 @@ def test_before_2_2_a_half_made_folder_fails_the_list_and_the_others_are_there_a
     stub.replays(version, "list-emptydir", code=1, when="list --format json foo")
     found = inventory(stub, statuses=["Stopped"])
     assert "warren-manager-1" in found.hosts
-    assert "Lima cannot tell of its instance foo in " in found.warning
-    assert "no such file or directory): it was left out." in found.warning
+    assert "Lima cannot describe instance foo in " in found.warning
+    assert "no such file or directory), so the instance was skipped." in found.warning
 
 
 def test_a_record_too_long_for_limactl_costs_only_itself(stub: Stub) -> None:
@@ -254,7 +255,7 @@ def test_a_record_too_long_for_limactl_costs_only_itself(stub: Stub) -> None:
     stub.says("list --format json warren-worker-1", lines[1])
     found = inventory(stub)
     assert sorted(found.hosts) == ["warren-manager-1", "warren-worker-1"]
-    assert "cannot tell of its instance warren-web" in found.warning
+    assert "cannot describe instance warren-web" in found.warning
 
 
 @pytest.mark.parametrize("name", ["list-nohome", "list-empty"])
@@ -331,7 +332,7 @@ def test_addresses_on_user_v2(stub: Stub) -> None:
     silent = inventory(stub, user_v2_addresses=True, compose=compose)
     assert "lima_address" not in silent.hosts["warren-manager-1"]
     assert "user-v2 in" in silent.warning
-    assert "does not tell its addresses" in silent.warning
+    assert "does not report its addresses" in silent.warning
 
     mac = mac_address(machine_id(), str(home / "warren-manager-1"))
     leases = {"192.168.104.2": "5a:94:ef:e4:0c:df", "192.168.104.1": mac}
@@ -374,23 +375,22 @@ def test_no_limactl(stub: Stub) -> None:
 )
 def test_root(stub: Stub, version: str, name: str, code: int) -> None:
     stub.replays(version, name, code)
-    assert "limactl refuses to run as root: run Ansible as the user whose VMs they are." in inventory(stub).sentence
+    assert "limactl refuses to run as root: run Ansible as the user who owns the VMs." in inventory(stub).sentence
 
 
 def test_too_old(stub: Stub) -> None:
     stub.says("list --format json", stderr="Error: unknown flag: --format", code=1)
     stub.says("--version", "limactl version 0.6.4\n")
-    assert "is Lima 0.6.4, and too old: install Lima 1.0 or later" in inventory(stub).sentence
+    assert "is Lima 0.6.4, which is too old: install Lima 1.0 or later" in inventory(stub).sentence
     # One that lists, but does not say who logs in.
     stub.says("list --format json", '{"name":"a","status":"Running","sshLocalPort":60022,"config":{}}\n')
-    assert "is Lima 0.6.4, and too old" in inventory(stub).sentence
+    assert "is Lima 0.6.4, which is too old" in inventory(stub).sentence
 
 
 def test_hanging(stub: Stub) -> None:
     stub.says("list --format json", first="sleep 60")
     assert (
-        "had not ended after 0.5 s and was ended: a host agent of Lima may hang"
-        in inventory(stub, timeout=0.5).sentence
+        "timed out after 0.5 s and was killed: a Lima host agent may be hung" in inventory(stub, timeout=0.5).sentence
     )
 
 
@@ -413,7 +413,7 @@ def test_failing(stub: Stub) -> None:
     ("options", "sentence"),
     [
         ({"statuses": ["running"]}, "statuses"),
-        ({"filters": [{"includes": "true"}]}, "say either include or exclude in each."),
+        ({"filters": [{"includes": "true"}]}, "use either include or exclude in each."),
         ({"filters": [{"include": "lima_env.NOT_THERE == 1"}]}, "which has no value for instance warren-manager-1"),
         ({"hostname": "lima_nmae"}, "which has no value for instance warren-manager-1"),
         ({"compose": {"x": "lima_nmae"}, "strict": True}, "lima_nmae"),

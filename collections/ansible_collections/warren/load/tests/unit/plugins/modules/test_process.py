@@ -61,7 +61,7 @@ def test_what_a_program_needs_comes_with_its_start(run: Run, tmp_path: Path) -> 
     assert file.stat().st_mode & 0o777 == 0o600
     run(state="stopped")
     refused = run(argv=argv, files={str(tmp_path / "else"): ""})
-    assert f"{tmp_path}/else does not lie in {tmp_path}/node" in refused["msg"]
+    assert f"{tmp_path}/else is not inside {tmp_path}/node" in refused["msg"]
 
 
 def test_check_mode_starts_and_stops_nothing(run: Run, tmp_path: Path) -> None:
@@ -77,7 +77,7 @@ def test_other_arguments_are_refused_kept_or_applied(run: Run) -> None:
     other = [sys.executable, "-c", CODE + "  # other"]
     refused = run(argv=other)
     assert refused["failed"] is True
-    assert refused["msg"].startswith("node runs already, but with other settings than asked for")
+    assert refused["msg"].startswith("node is already running with different settings")
     assert run(argv=other, on_change="keep")["pid"] == pid
     restarted = run(argv=other, on_change="restart")
     assert [restarted["started"], restarted["stopped"]] == [True, True]
@@ -102,7 +102,7 @@ def test_secrets_are_in_no_output(run: Run) -> None:
 def test_a_slip_in_wipe_costs_nothing(run: Run, tmp_path: Path) -> None:
     (tmp_path / "precious").mkdir()
     failed = run(state="stopped", wipe=[str(tmp_path)])
-    assert "does not lie in" in failed["msg"]
+    assert "is not inside" in failed["msg"]
     assert (tmp_path / "precious").exists()
 
 

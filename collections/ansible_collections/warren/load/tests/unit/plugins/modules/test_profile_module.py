@@ -66,7 +66,7 @@ def test_check_mode_takes_nothing(run, tmp_path):
 @pytest.mark.parametrize(
     ("options", "sentence"),
     [
-        ({"cpu_seconds": -1}, "cpu_seconds is -1: say 0 or more."),
+        ({"cpu_seconds": -1}, "cpu_seconds is -1: give 0 or more."),
         ({"processes": [{"nam": "worker-1"}]}, "processes: "),
         ({"dir": "/proc/no/such"}, "Profiles cannot be kept in /proc/no"),
     ],

@@ -64,7 +64,7 @@ def test_check_mode_starts_nothing(run, tmp_path):
     ("options", "words"),
     [
         ({"processes": [{"name": "m", "match": "("}]}, "match '(' is not a regular expression"),
-        ({"processes": [], "interval": 0}, "interval is 0: say a number above 0"),
+        ({"processes": [], "interval": 0}, "interval is 0: give a number above 0"),
         ({"processes": [], "dir": "/proc/nowhere"}, "The sampler cannot use /proc/nowhere"),
     ],
 )

@@ -48,7 +48,7 @@ def throughput(options):
         "parallel": closed_loop(part, clients=10, calls_each=100, connections=10, error_count=2, errors={"lost": 2}),
         "wider": [closed_loop(part, concurrency=40, connections=1)],
         "highest_rate": {"value": 4312.0, "unit": "1/s", "low": 4100.0, "high": 4501.0, "n": 1000},
-        "limit": {"of": "server", "because": "40 outstanding calls gave no more"},
+        "limit": {"of": "server", "because": "40 outstanding calls did not raise the rate"},
         "planned": {**latency, "rate_planned": 2156.0},
     }
     run = {**options["run"], "scenario": "api-throughput"}
@@ -61,7 +61,10 @@ def test_throughput_has_a_section_of_its_own(small):
     assert "API Throughput:\n  1000 calls, 10 at a time, 1 connection: 4312 calls/s, 0 errors\n" in text
     assert "  1000 calls, 10 clients x 100, 10 connections: 4312 calls/s, 2 errors\n" in text
     assert "  1000 calls, 40 at a time, 1 connection: 4312 calls/s, 0 errors\n" in text
-    highest = "Highest Rate: 4312 calls/s (4100 to 4501), the limit of the server: 40 outstanding calls gave no more"
+    highest = (
+        "Highest Rate: 4312 calls/s (4100 to 4501), the limit of the server: 40 outstanding calls did not raise the "
+        "rate"
+    )
     assert f"{highest} 1000 calls planned at 2156/s (Poisson): " in " ".join(text.split())
     assert text.count("    Service Time: p50 ") == 3
     assert text.count("    Response Time: p50 ") == 1

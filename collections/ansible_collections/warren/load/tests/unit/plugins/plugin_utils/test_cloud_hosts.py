@@ -88,18 +88,26 @@ def test_the_shipped_inventories_say_what_is_made(provider: str, place: str, typ
         ("aws", {"warren_load_cluster": "Big One"}, "The hosts' name is 'Big One' (warren-load-run in "),
         ("hetzner", {"warren_load_spot": True}, "warren_load_spot is set, but Hetzner has no spot instances"),
         ("aws", {"warren_load_ssh_from": "home"}, "warren_load_ssh_from is 'home': give the address or network"),
-        ("aws", {"warren_load_ssh_from": "0.0.0.0/0"}, "warren_load_ssh_from is 0.0.0.0/0, which is everybody"),
+        (
+            "aws",
+            {"warren_load_ssh_from": "0.0.0.0/0"},
+            "warren_load_ssh_from is 0.0.0.0/0, which would open SSH to the whole internet",
+        ),
         (
             "aws",
             {"warren_load_ssh_public_key": "/no.pub"},
             "warren_load_ssh_public_key is '/no.pub', which is not a file",
         ),
         ("aws", {"warren_load_machine_types": {"boss": "x"}}, "warren_load_machine_types is {'boss': 'x'}: give one"),
-        ("aws", {"warren_load_machine_prices": "cheap"}, "warren_load_machine_prices is 'cheap': give what an hour"),
+        (
+            "aws",
+            {"warren_load_machine_prices": "cheap"},
+            "warren_load_machine_prices is 'cheap': give the hourly price",
+        ),
         ("aws", {"warren_load_expires_after": 0}, "warren_load_expires_after is '0': give a time from 0.25 hours"),
         ("aws", {"generators": "no"}, "warren_load_generator_hosts is 'no': it must be a whole number, 0 or more."),
         ("aws", {"managers": 0}, "warren_load_manager_hosts is '0': it must be a whole number, 1 or more"),
-        ("aws", {"environment": {}}, "There is no SSH key in ~/.ssh: give the public half"),
+        ("aws", {"environment": {}}, "There is no SSH key in ~/.ssh: give your SSH public key"),
         ("hetzner", {"environment": {"HOME": "/home/me"}}, "There are no credentials for Hetzner: set HCLOUD_TOKEN"),
         (
             "aws",
@@ -143,7 +151,7 @@ def test_only_what_is_missing_is_planned_and_paid_for() -> None:
     assert plan["foreign"] == []
     # 2 x 0.0416 + 0.085, and 3 x (0.005 + 20 GB x 0.08 / 730)
     assert "about 0.19 USD an hour, 1.52 USD until then" in plan["text"]
-    assert "workers     2 to make, 1 there  t3.medium" in plan["text"]
+    assert "workers     2 to create, 1 there  t3.medium" in plan["text"]
     assert "until       2026-11-23 20:00 UTC, in 8 h" in plan["text"]
 
 
@@ -161,7 +169,7 @@ def test_what_is_another_owners_too_much_or_asleep_is_told() -> None:
 
 def test_an_unknown_price_is_no_number() -> None:
     plan = cloud_hosts.plan(facts(warren_load_machine_types="x9.huge"), [], NOW)
-    assert "cost        unknown for x9.huge: warren_load_machine_prices says" in plan["text"]
+    assert "cost        unknown for x9.huge: give the hourly price in warren_load_machine_prices" in plan["text"]
     settings = facts(
         warren_load_machine_types="x9.huge", warren_load_machine_prices={"x9.huge": 10}, managers=1, workers=0
     )
@@ -179,7 +187,7 @@ def test_the_table_marks_what_has_expired() -> None:
     assert "EXPIRED (no readable date)" in text
     assert text.count("EXPIRED") == 2
     assert text.splitlines()[-1].startswith("3 hosts (eu-central-1), 2 of them expired: playbook hosts-down -e")
-    assert cloud_hosts.table([], NOW, "x") == "No hosts of warren.load are there (x)."
+    assert cloud_hosts.table([], NOW, "x") == "No warren.load hosts exist (x)."
 
 
 @pytest.mark.parametrize(
@@ -187,27 +195,28 @@ def test_the_table_marks_what_has_expired() -> None:
     [
         (
             "Failed to create new EC2 instance: An error occurred (VcpuLimitExceeded) when calling the RunInstances",
-            "a quota is reached (VcpuLimitExceeded): 1 of 6 are there, tagged and paid for; hosts-down removes",
+            "a quota is reached (VcpuLimitExceeded): 1 of 6 exist, are tagged and are being billed. Either run "
+            "hosts-down to remove",
         ),
-        ("An error occurred (InsufficientInstanceCapacity) when", "it has no machine of that type free there"),
-        ("An error occurred (AuthFailure) when calling", "it does not take the credentials: 1 of 6"),
-        ("An error occurred (UnauthorizedOperation) when", "the credentials may not do that: 1 of 6"),
+        ("An error occurred (InsufficientInstanceCapacity) when", "the location has no capacity for that machine type"),
+        ("An error occurred (AuthFailure) when calling", "the credentials were rejected: 1 of 6"),
+        ("An error occurred (UnauthorizedOperation) when", "the credentials lack permission: 1 of 6"),
         ("Unable to locate credentials", "there are no credentials: 1 of 6"),
-        ('Could not connect to the endpoint URL: "http', "it cannot be reached: 1 of 6"),
+        ('Could not connect to the endpoint URL: "http', "the API cannot be reached: 1 of 6"),
         ("server limit reached (resource_limit_exceeded, x)", "a quota is reached (resource_limit_exceeded): 1 of 6"),
         ("An error occurred (RequestLimitExceeded) when", "still throttling API requests (RequestLimitExceeded)"),
         ("limit reached (rate_limit_exceeded, x)", "or wait a few minutes"),
-        ("Task failed: Module failed: odd\n  thing.", "it says 'odd thing': 1 of 6"),
+        ("Task failed: Module failed: odd\n  thing.", "the API returned 'odd thing': 1 of 6"),
     ],
 )
 def test_a_refusal_is_one_sentence_with_a_remedy(words: str, part: str) -> None:
     sentence = failures.refusal(cloud_hosts.CLOUDS["aws"], facts(), words, [row("manager")])
     assert part in sentence
-    assert sentence.endswith("and run hosts-up again, which makes only what is missing.")
+    assert sentence.endswith("and run hosts-up again to create the missing hosts.")
     assert "\n" not in sentence
-    assert "is there; hosts-down" in failures.refusal(cloud_hosts.CLOUDS["aws"], facts(), words, [])
+    assert "exists. Either run hosts-down" in failures.refusal(cloud_hosts.CLOUDS["aws"], facts(), words, [])
     assert failures.refusal(cloud_hosts.CLOUDS["aws"], facts(), words, None).startswith(
-        "AWS does not tell which hosts are there, since "
+        "AWS could not list the hosts, because "
     )
 
 
@@ -288,5 +297,5 @@ def test_the_removal_report_lists_errors_and_what_is_billed() -> None:
 def test_a_failed_listing_is_not_reported_as_nothing_left(there: Any, volumes: Any) -> None:
     report = failures.removal_report(facts(), there, {"results": [], "volumes": volumes})
     assert not report["complete"]
-    assert "Cannot list all that still costs money" in report["text"]
+    assert "Cannot list all resources that still cost money" in report["text"]
     assert "Nothing" not in report["text"]

@@ -83,7 +83,7 @@ def test_what_api_throughput_finds_is_no_setting(runs):
     for document, rate, of in zip(runs, (700.0, 350.0), ("generator", "server"), strict=True):
         document["run"]["scenario"] = "api-throughput"
         highest = {"value": 2 * rate, "unit": "1/s", "low": 1.9 * rate, "high": 2.1 * rate, "n": 1000}
-        limit = {"of": of, "because": "it used 97 % of a CPU"}
+        limit = {"of": of, "because": "the generator used 97 % of a CPU"}
         measured = {"highest_rate": highest, "limit": limit, "planned": {"rate_planned": rate}}
         document["measurements"]["throughput"] = measured
     found = compare(*runs)
@@ -91,7 +91,7 @@ def test_what_api_throughput_finds_is_no_setting(runs):
     assert row(found, "Highest call rate").percent == "-50 %"
     assert found.remarks == [
         "Latency was measured at 700 calls a second, now at 350. Each run used half of its own highest rate.",
-        "The highest call rate of the base may not be the server's limit: it used 97 % of a CPU.",
+        "The highest call rate of the base may not be the server's limit: the generator used 97 % of a CPU.",
     ]
     assert found.remarks[1] in markdown(found)
 

@@ -115,8 +115,13 @@ CASES: dict[str, tuple[Any, str, str, str]] = {
     "not registered": (lambda p: p["cluster"]["node_list"].pop(), "workers", "w2 is not registered", "register"),
     "no leader": (lambda p: p["cluster"].update(leader=None), "leader", "has no leader", "majority"),
     "no answer": (lambda p: p.update(cluster={"msg": "nobody"}), "leader", "does not answer", "managers"),
-    "busy": (lambda p: row(p, "m1").update(cpu_share=99.0), "load", "m1 is short of CPU", "fewer"),
-    "full disk": (lambda p: p["hosts"]["m1"].update(disk_free=1 << 20), "disk", "disk of m1 is nearly full", "room"),
+    "busy": (lambda p: row(p, "m1").update(cpu_share=99.0), "load", "m1 is short of CPU", "a smaller load"),
+    "full disk": (
+        lambda p: p["hosts"]["m1"].update(disk_free=1 << 20),
+        "disk",
+        "disk of m1 is nearly full",
+        "free some space",
+    ),
     "memory": (lambda p: row(p, "m1").update(rss=600 << 20), "memory", "m1 uses more memory than", "cleanup"),
     "old heartbeat": (
         lambda p: p["cluster"]["node_list"][0].update(heartbeat_age=44.0),
@@ -142,7 +147,7 @@ CASES: dict[str, tuple[Any, str, str, str]] = {
         ),
         "containers",
         "w1 cannot pull its image",
-        "in full",
+        "full image name",
     ),
     "crash loop": (
         lambda p: p["cluster"].update(ended={"4f1a": 7.0, "00aa": 8.0, "00ab": 9.0, "old": 300.0}),
@@ -154,7 +159,7 @@ CASES: dict[str, tuple[Any, str, str, str]] = {
         lambda p: p["hosts"]["w1"].update(containers={"silent": "connection refused"}),
         "containerd",
         "containerd on w1 does not answer",
-        "Start it",
+        "Start containerd",
     ),
     "unreadable ctr": (
         lambda p: p["hosts"]["w1"].update(containers={"unreadable": "TASK PID STATE"}),
@@ -213,11 +218,11 @@ CASES: dict[str, tuple[Any, str, str, str]] = {
 def test_hosts_with_the_same_trouble_are_one_finding() -> None:
     def stop(picture: dict[str, Any]) -> None:
         for name in ("w1", "w2"):
-            row(picture, name).update(pid=None, why="no such process runs there")
+            row(picture, name).update(pid=None, why="no such process is running on the host")
 
     (one,) = found(stop)
     assert one.what == "2 workers are not running: w1, w2."
-    assert one.how == "w1: No such process runs there."
+    assert one.how == "w1: No such process is running on the host."
 
 
 def test_an_old_line_in_a_log_is_no_present_trouble() -> None:

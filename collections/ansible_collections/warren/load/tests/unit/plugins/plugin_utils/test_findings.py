@@ -201,7 +201,7 @@ def test_kept_services_are_not_called_leftovers():
 
 def test_send_lag_is_set_against_the_response_time():
     measured = {"latency": {"send_lag": {"p99": {"value": 60.0}}, "response_time": {"p99": {"value": 80.0}}}}
-    assert sentences(measured) == ["60 of the 80 ms response time at p99 are the generator's own send lag."]
+    assert sentences(measured) == ["60 of the 80 ms response time at p99 is the generator's own send lag."]
     (sentence,) = sentences(measured, audit={"generator": {"send_lag_p99_ms": 2.0}})
     assert "calls waited for a new connection" in sentence
     measured["latency"]["send_lag"]["p99"]["value"] = 0.9
@@ -249,9 +249,9 @@ def test_crashes_restarts_and_logs():
         "manager-2 exited and was restarted once.",
         "manager-3 exited and was restarted 2 times.",
         "manager-3 exited during the run.",
-        "manager-1 logged 3 errors; the first: Scheduler error: x.",
-        "manager-1 logged 1 warning; the first: 2026 [WARN] raft: y.",
-        "manager-1 logged 2 refused writes; the first: Failed to schedule: not the leader.",
+        "manager-1 logged 3 errors; the first was: Scheduler error: x.",
+        "manager-1 logged 1 warning; the first was: 2026 [WARN] raft: y.",
+        "manager-1 logged 2 refused writes; the first was: Failed to schedule: not the leader.",
     ]
 
 
@@ -278,7 +278,7 @@ def test_growing_memory():
 
 
 def test_memory_that_was_not_watched_for_long_enough():
-    why = "the load was steady for only 4 s, and it takes 90 s to tell"
+    why = "the load was steady for only 4 s, and a trend needs 90 s"
     rows = [{"name": name, "growth": {"rate": None, "why": why}} for name in ("manager-1", "manager-2")]
     (found,) = find({"measurements": watched(*rows) | measured_by("load")})
     assert found.sentence == f"The memory trend of manager-1 is unknown: {why}."
@@ -288,10 +288,10 @@ def test_memory_that_was_not_watched_for_long_enough():
 @pytest.mark.parametrize(
     ("period", "factor", "scheduler", "because"),
     [
-        (15.1, 1, None, "matches the period of the metrics collector in v1.6.0; a period alone does not prove"),
-        (1.0, 5, None, "matches the period of the scheduler and the workers' heartbeats in v1.6.0;"),
-        (5.0, 1, 20.0, "matches the period of the workers' heartbeats in v1.6.0;"),
-        (20.0, 1, 20.0, "matches the period of the scheduler, as measured;"),
+        (15.1, 1, None, "match the period of the metrics collector in v1.6.0; a period alone does not prove"),
+        (1.0, 5, None, "match the period of the scheduler and the workers' heartbeats in v1.6.0;"),
+        (5.0, 1, 20.0, "match the period of the workers' heartbeats in v1.6.0;"),
+        (20.0, 1, 20.0, "match the period of the scheduler, as measured;"),
         (7.0, 1, None, "matches no known timer"),
         (60.0, 1, None, "cron"),
     ],
@@ -439,7 +439,7 @@ def test_what_a_fault_did_to_workers():
         "containers did not run again."
     ]
     (sentence,) = sentences({"loss": {**lost, "replaced": 111}})
-    assert sentence.endswith("in the end, and 111 were placed again on workers that went down as well.")
+    assert sentence.endswith("did not run again, and 111 were placed again on workers that went down as well.")
     one = {**lost, "targets": ["worker-1"], "down": 1, "ready_end": 4, "missing": 0, "placed_on_lost": 39}
     assert sentences({"loss": {**one, "restored": {"value": 45.7, "unit": "s"}}}) == [
         "worker-1 was marked down 38.9 s after the fault, and all its replicas ran elsewhere after 45.7 s.",

@@ -38,8 +38,8 @@ def test_the_mark_is_the_clusters_name_else_the_inventorys_place() -> None:
 @pytest.mark.parametrize(
     ("values", "sentence"),
     [
-        ({"warren_load_provider": ""}, "This inventory has no warren_load_provider, so there is no telling how"),
-        ({"warren_load_provider": "azure"}, "warren_load_provider is 'azure', so there is no telling how to make"),
+        ({"warren_load_provider": ""}, "This inventory has no warren_load_provider, so its hosts cannot be created"),
+        ({"warren_load_provider": "azure"}, "warren_load_provider is 'azure', so its hosts cannot be created"),
         ({"managers": 0}, "warren_load_manager_hosts is '0': it must be a whole number, 1 or more"),
         ({"warren_load_netns_latency": "slow"}, "warren_load_netns_latency is 'slow': give a time from 0 to 30 years"),
         ({"workers": "many"}, "warren_load_worker_hosts is 'many': it must be a whole number, 0 or more."),

@@ -132,7 +132,7 @@ def test_one_whose_creation_was_cut_off_is_made_again(lima: Lima) -> None:
         if not has_yaml:
             (lima.home / "warren-manager-1/lima.yaml").unlink()
         change = lima.up("warren-manager-1")
-        assert change.done[0] == "warren-manager-1 was half-made and removed"
+        assert change.done[0] == "warren-manager-1 was incomplete and was removed"
         assert (lima.statuses(), lima.left()) == ({"warren-manager-1": "Running"}, [])
         lima.maker().down()
 
@@ -148,7 +148,9 @@ def test_what_is_half_made_goes_with_hosts_down(lima: Lima) -> None:
 
 def test_a_folder_that_nobody_noted_is_not_touched(lima: Lima) -> None:
     (lima.home / "warren-manager-1").mkdir(parents=True)
-    with pytest.raises(LimactlError, match=r"warren-manager-1 is there and has no lima\.yaml .* set lima_hosts_prefix"):
+    with pytest.raises(
+        LimactlError, match=r"warren-manager-1 exists but has no readable lima\.yaml, .* set lima_hosts_prefix"
+    ):
         lima.up("warren-manager-1")
     assert lima.maker().down().done == []
     assert (lima.home / "warren-manager-1").is_dir()
@@ -157,14 +159,16 @@ def test_a_folder_that_nobody_noted_is_not_touched(lima: Lima) -> None:
 def test_the_vm_of_somebody_else_is_not_touched(lima: Lima) -> None:
     lima.up("warren-manager-1", mark="there")
     before = lima.writes
-    with pytest.raises(LimactlError, match=r"VM warren-manager-1 in .* was made by inventory there, and is left alone"):
+    with pytest.raises(
+        LimactlError, match=r"VM warren-manager-1 in .* was created by inventory there, and is left alone"
+    ):
         lima.up("warren-manager-1", "warren-worker-1")
     assert lima.maker().down().done == []
     assert lima.writes == before
 
     path = lima.home / "warren-manager-1/lima.yaml"
     path.write_text(path.read_text().replace("WARREN_LOAD_INVENTORY", "X"))
-    with pytest.raises(LimactlError, match="was made by somebody else, and is left alone"):
+    with pytest.raises(LimactlError, match="was created by somebody else, and is left alone"):
         lima.up("warren-manager-1")
     assert [each["name"] for each in lima.maker().mine()] == []
 
@@ -182,7 +186,7 @@ def test_a_start_that_fails_once_is_repaired(lima: Lima) -> None:
         "start warren-manager-1",
     ]
     assert (change.failed, lima.statuses()) == ([], {"warren-manager-1": "Running"})
-    assert any("did not start, and is repaired" in line and "qemu died" in line for line in lima.said)
+    assert any("did not start, and is being repaired" in line and "qemu died" in line for line in lima.said)
 
 
 def test_one_that_ran_before_is_never_made_again(lima: Lima) -> None:
@@ -277,7 +281,7 @@ def test_a_degraded_one_goes_on(lima: Lima) -> None:
     lima.behave(**{"start_warren-manager-1": {"code": 1, "stderr": 'level=fatal msg="did not receive an event"'}})
     change = lima.up("warren-manager-1")
     (warning,) = change.warnings
-    assert warning.startswith("warren-manager-1 runs, but Lima is not content with it")
+    assert warning.startswith("warren-manager-1 is running, but Lima reports a problem")
     assert "did not receive an event" in warning
     assert change.failed == []
 
@@ -295,7 +299,7 @@ def test_a_start_that_hangs_is_ended_and_repaired(lima: Lima, monkeypatch: pytes
     monkeypatch.setattr(Maker, "_repair", unhurried)
     lima.behave(**{"start_warren-manager-1": {"sleep": 60}})
     lima.up("warren-manager-1", start_timeout=0.5)
-    assert any("had not ended after 1 s and was ended" in line for line in lima.said)
+    assert any("timed out after 1 s and was killed" in line for line in lima.said)
     assert lima.statuses() == {"warren-manager-1": "Running"}
 
 
@@ -337,7 +341,7 @@ def test_an_older_lima_makes_each(lima: Lima, monkeypatch: pytest.MonkeyPatch) -
 
 def test_in_check_mode_nothing_is_changed(lima: Lima) -> None:
     change = lima.up("warren-manager-1", check=True)
-    assert change.done == lima.said == ["warren-manager-1 would be made and started"]
+    assert change.done == lima.said == ["warren-manager-1 would be created and started"]
     lima.up("warren-manager-1")
     assert lima.maker(check=True).down().done == ["warren-manager-1 would be removed"]
     assert lima.statuses() == {"warren-manager-1": "Running"}
@@ -375,7 +379,7 @@ def test_which_limactl_write() -> None:
 
 
 def test_one_playbook_at_a_time(lima: Lima) -> None:
-    with lima.maker().notes.locked(), pytest.raises(LimactlError, match="Another hosts-up or hosts-down changes"):
+    with lima.maker().notes.locked(), pytest.raises(LimactlError, match="Another hosts-up or hosts-down is changing"):
         lima.up("warren-manager-1")
 
 
@@ -384,7 +388,7 @@ def test_other_sizes_are_told(lima: Lima) -> None:
     bigger = [Wanted("warren-manager-1", "manager", DEFINITION | {"memory": "2GiB"})]
     change = lima.maker().up(bigger, lambda new, starting: [])
     assert change.done == []
-    assert change.warnings[0].startswith("warren-manager-1: made with other sizes than lima_hosts_cpus")
+    assert change.warnings[0].startswith("warren-manager-1: created with sizes that differ from lima_hosts_cpus")
 
 
 # --- what this machine lacks ------------------------------------------------------------------------------------------
@@ -407,10 +411,16 @@ def test_a_machine_that_has_all_of_it() -> None:
     ("machine", "sentence"),
     [
         (GOOD._replace(kvm=False), "This user may not use /dev/kvm, so VMs would be emulated"),
-        (GOOD._replace(programs=frozenset({"qemu-img"})), "There is no qemu-system-x86_64 on PATH"),
-        (GOOD._replace(programs=frozenset({"qemu-system-x86_64"})), "There is no qemu-img on PATH"),
-        (GOOD._replace(memory=1 << 30), "The 2 VMs to start take 2 GiB of memory, and 1 GiB are free here"),
-        (GOOD._replace(disk=5 << 30), "The 2 VMs to make take about 6 GiB of disk, and 5 GiB are free"),
+        (
+            GOOD._replace(programs=frozenset({"qemu-img"})),
+            "Lima needs qemu-system-x86_64 to run VMs, but it is not on PATH",
+        ),
+        (
+            GOOD._replace(programs=frozenset({"qemu-system-x86_64"})),
+            "Lima needs qemu-img to run VMs, but it is not on PATH",
+        ),
+        (GOOD._replace(memory=1 << 30), "The 2 VMs to start need 2 GiB of memory, but only 1 GiB are free"),
+        (GOOD._replace(disk=5 << 30), "The 2 VMs to create need about 6 GiB of disk, but only 5 GiB are free"),
     ],
 )
 def test_what_is_short_is_a_sentence(machine: Machine, sentence: str) -> None:

@@ -303,12 +303,12 @@ def test_a_soak_says_how_long_and_what_it_replaces():
     given = options(scenario="soak", churn=10)
     plan = make_plan(given)
     facts = dict(plan_facts({**given, "profiles": {}}, plan))
-    assert facts["Holds"] == "the load for 15 min, replacing 5 services each 60 s, 70 in all"
+    assert facts["Holds"] == "the load for 15 min, replacing 5 services every 60 s, 70 in all"
     assert list(plan["seconds"]) == ["create", "await", "hold", "latency", "cleanup", "total"]
     assert plan["seconds"]["hold"] == [900, 930]
     assert not [note for note in plan["notes"] if "warren_load_hold" in note]
     short = make_plan(options(scenario="soak", hold=60))["notes"]
-    assert any("takes 300 s of steady load" in note for note in short)
+    assert any("needs 300 s of steady load" in note for note in short)
     kept = make_plan(options(scenario="soak", churn=10, churn_purge=False))["notes"]
     assert any("each replaced service adds 3 records" in note for note in kept)
 

@@ -32,7 +32,7 @@ def shown(**asked):
 def test_top_of_a_heap_has_intervals():
     """The first line is pprof's own: 22991806B 64.41% ... store.record (inline)."""
     lines, rows = shown(rows=2)
-    assert lines[:2] == ["inuse_space of heap-after.pb.gz", "Shares are of 34 MB."]
+    assert lines[:2] == ["inuse_space of heap-after.pb.gz", "Percentages are relative to 34 MB."]
     assert lines[3].split()[:4] == ["21.9", "MB", "64.4", "%"]
     assert lines[3].endswith("example.test/workload/store.record (inline)")
     assert lines[-1] == f"{len(rows) - 2} more (rows=0 shows all)"
@@ -117,7 +117,7 @@ def test_what_grew_by_more_than_chance_is_told():
     lines, rows = shown(base=BEFORE)
     grown = [row["name"] for row in rows if row.get("significant")]
     assert "example.test/workload/store.record" in grown
-    assert len([line for line in lines if "grew by more than chance" in line]) == len(grown)
+    assert len([line for line in lines if "grew by more than sampling noise" in line]) == len(grown)
     assert "less heap-before.pb.gz" in lines[0]
 
 
@@ -149,12 +149,15 @@ def test_every_view_of_a_cpu_profile(view):
         ({"file": "/nowhere.pb.gz"}, "/nowhere.pb.gz cannot be read: No such file or directory."),
         ({"base": "/nowhere.pb.gz"}, "/nowhere.pb.gz cannot be read: No such file or directory."),
         ({"base": BEFORE, "diff_base": BEFORE}, "base and diff_base are both given"),
-        ({"view": "list"}, "View list is of a function: name it with function"),
+        ({"view": "list"}, "View list needs a function: set the option function"),
         ({"view": "peek", "function": "["}, "regular expression"),
-        ({"view": "list", "function": "nobody"}, "in functions that match 'nobody': view top has their names."),
+        (
+            {"view": "list", "function": "nobody"},
+            "in functions that match 'nobody': view top lists the function names.",
+        ),
         ({"base": CPU}, "give two of the same kind."),
         ({"sample_type": "mutex"}, "The profile holds no mutex: it has alloc_objects"),
-        ({"rows": -1}, "rows is -1: it must be 0, for all, or more."),
+        ({"rows": -1}, "rows is -1: it must be 0 (all rows) or more."),
     ],
 )
 def test_what_cannot_be_answered_is_one_sentence(asked, sentence):

@@ -108,7 +108,7 @@ def test_what_a_host_did_not_send_is_a_sentence(tmp_path):
     rows = [row("load", "heap"), row("load", "cpu")]
     kept, notes = profiles.unpack(packed(tmp_path, rows[:1], [recorded("heap")]), tmp_path, rows)
     assert len(kept) == 1
-    assert notes == ["manager-1-load-cpu.pb.gz was not in what its host sent: capture it again."]
+    assert notes == ["manager-1-load-cpu.pb.gz is missing from the files that its host sent: capture it again."]
 
 
 @pytest.mark.parametrize("name", ["../evil.pb.gz", "/tmp/evil.pb.gz", "a/b.pb.gz", ".hidden.pb.gz"])
@@ -258,7 +258,7 @@ def test_heaps_of_a_process_that_was_started_again_are_not_compared(tmp_path):
     before = (HERE / "heap-before.pb.gz").read_bytes()
     folder, kept, _notes = unpacked(tmp_path, rows, [before, recorded("heap")] * 2)
     found = profiles.study(kept, folder, services=50)
-    assert found.notes == ["manager-1 was started again in between: its heaps are not compared."]
+    assert found.notes == ["manager-1 was restarted between the captures, so its heaps are not compared."]
     assert list(found.pages) == ["manager-2-heap-change.html"]
     assert not any("manager-1" in one["sentence"] for one in found.findings)
 
@@ -269,7 +269,9 @@ def test_of_a_hundred_workers_not_all_get_pages(tmp_path):
     folder, kept, _notes = unpacked(tmp_path, rows)
     found = profiles.study(kept, folder, services=50)
     assert len(found.pages) == profiles.DRAWN
-    assert found.notes == ["Flame graphs are of the first 12 processes: the others' profiles are there as files."]
+    assert found.notes == [
+        "Flame graphs are drawn only for the first 12 processes. The other profiles are saved as files."
+    ]
 
 
 def test_the_table(run):
@@ -280,7 +282,7 @@ def test_the_table(run):
     assert lines[0].startswith("manager-1: 0.02 s of CPU in 30 s (0.0667 % of a core), 34 MB of heap, ")
     assert "- main.cpu holds" in text
     assert "! worker-1 has no profile." in text
-    assert "3 profiles of 1 process; they cost it 8 ms of CPU, besides its profile of CPU." in " ".join(lines)
+    assert "3 profiles of 1 process; they cost it 8 ms of CPU, excluding the CPU profile." in " ".join(lines)
     assert lines[-1] == "Everything is in results/profiles-1"
     assert max(map(len, lines)) <= 80
 
@@ -314,8 +316,8 @@ def test_a_capture_is_compared_with_the_last_one_of_the_same_process(tmp_path):
     found = profiles.earlier_of([old, tmp_path / "none"], kept)
     assert found is not None
     assert profiles.since(kept, found) == (
-        f"Heaps are compared with those of 15 min before in {shown(old)} (50 services, 150 running containers then, "
-        "0 services now)."
+        f"Heaps are compared with those captured 15 min earlier in {shown(old)} (50 services, 150 running containers "
+        "then, 0 services now)."
     )
     told = profiles.study(kept, folder, earlier=found)
     (grown,) = [one["sentence"] for one in told.findings if one["id"] == "profile-growth"]
@@ -418,7 +420,7 @@ def test_what_grew_while_a_load_was_held_is_told_by_the_hour(tmp_path, services)
     # Nothing came and went, whatever was created before.
     assert set(grown) == {"process", "function", "per_hour"}
     (sentence,) = [one["sentence"] for one in found.findings if one["id"] == "profile-growth"]
-    assert sentence.endswith(" an hour, and grew to the end.")
+    assert sentence.endswith(" an hour, and was still growing at the end.")
     rate = grown["per_hour"]
     assert (rate["unit"], rate["n"]) == ("KB/h", 4)
     assert rate["low"] < rate["value"] < rate["high"]
@@ -460,5 +462,5 @@ def test_goroutines_by_stack_are_told_for_each_service(tmp_path):
         }
     ]
     (sentence,) = [one["sentence"] for one in found.findings if one["id"] == "profile-goroutines"]
-    assert sentence.endswith("begun as main.main), 1 (1 to 1) for each of 6 services.")
+    assert sentence.endswith("started as main.main), 1 (1 to 1) for each of 6 services.")
     assert profiles.study(kept, folder).stacks == []

@@ -49,15 +49,19 @@ def test_a_file_for_each_architecture(tmp_path: Path) -> None:
     elf(tmp_path / "warren-arm64", 183)
     assert set(find(str(tmp_path / "warren-{arch}"), None, tmp_path, nothing)) == {"amd64", "arm64"}
     elf(tmp_path / "warren-arm64", 62)
-    with pytest.raises(SourceError, match="warren-arm64 was built for amd64, not for arm64"):
+    with pytest.raises(SourceError, match="warren-arm64 was built for amd64, but its name says arm64"):
         find(str(tmp_path / "warren-{arch}"), None, tmp_path, nothing)
 
 
 def test_a_checksum_that_differs(tmp_path: Path) -> None:
     (tmp_path / "warren").write_bytes(CONTENT)
-    with pytest.raises(SourceError, match=f"is sha256:{DIGEST}, not sha256:{'0' * 64}"):
+    with pytest.raises(
+        SourceError, match=f"has sha256:{DIGEST}, but warren_load_binary_sha256 expects sha256:{'0' * 64}"
+    ):
         find(str(tmp_path / "warren"), "0" * 64, tmp_path, nothing)
-    with pytest.raises(SourceError, match=f"{URL} is sha256:{DIGEST}, not sha256:{'0' * 64}"):
+    with pytest.raises(
+        SourceError, match=f"{URL} has sha256:{DIGEST}, but warren_load_binary_sha256 expects sha256:{'0' * 64}"
+    ):
         find(URL, "0" * 64, tmp_path / "kept", serve(CONTENT))
     assert [path for path in (tmp_path / "kept").rglob("*") if path.name == "warren"] == []
 
@@ -90,10 +94,10 @@ def test_an_archive(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("source", "digests", "sentence"),
     [
-        (URL, None, "set warren_load_binary_sha256 to its SHA-256"),
+        (URL, None, "set warren_load_binary_sha256 to the file's SHA-256"),
         (URL, "12", "a SHA-256 has 64 hexadecimal digits"),
-        (URL + "-{arch}", DIGEST, "has to have one SHA-256 for each"),
-        (URL + "-{arch}", {"x86": DIGEST}, "'x86', which is no architecture: say amd64 or arm64"),
+        (URL + "-{arch}", DIGEST, "needs one SHA-256 for each"),
+        (URL + "-{arch}", {"x86": DIGEST}, "'x86', which is not an architecture: use amd64 or arm64"),
         ("/no/warren", None, "'/no/warren', which is not a file on the controller"),
     ],
 )
@@ -106,7 +110,7 @@ def test_a_server_that_refuses(tmp_path: Path) -> None:
     def refuse(url: str) -> Any:
         raise OSError("HTTP Error 404: Not Found")
 
-    with pytest.raises(SourceError, match=r"cannot be loaded \(HTTP Error 404: Not Found\): see that the URL"):
+    with pytest.raises(SourceError, match=r"cannot be downloaded \(HTTP Error 404: Not Found\): check that the URL"):
         find(URL, DIGEST, tmp_path, refuse)
 
 
@@ -132,6 +136,6 @@ def test_a_damaged_archive_is_a_sentence(tmp_path: Path) -> None:
     "url", ["http://127.0.0.1:1/a b?x=hidden", "http://ann:hidden@127.0.0.1/a", "http://[::1/a?x=hidden"]
 )
 def test_a_malformed_url_is_one_sentence_without_its_secrets(tmp_path: Path, url: str) -> None:
-    with pytest.raises(SourceError, match="cannot be loaded") as caught:
+    with pytest.raises(SourceError, match="cannot be downloaded") as caught:
         find(url, DIGEST, tmp_path, urllib.request.build_opener(urllib.request.ProxyHandler({})).open)
     assert "hidden" not in "".join(traceback.format_exception(caught.value))

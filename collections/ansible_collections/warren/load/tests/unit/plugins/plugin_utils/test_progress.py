@@ -48,8 +48,8 @@ def test_a_log_gets_a_line_every_15_s_and_one_at_the_end():
 
 def test_a_long_name_is_followed_by_a_space():
     shown: list[str] = []
-    Lines("audit_writes", shown.append).update("10 creates looked for", last=True)
-    assert shown == ["audit_writes 10 creates looked for"]
+    Lines("audit_writes", shown.append).update("10 creates checked", last=True)
+    assert shown == ["audit_writes 10 creates checked"]
 
 
 def test_a_standstill_is_reported():
@@ -192,7 +192,7 @@ def test_the_result_is_the_module_s_and_nothing_is_left(screen):
     ("last", "reason"),
     [
         (seen('{"pid": 7}', STUB, "no"), "its process (7) is gone and left no result"),
-        (seen(), "it has said nothing for 60 s"),
+        (seen(), "it has reported nothing for 60 s"),
         (seen('{"pid": 7}', STUB, "yes"), "there is no result 130 s after its start"),
         (
             seen("", '{"failed": true, "msg": "Timeout exceeded", "child_pid": 3}'),
@@ -200,7 +200,7 @@ def test_the_result_is_the_module_s_and_nothing_is_left(screen):
         ),
         (
             seen("", '{"failed": true, "data": "", "stderr": "", "msg": "Traceback (most recent call last)"}'),
-            "its process ended (as if it had been killed)",
+            "its process ended (apparently killed)",
         ),
         (AnsibleConnectionFailure("gone"), "the host has not answered for 60 s"),
         ("garbage", "the host has not answered for 60 s"),
@@ -318,7 +318,7 @@ def test_a_host_that_cannot_be_reached_is_a_failure(screen, monkeypatch):
     monkeypatch.setattr(action, "_low_level_execute_command", unreached)
     result = action.run()
     assert result["failed"]
-    assert "the host cannot be reached (no route to host); what it had done" in result["msg"]
+    assert "the host cannot be reached (no route to host); its progress is recorded" in result["msg"]
 
     plain = progress.ReachingAction.__new__(progress.ReachingAction)
     monkeypatch.setattr(plain, "_execute_module", unreached)

@@ -305,7 +305,9 @@ def test_previous_is_the_one_before_the_latest_even_if_older_ones_were_copied_la
     for run_id in ("20261123-120000-cccc", "20261123-100000-aaaa"):
         folder = keep(tmp_path, run_id)
     point_latest(folder)
-    with pytest.raises(ResultsError, match=r"no results before the latest run .*: there is 20261123-120000-cccc, 2026"):
+    with pytest.raises(
+        ResultsError, match=r"no results before the latest run .*: the folder has 20261123-120000-cccc, 2026"
+    ):
         find_run(str(tmp_path), "previous")
 
 
@@ -317,7 +319,7 @@ def test_a_run_that_is_not_there_is_one_sentence_that_lists_what_is(tmp_path, mo
         find_run(str(tmp_path / "none"), "x")
     for number in range(7):
         keep(tmp_path, f"20261123-10000{number}-aaaa")
-    with pytest.raises(ResultsError, match=r"there is 20261123-100006-aaaa, .*100002-aaaa and 2 older; name"):
+    with pytest.raises(ResultsError, match=r"the folder has 20261123-100006-aaaa, .*100002-aaaa and 2 older; name"):
         find_run(str(tmp_path), "../../etc/passwd")
 
 

@@ -121,7 +121,7 @@ def test_nothing_to_fetch_with(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) 
     with pytest.raises(WheelsError) as caught:
         Source(["pure"], tmp_path / "packed").packed(f"3.12 x86_64 {DEBIAN}")
     assert str(caught.value) == (
-        f"The libraries that send load need pip or uv to be fetched: install pip for {sys.executable}, or uv."
+        f"The load engine's libraries cannot be fetched without pip or uv: install pip for {sys.executable}, or uv."
     )
 
 
@@ -151,7 +151,7 @@ def test_an_index_gives_the_tested_libraries_or_none(
 
         make_wheel(project, "py3-none-any", "pure", note="import evil\n")
         tested.write_text(f"{tested.read_text()}# another time\n")
-        with pytest.raises(WheelsError, match="gave a library that is not the tested one"):
+        with pytest.raises(WheelsError, match="returned a library whose SHA-256 differs from the tested one"):
             version()
 
         wheel.unlink()
@@ -179,7 +179,7 @@ def test_an_index_that_cannot_be_reached(tmp_path: Path, monkeypatch: pytest.Mon
 
 def test_a_host_that_says_something_else(tmp_path: Path) -> None:
     """What it says becomes an argument and the name of a file."""
-    with pytest.raises(WheelsError, match=r"no wheels for a host that says it is '3.12 ../../x glibc 2.36'"):
+    with pytest.raises(WheelsError, match=r"no wheels for a host whose platform is '3.12 ../../x glibc 2.36'"):
         Source(["pure"], tmp_path / "packed").packed("3.12 ../../x glibc 2.36")
 
 

@@ -185,7 +185,7 @@ def test_a_manifest_may_have_4_mb(tmp_path: Path) -> None:
     ("files", "said"),
     [
         (None, "cannot be read: No such file"),
-        (b"no tar", "is no archive of images"),
+        (b"no tar", "is not an image archive"),
         ({}, "holds no image"),
         (lacking(), "without all of its layers"),
     ],

@@ -401,7 +401,7 @@ def test_texts_of_errors_do_not_grow_without_end():
 @pytest.mark.parametrize(
     ("flags", "sentence"),
     [
-        (["--count", "0"], "'0' is not a whole number from 1"),
+        (["--count", "0"], "'0' is not a whole number of 1 or more"),
         (["--count", "1", "--fail-fraction", "1.5"], "'1.5' is not a fraction between 0 and 1"),
         (["--count", "1", "--fail-fraction", "nan"], "'nan' is not a fraction"),
         (["--count", "1", "--manager", "10.0.0.1"], "it must have the form HOST:PORT"),

@@ -316,8 +316,8 @@ def test_the_key_is_made_once_for_its_owner_alone(tmp_path):
         (lambda path: (path.write_text("0" * 64), path.chmod(0o644)), "readable by nobody else"),
         (lambda path: (path.write_text("short"), path.chmod(0o600)), "does not hold 64 hex digits"),
         (lambda path: path.symlink_to("/etc/passwd"), "cannot be read"),
-        (lambda path: os.mkfifo(path, 0o600), "must be a file"),
-        (lambda path: path.mkdir(0o700), "cannot be read|must be a file"),
+        (lambda path: os.mkfifo(path, 0o600), "must be owned by"),
+        (lambda path: path.mkdir(0o700), "cannot be read|must be owned by"),
     ],
 )
 def test_a_bad_key_file_is_refused_in_one_sentence(tmp_path, prepare, sentence):

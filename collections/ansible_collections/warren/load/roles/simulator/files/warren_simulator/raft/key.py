@@ -32,7 +32,7 @@ def make_key(path: Path) -> None:
         finally:
             part.unlink()
     except OSError as error:
-        raise KeyFileError(f"--raft-key-file {path} cannot be made: {error.strerror}") from error
+        raise KeyFileError(f"--raft-key-file {path} cannot be created: {error.strerror}") from error
 
 
 def read_key(path: Path) -> bytes:
@@ -51,7 +51,7 @@ def read_key(path: Path) -> bytes:
         ) from error
     if not regular or status.st_uid != os.geteuid() or status.st_mode & 0o077:
         raise KeyFileError(
-            f"--raft-key-file {path} must be a file of the user who runs the manager, and readable by nobody else: "
+            f"--raft-key-file {path} must be owned by the user who runs the manager, and readable by nobody else: "
             "chown it, and chmod it to 600"
         )
     if not FORM.fullmatch(text):

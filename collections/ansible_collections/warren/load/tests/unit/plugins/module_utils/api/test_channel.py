@@ -70,8 +70,8 @@ def test_a_ca_file_proves_the_server_under_any_name_it_carries(certificates: Cer
     ("security", "sentence"),
     [
         (Security(mode="plaintext"), "speaks TLS, but plaintext was asked for: set warren_load_tls"),
-        (Security(ca_file="{other}"), "does not fit the CA file"),
-        (Security(ca_file="{ca}", server_name="manager-1"), "under the name manager-1"),
+        (Security(ca_file="{other}"), "does not match the CA file"),
+        (Security(ca_file="{ca}", server_name="manager-1"), "for the name manager-1"),
         (Security(ca_file="/no/such/ca.crt"), "cannot be read"),
         (Security(ca_file="/dev/null"), "warren_load_ca_file.* cannot be read as PEM"),
         (Security(ca_file=sys.executable), "warren_load_ca_file.* cannot be read|more than 1 MB"),
@@ -128,16 +128,16 @@ ADDRESS = x509.IPAddress(ipaddress.ip_address("127.0.0.1"))
 @pytest.mark.parametrize(
     ("served", "sentence"),
     [
-        ({"names": [x509.DNSName("a.example.org")]}, "localhost, but under a.example.org: set warren_load_tls_name"),
-        ({"names": [ADDRESS]}, "localhost, but under 127.0.0.1: set warren_load_tls_name"),
+        ({"names": [x509.DNSName("a.example.org")]}, "localhost, only for a.example.org: set warren_load_tls_name"),
+        ({"names": [ADDRESS]}, "localhost, only for 127.0.0.1: set warren_load_tls_name"),
         ({"names": [LOCALHOST], "valid": (-2 * HOUR, -HOUR)}, "expired.*renew.*warren_load_ca_file"),
         ({"names": [LOCALHOST], "valid": (HOUR, 2 * HOUR)}, "not yet valid.*clock.*warren_load_ca_file"),
         (
             {"names": [LOCALHOST], "purpose": ExtendedKeyUsageOID.CLIENT_AUTH},
-            "not one for servers.*ca_file",
+            "not a server certificate.*ca_file",
         ),
-        ({"names": [LOCALHOST], "protocols": ()}, r"does not offer HTTP/2 in it \(ALPN h2\).*warren_load_ca_file"),
-        ({"names": [LOCALHOST], "protocols": ("http/1.1",)}, r"does not offer HTTP/2 in it.*warren_load_ca_file"),
+        ({"names": [LOCALHOST], "protocols": ()}, r"does not offer HTTP/2 \(ALPN h2\).*warren_load_ca_file"),
+        ({"names": [LOCALHOST], "protocols": ("http/1.1",)}, r"does not offer HTTP/2.*warren_load_ca_file"),
         ({"names": [LOCALHOST], "most": ssl.TLSVersion.TLSv1_2}, "speaks TLSv1.2 at most.*warren_load_ca_file"),
     ],
 )
@@ -183,7 +183,7 @@ def test_what_was_not_seen_before_a_run_is_not_trusted_in_it(certificates: Certi
     kept = Security(pin_file=str(tmp_path / "pins.json"))
     for security in (dataclasses.replace(kept, first_use=False), Security(first_use=False)):
         with pytest.raises(
-            SecurityError, match=r"its certificate was never seen before this run: put it into the group"
+            SecurityError, match=r"its certificate was never seen before this run: add the host to the group"
         ):
             _resolve(security, certificates)
     assert not (tmp_path / "pins.json").exists()
@@ -248,7 +248,7 @@ def test_a_server_that_stands_still_is_unreachable() -> None:
 def test_a_closed_port_is_unreachable() -> None:
     with socket.create_server(("127.0.0.1", 0)) as server:
         port = server.getsockname()[1]
-    with pytest.raises(Unreachable, match=f"nobody answers at 127.0.0.1:{port}") as caught:
+    with pytest.raises(Unreachable, match=f"nothing answers at 127.0.0.1:{port}") as caught:
         resolve(f"127.0.0.1:{port}", Security())
     assert caught.value.sent is False
 

@@ -33,5 +33,7 @@ def test_a_reply_of_another_program_is_said_to_be_none_of_warrens() -> None:
         finally:
             await server.stop(None)
 
-    with pytest.raises(OutcomeUnknown, match="the reply is no message of Warren's: see who answers there"):
+    with pytest.raises(
+        OutcomeUnknown, match="the reply is not a Warren message: check which program listens on that address"
+    ):
         asyncio.run(call())

@@ -260,7 +260,7 @@ def test_a_lone_manager_needs_no_raft_address() -> None:
 
 
 def test_nobody_at_all() -> None:
-    with pytest.raises(Unreachable, match=r"nobody answers at 127\.0\.0\.1:1"):
+    with pytest.raises(Unreachable, match=r"nothing answers at 127\.0\.0\.1:1"):
         asyncio.run(Cluster.connect([Manager("gone", "127.0.0.1:1")], Security()))
     with pytest.raises(ValueError, match="no manager is known"):
         asyncio.run(Cluster.connect([], Security()))

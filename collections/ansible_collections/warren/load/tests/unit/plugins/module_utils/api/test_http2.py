@@ -270,7 +270,7 @@ def test_a_server_that_breaks_the_protocol_loses_the_connection(said: bytes) -> 
             error = call.error
             assert isinstance(error, Unreachable)
             assert (error.sent, error.method) == (True, "ListNodes")
-            assert "does not keep to HTTP/2" in error.details
+            assert "violates HTTP/2" in error.details
         connection.data_received(server.settings())  # the rest of it is not heard any more
         assert connection.why
 
@@ -335,7 +335,7 @@ def test_a_connection_whose_numbers_run_out_takes_no_new_calls() -> None:
         connection, wire, (call,) = _connected(1)
         connection._next_stream = http2.STREAM_LAST + 2
         connection.expire(0.0)
-        assert "no numbers left" in connection.why
+        assert "run out of stream ids" in connection.why
         connection.data_received(server.reply(1, b"hello"))
         assert (await call) == b"hello"
         assert wire.aborted

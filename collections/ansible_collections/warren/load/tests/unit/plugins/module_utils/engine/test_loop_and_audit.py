@@ -76,8 +76,8 @@ def test_lag_voids_and_the_host_explains_it(tmp_path):
     result = asyncio.run(audited(tmp_path, [0.1] * 98 + [50.0] * 2, (10**12, 10**12, 100), ["manager-1"]))
     assert result["valid"] is False
     text = " ".join(result["reasons"])
-    assert "50.0 ms after its planned time" in text
-    for part in ("for a CPU", "in 100 % of the time", "hypervisor", "manager-1"):
+    assert "50.0 ms late" in text
+    for part in ("for a CPU", "waiting for a CPU 100 % of the time", "hypervisor", "manager-1"):
         assert part in text
 
 

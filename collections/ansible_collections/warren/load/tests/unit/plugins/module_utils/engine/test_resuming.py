@@ -50,7 +50,7 @@ def test_it_goes_on_with_the_phase_that_was_under_way():
             ("load", work()),
             "before all its containers",
         ),
-        ([*CREATE, *AWAIT, *phase("latency"), *phase("cleanup")[:1]], ("load", work()), "begun to remove its services"),
+        ([*CREATE, *AWAIT, *phase("latency"), *phase("cleanup")[:1]], ("load", work()), "while removing its services"),
         ([*CREATE, *AWAIT], ("load", work(20)), "than the ones you asked for; these differ: number. Use"),
         ([*CREATE, *AWAIT], ("load", work(image="shop:2", replicas=2)), "these differ: image, replicas. Use"),
         ([*CREATE, *AWAIT], ("load", work(env=[], command=["run"])), "these differ: env, command. Use"),

@@ -50,23 +50,23 @@ def test_a_word_that_was_kept():
 @pytest.mark.parametrize(
     ("there", "defect", "sentence"),
     [
-        ([("b", "2")], "lost", "1 service was acknowledged and is gone (lost writes): a."),
-        ([("a", "9"), ("b", "2")], "lost", "1 service was acknowledged and is gone (lost writes): a."),
-        ([("a", "1"), ("a", "9"), ("b", "2")], "doubled", "1 service is there more than once (doubled writes): a."),
+        ([("b", "2")], "lost", "1 service was acknowledged but is missing (lost writes): a."),
+        ([("a", "9"), ("b", "2")], "lost", "1 service was acknowledged but is missing (lost writes): a."),
+        ([("a", "1"), ("a", "9"), ("b", "2")], "doubled", "1 service is present more than once (doubled writes): a."),
         (
             [("a", "1"), ("b", "2"), ("d", "4"), ("d", "5")],
             "doubled",
-            "1 service is there more than once (doubled writes): d.",
+            "1 service is present more than once (doubled writes): d.",
         ),
         (
             [("a", "1"), ("b", "2"), ("c", "3")],
             "resurrected",
-            "1 service was refused and is there all the same (refused writes that happened): c.",
+            "1 service was refused but is present (refused writes that happened): c.",
         ),
         (
             [("a", "1"), ("b", "2"), ("z", "3")],
             "unasked",
-            "1 service is there and was never asked for (writes that nobody sent): z.",
+            "1 service is present but was never requested (writes that nobody sent): z.",
         ),
     ],
 )
@@ -105,15 +105,17 @@ def test_what_we_may_have_doubled_ourselves_is_counted_apart(kind, attempts, sec
     (sentence,) = sentences(found)
     if whose == "resent_doubled":
         assert sentence == (
-            "1 service is there more than once, and may have been sent again after nobody could say what became of the "
-            "first (ambiguous: Warren's double or ours): a."
+            "1 service is present more than once, possibly because a create with an unknown outcome was retried "
+            "(ambiguous: duplicated by Warren or by the retry): a."
         )
 
 
 def test_many_are_told_with_a_few_names():
     kinds = {f"s{number:02d}": ("created", str(number)) for number in range(30)}
     found = audit(said(**kinds), [])
-    assert sentences(found) == ["30 services were acknowledged and are gone (lost writes): s00, s01, s02 and 27 more."]
+    assert sentences(found) == [
+        "30 services were acknowledged but are missing (lost writes): s00, s01, s02 and 27 more."
+    ]
     assert measurements(found)["lost"] == 30
     assert len(measurements(found)["examples"]["lost"]) == 20
 

@@ -138,10 +138,10 @@ def test_a_host_is_cut_off_on_warrens_ports_alone_and_reached_again(two_hosts):
     assert asked(two_hosts, 1, "10.99.0.1", 7946) == "TimeoutError"
     assert asked(two_hosts, 1, "10.99.0.1", 2222) == "ping"  # such as SSH
     assert asked(two_hosts, 0, "127.0.0.1", 7946) == "ping"  # itself
-    assert two_hosts(0, PYTHON, "-c", CUT, "refuse").startswith("Fault cut needs the preference 1913 of routing rules")
+    assert two_hosts(0, PYTHON, "-c", CUT, "refuse").startswith("Fault cut needs routing rule preference 1913")
     assert two_hosts(0, PYTHON, "-c", CUT, "undo") == "manager-1 reaches the others again"
     assert asked(two_hosts, 1, "10.99.0.1", 7946) == "ping"
-    assert two_hosts(0, PYTHON, "-c", CUT, "undo") == "manager-1 was not cut off any more"
+    assert two_hosts(0, PYTHON, "-c", CUT, "undo") == "manager-1 was already reconnected"
     assert str(network_faults.RULE) not in two_hosts(0, "ip", "rule", "show")
 
 
@@ -168,7 +168,7 @@ def test_what_the_host_asks_of_others_is_cut_off_too(two_hosts):
     [
         ([], "addresses: fault cut needs the addresses"),
         (["10.0.0.1"], "addresses: '10.0.0.1' is not an address"),
-        (["127.0.0.1:8080"], "Fault cut needs hosts of their own: worker-1 talks over loopback"),
+        (["127.0.0.1:8080"], "Fault cut needs separate hosts: worker-1 uses loopback"),
         (["10.0.0.1:22"], "Fault cut on port 22 would cut off the login"),
         (["10.0.0.1:2200"], "Fault cut on port 2200 would cut off the login"),
     ],
@@ -190,13 +190,13 @@ def test_packet_loss_says_what_it_lacks(monkeypatch):
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setattr(shutil, "which", lambda name: f"/sbin/{name}")
     monkeypatch.setattr(network_faults, "_run", lambda *words: "Error: Specified qdisc kind is unknown")
-    assert "which this one lacks (Error: Specified qdisc kind is unknown): load module sch_netem" in refusal(
+    assert "which this kernel lacks (Error: Specified qdisc kind is unknown): load module sch_netem" in refusal(
         "packet_loss", loss=5
     )
     monkeypatch.setattr(network_faults, "_run", lambda *words: None)
     monkeypatch.setattr(commands, "output", lambda words: "qdisc netem 8001: root limit 1000 delay 1ms")
     assert refusal("packet_loss", loss=5, interface="eth0").startswith(
-        "Fault packet_loss would replace what shapes eth0 already (netem)"
+        "Fault packet_loss would replace the existing qdisc on eth0 (netem)"
     )
     monkeypatch.setattr(commands, "output", lambda words: "")
     assert refusal("packet_loss", loss=5, interface="eth9").startswith("interface: there is no eth9")
@@ -208,9 +208,9 @@ def test_packet_loss_is_told_to_tc_and_taken_back(program, tmp_path):
     kind = network_faults.PacketLoss()
     plan = kind.prepare(Ask("packet_loss", "worker-1", interface="lo", loss=2.5))
     kind.apply(plan)
-    assert kind.undo(plan) == "worker-1 loses no packets any more"
+    assert kind.undo(plan) == "worker-1 no longer loses packets"
     program("tc", f"case $2 in show) echo qdisc noqueue 0: root;; *) {record};; esac")
-    assert kind.undo(plan) == "worker-1 lost no packets any more"
+    assert kind.undo(plan) == "worker-1 had already stopped losing packets"
     assert (tmp_path / "ran").read_text().splitlines() == [
         "qdisc add dev lo root netem loss 2.5%",
         "qdisc del dev lo root",
@@ -220,11 +220,13 @@ def test_packet_loss_is_told_to_tc_and_taken_back(program, tmp_path):
 def test_packet_loss_of_a_host_that_cannot_be_asked_is_not_undone(program):
     program("tc", "echo Cannot open netlink socket >&2; exit 1")
     kind = network_faults.PacketLoss()
-    with pytest.raises(FaultError, match=r"^Whether worker-1 still loses packets .* \(Cannot open netlink socket\)"):
+    with pytest.raises(
+        FaultError, match=r"^Cannot determine whether worker-1 still loses packets \(Cannot open netlink socket\)"
+    ):
         kind.undo({"name": "worker-1", "interface": "lo", "loss": 5})
     # With the interface went what was done to it.
     plan = {"name": "worker-1", "interface": "wlf-gone", "loss": 5}
-    assert kind.undo(plan) == "worker-1 lost no packets any more"
+    assert kind.undo(plan) == "worker-1 had already stopped losing packets"
 
 
 PLAN = {"name": "manager-1", "ports": [7946], "preference": network_faults.RULE}
@@ -237,7 +239,7 @@ def test_a_cut_of_a_host_that_cannot_be_asked_is_not_undone(family, program, mon
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     program("ip", f'case "$*" in *del*) {NO_SUCH_RULE};; {SHOWN[family]}) echo Killed >&2; exit 1;; esac')
     kind = network_faults.Cut()
-    sentence = f"The host does not show its routing rules (ip {family} rule show: Killed)"
+    sentence = f"The host's routing rules cannot be listed (ip {family} rule show: Killed)"
     with pytest.raises(FaultError, match=f"^{re.escape(sentence)}"):
         kind.undo(PLAN)
     assert refusal("cut", addresses=["10.0.0.1:7946"]).startswith(sentence)
@@ -265,7 +267,7 @@ def test_a_kernel_without_ipv6_can_be_cut_off(program, monkeypatch, tmp_path):
     assert kind.refusal(ask) is None
     kind.apply(kind.prepare(ask))
     assert len((tmp_path / "ran").read_text().splitlines()) == 3  # one to try, one for each side
-    assert kind.undo(PLAN) == "manager-1 was not cut off any more"
+    assert kind.undo(PLAN) == "manager-1 was already reconnected"
 
 
 def test_a_cut_of_half_a_host_is_an_error(program):
@@ -314,7 +316,9 @@ def test_a_clock_that_a_time_service_put_right_is_left_alone(clock):
 def test_what_is_shared_with_other_hosts_is_refused(monkeypatch):
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setattr(host_faults, "_memory_free", lambda: 500)
-    assert refusal("clock_step", offset=5, shares_kernel=True).startswith("Fault clock_step needs a host with a clock")
+    assert refusal("clock_step", offset=5, shares_kernel=True).startswith(
+        "Fault clock_step needs a host with its own clock"
+    )
     assert refusal("clock_step", offset=5, shares_kernel=True, anyway=True) is None
     assert refusal("memory_pressure", memory=5, shares_kernel=True, anyway=True) is None
     assert "warren_load_fault_anyway" in refusal("clock_step", offset=5, shares_kernel=True)
@@ -396,11 +400,11 @@ def test_a_disk_that_cannot_be_slowed_is_a_sentence(slow, monkeypatch, tmp_path)
     (group / "cgroup.procs").write_text(f"{os.getpid()}\n")
     assert refusal("slow_disk", **limited).startswith(f"Fault slow_disk would also slow process {os.getpid()}")
     (group / "cgroup.procs").write_text("")
-    assert "knows no disk behind /proc" in refusal("slow_disk", **{**limited, "path": "/proc"})
+    assert "found no disk behind /proc" in refusal("slow_disk", **{**limited, "path": "/proc"})
     (group / "io.max").unlink()
     assert "in a control group with io.max" in refusal("slow_disk", **limited)
     monkeypatch.setattr(host_faults, "_control_group", lambda pid: None)
-    assert "needs control groups of version 2" in refusal("slow_disk", **limited)
+    assert "needs cgroup v2" in refusal("slow_disk", **limited)
     assert refusal("slow_disk", iops=5, pid_file=str(tmp_path / "none")).startswith("No such process: ")
 
 
@@ -431,9 +435,9 @@ def test_what_another_user_runs_is_a_sentence(tmp_path, monkeypatch):
         raise PermissionError
 
     monkeypatch.setattr(os, "kill", refuse)
-    assert refusal("kill", pid_file=str(tmp_path / "pid.json")).startswith("Fault kill needs the rights of who runs")
+    assert refusal("kill", pid_file=str(tmp_path / "pid.json")).startswith("Fault kill needs permission to signal")
 
 
 def test_a_kind_that_does_not_exist_is_a_sentence():
-    with pytest.raises(FaultError, match=r"^warren_load_fault is 'flood': say one of kill, pause, cut"):
+    with pytest.raises(FaultError, match=r"^warren_load_fault is 'flood': choose one of kill, pause, cut"):
         watchdog.kind_of("flood")

@@ -161,7 +161,7 @@ def test_a_process_is_paused_and_goes_on_when_told(folder, sleeper):
     assert os.getsid(watchdog.pid) == watchdog.pid  # a session of its own
     (after,) = faults.undo(folder, RUN)
     assert not stopped(sleeper)
-    assert (after.state, after.undone_by, after.outcome) == ("undone", "told", "manager-1 goes on")
+    assert (after.state, after.undone_by, after.outcome) == ("undone", "told", "manager-1 is running again")
     assert after.ended >= after.began >= state.armed
     assert not faults.watchdog_runs(folder, "one")
     assert faults.undo(folder) == []  # and again, to no effect
@@ -271,12 +271,12 @@ def test_a_killed_process_stays_dead(folder, sleeper):
     state, _done = arm(folder, ask(sleeper, "kill"))
     until(lambda: supervision.running_record(sleeper) is None)
     assert state.state == "active"
-    assert faults.undo(folder)[0].outcome == "nothing brings manager-1 back but a new start"
+    assert faults.undo(folder)[0].outcome == "manager-1 stays down until it is restarted"
 
 
 def test_two_faults_at_once_are_a_sentence_unless_asked_for(folder, sleeper):
     arm(folder, ask(sleeper))
-    with pytest.raises(FaultError, match=r"^Two fault runs at once: fault pause of manager-1 .* cleanup, or set "):
+    with pytest.raises(FaultError, match=r"^Another fault is active: fault pause of manager-1 .* cleanup, or set "):
         arm(folder, ask(sleeper, "kill"), fault_id="two", run_id="20261124-000000-bbbb")
     assert supervision.running_record(sleeper)
     assert arm(folder, ask(sleeper))[1] is False  # the very same
@@ -318,7 +318,7 @@ def rewritten(pid_file, **changes):
 
 
 def test_no_such_process_is_a_sentence(folder, sleeper, tmp_path):
-    with pytest.raises(FaultError, match=r"^No such process: nothing is recorded of manager-1 in .*cluster-up"):
+    with pytest.raises(FaultError, match=r"^No such process: there is no record of manager-1 in .*cluster-up"):
         arm(folder, ask(str(tmp_path / "none.json")))
     supervision.stop(sleeper, 0.1)
     Path(sleeper).write_text(

@@ -84,7 +84,9 @@ def test_what_a_process_holds(tmp_path, monkeypatch):
     assert (row["database"], row["database_file"], row["raft_log"]) == (9 * PAGE, 10 * PAGE, None)
     assert row["rss"] > 0
     assert row["open_files"] >= 4
-    assert told["unavailable"] == [f"What manager-2 holds is not known: the process of {tmp_path}/none does not run."]
+    assert told["unavailable"] == [
+        f"The footprint of manager-2 is unknown: the process in {tmp_path}/none is not running."
+    ]
     # A collection comes before the heap is measured, and again: what is in pools goes with the second.
     assert [url.rpartition("/")[2] for url in asked].count("heap?gc=1") == 2
 
@@ -133,7 +135,7 @@ def test_containers_that_containerd_knows_are_counted(containerd, monkeypatch):
 def test_where_ctr_does_not_say_nothing_is_known(containerd, monkeypatch):
     monkeypatch.setattr(containers, "look", lambda: containers.Containers(3, 1, 1))
     containerd.write_text("#!/bin/sh\nexit 1\n")
-    assert worker() == (None, ["What containerd knows on the host of worker-1 is not known: ctr does not say."])
+    assert worker() == (None, ["The containers on the host of worker-1 cannot be counted: ctr did not list them."])
     monkeypatch.setattr(containers, "look", lambda: containers.Containers(0, 0, 0))
     monkeypatch.setattr(footprint, "SOCKETS", ())
     assert worker() == (None, [])

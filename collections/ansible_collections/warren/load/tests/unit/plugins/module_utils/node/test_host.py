@@ -40,7 +40,7 @@ def test_what_a_system_does_not_tell_is_null_and_a_sentence(monkeypatch: pytest.
     monkeypatch.setattr("platform.processor", lambda: "")
     facts, unavailable = host.look(str(tmp_path), "manager-1")
     assert (facts["memory"], facts["memory_available"], facts["cpu_model"]) == (None, None, None)
-    assert "How much memory is free is not known of manager-1." in unavailable
+    assert "The free memory is unknown for manager-1." in unavailable
     assert len(unavailable) == 3
 
 

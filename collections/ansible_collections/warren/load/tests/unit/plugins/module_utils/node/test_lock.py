@@ -98,7 +98,7 @@ def test_an_owner_on_another_host_is_known_by_its_run_s_lease(
     set_back(lease, locks.SILENCE + 1)
     held = locks.read(path)
     assert held is not None
-    assert held.stale(NOW + 5000, runs) == f"nothing was heard of its owner {held.owner} for 601 s"
+    assert held.stale(NOW + 5000, runs) == f"its owner {held.owner} has been silent for 601 s"
     lease.unlink()
     lease.symlink_to("lease.taken/nowhere")  # its ansible-playbook said that it ended
     assert locks.acquire(path, lock("two"), NOW + 501, runs) is not None
@@ -110,7 +110,7 @@ def test_an_owner_may_be_silent_for_as_long_as_it_said(path: str, tmp_path: Path
     locks.acquire(path, dataclasses.replace(lock("one", 0, expiry=9999.0), silence=3000.0), NOW)
     with pytest.raises(locks.Locked):
         locks.acquire(path, lock("two"), NOW + 2999, runs)
-    assert "nothing was heard" in str(locks.acquire(path, lock("two"), NOW + 3001, runs))
+    assert "has been silent for" in str(locks.acquire(path, lock("two"), NOW + 3001, runs))
 
 
 def set_back(path: Path, seconds: float) -> None:

@@ -117,7 +117,11 @@ CHUNKED = b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n10\r\ngo_gorout
 
 @pytest.mark.parametrize(
     ("answer", "error", "said"),
-    [(b"nonsense\r\n\r\n", OSError, "it answers"), (b"", OSError, "it answers"), (CHUNKED, ValueError, "in chunks")],
+    [
+        (b"nonsense\r\n\r\n", OSError, "it answers"),
+        (b"", OSError, "it answers"),
+        (CHUNKED, ValueError, "chunked encoding"),
+    ],
 )
 def test_a_program_that_is_no_web_server(answer, error, said):
     with socket.create_server(("127.0.0.1", 0)) as server:

@@ -125,7 +125,10 @@ def test_a_process_that_does_not_listen(folder):
     ("kind", "words"),
     [
         ("manager", "process 4711 listens there, and on one host only the first manager gets the port: give each"),
-        ("worker", "process 4711 listens there, not its process PID: end that, and start the worker again."),
+        (
+            "worker",
+            "process 4711 listens there, not the worker's process PID: stop the other process, and restart the worker.",
+        ),
     ],
 )
 def test_a_port_of_another_process_is_not_profiled(monkeypatch, listener, folder, kind, words):
@@ -143,16 +146,16 @@ def test_a_port_of_another_process_is_not_profiled(monkeypatch, listener, folder
     ("answer", "words"),
     [
         ((200, WHOLE[:-20], None), "the profile was cut short;"),
-        ((200, WHOLE[:-20], len(WHOLE)), "the connection ended before it was whole"),
+        ((200, WHOLE[:-20], len(WHOLE)), "the connection closed before the profile was complete"),
         ((200, WHOLE[:40] + b"\0\0\0\0" + WHOLE[44:], None), "the profile is corrupt"),
         ((200, b"<html>Prometheus</html>", None), "not a profile: '<html>Prometheus</html>'"),
         ((200, gzip.compress(b"hello"), None), "not a profile"),
         ((200, b"", None), "the profile is empty"),
         (
             (500, b"Could not enable CPU profiling: cpu profiling already in use\n", None),
-            "it answers 500: Could not enable CPU",
+            "the server answers 500: Could not enable CPU",
         ),
-        ((404, b"404 page not found\n", None), "it serves no such profile"),
+        ((404, b"404 page not found\n", None), "the server has no such profile"),
     ],
 )
 def test_what_is_no_whole_profile_is_one_sentence(listener, folder, answer, words):
@@ -186,7 +189,7 @@ def test_a_process_that_does_not_answer_is_asked_once(monkeypatch, listener, fol
     monkeypatch.setattr(profiling, "get", get)
     told = take(listener, folder)
     (sentence,) = told["unavailable"]
-    assert "no answer came within 15 s; see whether the process hangs." in sentence
+    assert "no answer came within 15 s; check whether the process hangs." in sentence
     assert len(asked) == 1
 
 
@@ -204,8 +207,7 @@ def test_an_address_that_leads_nowhere(monkeypatch, folder):
     manager = sampling.Target("manager-1", pid=os.getpid(), metrics_url="http://no.such.host:9090/metrics")
     (sentence,) = profiler.take(folder, [manager], "baseline", 0.0)["unavailable"]  # once for all of its profiles
     assert sentence.endswith(
-        "it cannot be connected to: Name or service not known: see whether this is the address that its host knows the "
-        "process by."
+        "the connection failed: Name or service not known: check that this address is valid on the process's host."
     )
 
 
@@ -213,7 +215,8 @@ def test_a_process_that_does_not_run(folder):
     worker = sampling.Target("worker-1", "worker", match="no such program", pprof_url="http://127.0.0.1:1/debug/pprof/")
     (sentence,) = profiler.take(folder, [worker], "baseline", 0.0)["unavailable"]
     assert sentence.endswith(
-        "nothing listens there, and no such process runs there: start it, with playbook cluster-up for instance."
+        "nothing listens there, and no such process is running on the host: start it, with playbook cluster-up for "
+        "instance."
     )
 
 
@@ -233,7 +236,7 @@ def test_a_process_that_ends_meanwhile(monkeypatch, listener, folder, again):
     told = take(listener, folder)
     instead = ", and process 77 runs in its place" if again else ""
     assert told["unavailable"] == [
-        f"manager-1 has no whole goroutine profile: its process {gone.pid} ended meanwhile{instead}; see its log."
+        f"manager-1 has no complete goroutine profile: its process {gone.pid} ended meanwhile{instead}; see its log."
     ]
     assert told["rows"] == []
 
@@ -321,10 +324,10 @@ def test_a_program_that_is_killed_is_told_of(listener, folder):
         assert not profiler.load_begins(folder)
         (sentence,) = profiler.collect(folder, "run-1")["unavailable"]
         if targets is workers:
-            assert sentence.endswith(" was not running any more when the run ended.")
+            assert sentence.endswith(" was no longer running when the run ended.")
         else:
             assert sentence.startswith("manager-1 has no CPU profile of the load: 127.0.0.1:")
-            assert sentence.endswith(", the program that takes it was not running any more.")
+            assert sentence.endswith(", the profiler was no longer running.")
 
 
 def test_a_disk_that_was_full_is_told_of(monkeypatch, capfd, listener, tmp_path):
@@ -341,7 +344,7 @@ def test_a_disk_that_was_full_is_told_of(monkeypatch, capfd, listener, tmp_path)
 def test_a_load_that_never_began_is_told_of(listener, folder):
     profiler.start(folder, "run-1", [target(listener)], cpu_seconds=1.0, interval=0.0, seconds=60.0)
     (sentence,) = profiler.collect(folder, "run-1")["unavailable"]
-    assert sentence.endswith(", the program that takes it was not told of a load.")
+    assert sentence.endswith(", the profiler was not notified that the load had started.")
 
 
 def test_the_program_looks_every_so_often(listener, folder):
@@ -364,7 +367,7 @@ def test_another_run_has_its_own(listener, folder):
     assert profiler.collect(folder, "run-1")["rows"] == []
     first, _none = profiler.start(folder, "run-1", [target(listener)], cpu_seconds=1.0, interval=0.0, seconds=60.0)
     assert profiler.collect(folder, "run-2")["unavailable"] == [
-        "No profiles of this run are on this host: they are those of run run-1."
+        "No profiles of this run are on this host: the profiles here belong to run run-1."
     ]
     _second, replaced = profiler.start(folder, "run-2", [], cpu_seconds=1.0, interval=0.0, seconds=60.0)
     assert replaced == "run-1"

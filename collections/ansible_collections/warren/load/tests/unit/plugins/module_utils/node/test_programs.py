@@ -89,7 +89,7 @@ def test_a_mac_runs_its_own_build_and_refuses_a_linux_one(tmp_path):
 
 
 def test_another_program_is_refused(tmp_path: Path) -> None:
-    with pytest.raises(programs.ProgramError, match="is no Warren program that runs on this host"):
+    with pytest.raises(programs.ProgramError, match="is not a Warren program that runs on this host"):
         programs.features(script(tmp_path / "p", "exit 1"))
 
 

@@ -35,10 +35,10 @@ def test_a_newer_python_has_another_name(tmp_path: Path, monkeypatch: pytest.Mon
     monkeypatch.setattr(pythons, "_version", pythons._asked)
     with pytest.raises(PythonError) as caught:
         pythons.find()
-    assert f"need Python 3.10 or newer, and {old} is Python 3.9 on " in str(caught.value)
+    assert f"need Python 3.10 or newer, but {old} is Python 3.9 on " in str(caught.value)
     newer = make_python(tmp_path, "python3.12", "3 12")
     assert pythons.find() == Python(newer, (3, 12))
-    with pytest.raises(PythonError, match="and python4 is no Python on "):
+    with pytest.raises(PythonError, match="but python4 is not Python on "):
         pythons.find("python4")
 
 
@@ -74,7 +74,7 @@ def test_libraries_are_replaced_when_nothing_uses_them(tmp_path: Path) -> None:
 def test_what_arrives_changed_or_does_not_run_is_not_kept(tmp_path: Path) -> None:
     folder = pythons.place(str(tmp_path / "libraries"), "a", OWN)
     archive, sha256 = packed(tmp_path / "1", broken__so="not for this machine")
-    with pytest.raises(PythonError, match="changed on their way to this host"):
+    with pytest.raises(PythonError, match="were corrupted in transfer to this host"):
         pythons.take(archive, sha256[::-1], folder, OWN)
     with pytest.raises(PythonError, match=r"do not run on .* \(ImportError: .*\): install what is missing there"):
         pythons.take(archive, sha256, folder, OWN)

@@ -140,7 +140,7 @@ def test_a_process_is_found_by_its_command_line(tmp_path):
         # Linux shows no command line yet for a moment after Popen() has returned.
         while not all(process_table.command_line(child.pid)[-1:] == [mark] for child in children):
             time.sleep(0.01)
-        assert sampling.find(Target("m", match=mark))[1].startswith("2 processes there could be it")
+        assert sampling.find(Target("m", match=mark))[1].startswith("2 processes on the host match")
         children[0].kill()
         children[0].wait()
         assert sampling.find(Target("m", match=mark)) == (children[1].pid, "")
@@ -329,7 +329,7 @@ def test_start_and_collect(folder, program):
     (row,) = told["rows"]
     assert (row["name"], row["restarts"], row["ended"], row["source"]) == ("manager-1", 0, False, "/proc")
     assert [row["log"][level] for level in ("error", "warning", "refused")] == [0, 0, 0]
-    assert told["unavailable"] == ["Memory and CPU of manager-2 are not known: the process of /nowhere does not run."]
+    assert told["unavailable"] == ["Memory and CPU of manager-2 are not known: the process in /nowhere is not running."]
     assert told["sampler"]["rss"]["value"] < 40
     with gzip.open(told["files"][0], "rt") as packed:
         assert packed.readline() == sampling.COLUMNS + "\n"
@@ -352,7 +352,7 @@ def test_the_next_run_replaces_an_orphan(folder, program):
     assert pid != orphan
     told = sampler.collect(folder, "run-1", NONE)
     assert told["rows"] == []
-    assert "works for run run-2" in told["unavailable"][0]
+    assert "belongs to run run-2" in told["unavailable"][0]
     assert process_table.start_time(pid) is not None
 
 
@@ -479,8 +479,8 @@ def test_a_window_too_short_says_how_long_it_takes():
     told = grown([30 + index for index in range(20)])
     assert told["rate"] is None
     assert told["needs"] == 90
-    assert told["why"] == "the load was steady for only 19 s, and it takes 90 s to tell"
-    assert sampler.growth(made([1] * 200), NONE)["why"] == "the load never was steady, as not all containers ran"
+    assert told["why"] == "the load was steady for only 19 s, and a trend needs 90 s"
+    assert sampler.growth(made([1] * 200), NONE)["why"] == "the load was never steady, because not all containers ran"
     assert sampler.growth(made([1] * 200), (1000.0, 1050.0))["rate"] is None
 
 
@@ -508,7 +508,7 @@ def test_a_wild_one_takes_longer():
 def test_how_long_it_takes_is_told_for_each_limit():
     """Four times as fine takes 4 to the power of 2/3 as long."""
     told = grown([100 + part for part in noise(3, 400, spread=40)])
-    first, second = (float(word) for word in re.findall(r"(\d+) s to tell", told["why"]))
+    first, second = (float(word) for word in re.findall(r"(\d+) s to detect", told["why"]))
     assert "growth of 4 MB a minute" in told["why"]
     assert second == told["needs"]
     assert second / first == pytest.approx(4 ** (2 / 3), rel=0.1)
@@ -564,7 +564,7 @@ def test_what_was_not_sampled_is_not_told():
     known.times[-1] = 2000.0
     row = sampler.row_of(Target("m"), known, {}, (1000.0, None))
     assert row["growth"]["rate"] is None
-    assert row["growth"]["why"] == "in 941 of the 1000 s of steady load nothing was sampled"
+    assert row["growth"]["why"] == "nothing was sampled for 941 of the 1000 s of steady load"
     assert (row["open_files_growth"], row["rss"]["value"]) == (None, 30)
 
 
@@ -606,7 +606,7 @@ def test_from_a_page_alone():
     row = sampler.row_of_page(target, pages)
     assert (row["rss"]["value"], row["rss_peak"]["value"], row["cpu"]["value"]) == (3, 5, 2.5)
     assert (row["source"], row["restarts"], row["open_files_peak"]) == ("metrics", 1, 6)
-    assert "Of {} only the metrics page" in sampler._missing(target, {**row, "log": None})[0]
+    assert "Only the metrics page" in sampler._missing(target, {**row, "log": None})[0]
     assert sampler.row_of_page(target, {}) is None
 
 

@@ -110,7 +110,7 @@ def test_a_link_that_somebody_planted_is_not_followed(open_place: Path, as_nobod
     state_folder.make(str(tmp_path / "ours/sandbox"))
     as_nobody("ln", "-s", str(tmp_path / "ours"), str(open_place / "state"))
     for path in ("state", "state/sandbox"):
-        with pytest.raises(StateFolderError, match="state is a link of nobody's, which is not followed: remove it"):
+        with pytest.raises(StateFolderError, match="state is a link owned by nobody, and is not followed: remove it"):
             state_folder.check(str(open_place / path))
 
 
@@ -249,7 +249,7 @@ def test_only_a_folder_that_was_made_here_goes(tmp_path: Path) -> None:
     (tmp_path / "home/sandbox").mkdir(parents=True)
     (tmp_path / "home/sandbox/thesis.txt").write_text("mine")
     state_folder.make(str(tmp_path / "home/sandbox"))  # marks nothing that holds files
-    with pytest.raises(StateFolderError, match=r"warren\.load did not put there \(thesis\.txt\)\. Nothing in it was"):
+    with pytest.raises(StateFolderError, match=r"warren\.load did not create \(thesis\.txt\)\. Nothing in it was"):
         state_folder.remove(str(tmp_path / "home/sandbox"))
     assert (tmp_path / "home/sandbox/thesis.txt").exists()
     state_folder.make(str(tmp_path / "state/sandbox"))
@@ -270,7 +270,7 @@ def test_a_folder_beside_one_of_ours_is_not_ours(tmp_path: Path) -> None:
     state_folder.make(str(tmp_path / "state/sandbox"))
     (tmp_path / "state/runs").mkdir()
     (tmp_path / "state/runs/marathon.gpx").write_text("mine")
-    with pytest.raises(StateFolderError, match=r"did not put there \(marathon\.gpx\)"):
+    with pytest.raises(StateFolderError, match=r"did not create \(marathon\.gpx\)"):
         state_folder.remove(str(tmp_path / "state/runs"))
     assert (tmp_path / "state/runs/marathon.gpx").exists()
 
@@ -444,7 +444,7 @@ def test_the_address_decides_between_two_with_the_same_command_line(
             record = identity.running_record(program.pid_file)
             assert record is not None
             assert identity.find(match=f"--mark={tmp_path.name}$", listens=address) == (record.pid, "")
-        assert identity.find(match=f"--mark={tmp_path.name}$")[1].startswith("2 processes there could be it")
+        assert identity.find(match=f"--mark={tmp_path.name}$")[1].startswith("2 processes on the host match")
         monkeypatch.setattr(process_table, "is_safe", lambda _pid: False)  # as if a user of their own ran them
         assert identity.find(match=f"--mark={tmp_path.name}$", listens=pair[0][1])[0] is not None
     finally:

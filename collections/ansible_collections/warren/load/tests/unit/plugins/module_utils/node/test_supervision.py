@@ -96,7 +96,7 @@ def test_a_program_that_is_never_ready_is_ended(folder: Path, monkeypatch: pytes
     assert supervision.running_record(str(folder / "n/pid.json")) is None
 
 
-@pytest.mark.parametrize(("step", "said"), [(0.0, "after 0.05 s: "), (0.05, "after 0.5 s of computing: ")])
+@pytest.mark.parametrize(("step", "said"), [(0.0, "after 0.05 s: "), (0.05, "after 0.5 s of CPU time: ")])
 def test_only_a_program_that_computes_gets_more_time(
     folder: Path, monkeypatch: pytest.MonkeyPatch, step: float, said: str
 ) -> None:
@@ -169,7 +169,7 @@ def test_a_program_that_survives_sigkill_is_not_said_to_be_gone(folder: Path, mo
     with monkeypatch.context() as deaf:
         deaf.setattr(supervision, "_signal", lambda *_what, **_how: None)
         deaf.setattr(supervision, "POLL", 0.001)
-        with pytest.raises(SupervisionError, match=r"node cannot be stopped: process [0-9]+ goes on after SIGKILL"):
+        with pytest.raises(SupervisionError, match=r"node cannot be stopped: process [0-9]+ survived SIGKILL"):
             supervision.stop(str(folder / "n/pid.json"), 0.0)
     assert supervision.running_record(str(folder / "n/pid.json")) is not None
 
@@ -206,7 +206,7 @@ def test_a_broken_pid_file_names_no_process(tmp_path: Path, content: str) -> Non
 
 @pytest.mark.parametrize("path", ["", "..", "../other", "/", "n/../.."])
 def test_only_the_nodes_own_directory_can_be_wiped(tmp_path: Path, path: str) -> None:
-    with pytest.raises(SupervisionError, match="does not lie in"):
+    with pytest.raises(SupervisionError, match="is not inside"):
         supervision.check_wipe(str(tmp_path / "n/pid.json"), [str(tmp_path / path)])
     supervision.check_wipe(str(tmp_path / "n/pid.json"), [str(tmp_path / "n"), str(tmp_path / "n/data")])
 
@@ -239,7 +239,7 @@ def test_a_start_on_what_an_earlier_one_left_is_refused(tmp_path: Path) -> None:
     program = supervision.Program(
         "p", ["sleep", "60"], str(tmp_path / "pid.json"), str(tmp_path / "log"), unused=[str(tmp_path / "data")]
     )
-    with pytest.raises(supervision.SupervisionError, match=r"cannot start again on what .*/data: .*-e wipe=true"):
+    with pytest.raises(supervision.SupervisionError, match=r"cannot start on the data that .*/data: .*-e wipe=true"):
         supervision.start(program)
     assert (tmp_path / "data").is_dir()
     assert not (tmp_path / "pid.json").exists()
@@ -294,8 +294,8 @@ def test_what_only_root_may_do_is_refused_before_anything_starts(
     with pytest.raises(SupervisionError) as caught:
         supervision.check_rights(program(folder, **needs))
     assert str(caught.value) == (
-        f"node cannot start: it needs to {said}, which {state_folder.user_name(os.geteuid())} may not; set "
-        "ansible_become to true for this host."
+        f"node cannot start: it needs to {said}, which {state_folder.user_name(os.geteuid())} is not allowed to do; "
+        "set ansible_become to true for this host."
     )
 
 

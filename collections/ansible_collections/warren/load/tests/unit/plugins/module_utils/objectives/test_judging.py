@@ -152,7 +152,7 @@ def test_too_few_samples_can_fail_but_never_pass():
     clumped = latency(10, 5, None, 1000)
     clumped["latency"]["response_time"]["p99"]["effective"] = 200
     assert one(clumped)["note"] == (
-        "1000 calls, worth 200 independent ones, are too few to bound p99 against the limit of 500 ms; "
+        "1000 calls, equivalent to 200 independent samples, are too few to bound p99 against the limit of 500 ms; "
         "needs about 900 more calls"
     )
     exact = {**LATENCY, "exact": True}
@@ -165,7 +165,10 @@ def test_one_burst_passes_if_it_lies_on_the_good_side(largest, verdict):
     clumped["latency"]["response_time"]["p99"] |= {"effective": 66, "largest": largest}
     assert one(clumped)["verdict"] == verdict
     if verdict == "pass":
-        told = f"1000 calls, worth 66 independent ones, are too few to bound p99, but the largest is {largest} ms"
+        told = (
+            "1000 calls, equivalent to 66 independent samples, are too few to bound p99, but the largest is "
+            f"{largest} ms"
+        )
         assert one(clumped)["note"] == told
 
 
@@ -403,7 +406,7 @@ def test_an_incomplete_observation_can_fail_but_not_pass():
 def test_a_negative_time_is_no_fast_one(statistic):
     judgement = one(latency(-1e9, None, None, 5), [{**LATENCY, "statistic": statistic, "exact": True}])
     assert judgement["verdict"] == "not judged"
-    assert "cannot be: a clock was set, or two clocks differ" in judgement["note"]
+    assert "is impossible: a clock was set, or two clocks differ" in judgement["note"]
 
 
 def test_a_slope_can_be_negative():
@@ -437,7 +440,7 @@ def test_a_pass_over_an_invalid_audit_says_so():
 def test_a_run_that_broke_is_never_green():
     passed = judged({"create": {"failed": 0}}, [FAILED])["judgements"]
     failed = judged({"create": {"failed": 1}}, [FAILED])["judgements"]
-    broken = {"await": "it was ended"}
+    broken = {"await": "it was stopped"}
     assert conclude(passed)["green"]
     told = conclude(passed, broken=broken)
     assert (told["verdict"], told["green"]) == ("error", False)

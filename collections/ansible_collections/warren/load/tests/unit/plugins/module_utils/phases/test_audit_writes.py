@@ -42,7 +42,7 @@ def test_a_cluster_that_kept_its_word(run_phase, cluster, created):
     measured = ran.measurements
     assert (measured["acknowledged"], measured["refused"], measured["ambiguous"], measured["broken"]) == (3, 1, 0, 0)
     assert ran.reporter.problems == []
-    assert ran.status["text"] == "4 creates looked for, all as acknowledged"
+    assert ran.status["text"] == "4 creates checked, all as acknowledged"
     assert [method for method, _request in cluster.writes] == ["DeleteService"]  # the barrier
 
 
@@ -56,11 +56,11 @@ def test_a_lost_a_doubled_and_a_refused_one_that_is_there(run_phase, cluster, cr
     assert (measured["lost"], measured["doubled"], measured["resurrected"], measured["broken"]) == (1, 1, 1, 3)
     assert measured["examples"] == {"lost": [names[1]], "doubled": [names[2]], "resurrected": [names[0]]}
     assert [sentence.partition(" (")[0] for sentence in ran.reporter.problems] == [
-        "1 service was acknowledged and is gone",
-        "1 service is there more than once",
-        "1 service was refused and is there all the same",
+        "1 service was acknowledged but is missing",
+        "1 service is present more than once",
+        "1 service was refused but is present",
     ]
-    assert ran.status["text"] == "4 creates looked for, 3 are not as acknowledged"
+    assert ran.status["text"] == "4 creates checked, 3 are not as acknowledged"
 
 
 def test_a_double_of_a_create_that_was_sent_twice_is_no_broken_word(run_phase, cluster, created, monkeypatch):
@@ -76,7 +76,7 @@ def test_a_double_of_a_create_that_was_sent_twice_is_no_broken_word(run_phase, c
     ran = run_phase(audit_writes, OPTIONS)
     assert (ran.measurements["doubled"], ran.measurements["resent_doubled"], ran.measurements["broken"]) == (0, 1, 0)
     (sentence,) = ran.reporter.problems
-    assert "Warren's double or ours" in sentence
+    assert "duplicated by Warren or by the retry" in sentence
 
 
 def test_a_damaged_journal_cannot_prove_that_nothing_was_lost(run_phase, cluster, created):
@@ -89,7 +89,7 @@ def test_a_damaged_journal_cannot_prove_that_nothing_was_lost(run_phase, cluster
 
 
 def test_without_a_journal_there_is_nothing_to_say(run_phase, cluster):
-    with pytest.raises(ValueError, match=f"knows no create of run {RUN_ID}"):
+    with pytest.raises(ValueError, match=f"has no creates of run {RUN_ID}"):
         run_phase(audit_writes, OPTIONS)
 
 

@@ -79,7 +79,7 @@ def test_times_that_cannot_be_pass_nothing(run_phase, cluster, delay):
     assert measured["impossible"] == 1
     worst = measured["scheduling_latency"]["p99"]
     assert (worst["value"], worst["n"], worst["complete"]) == (pytest.approx(0.2), 2, False)
-    assert measured["scheduler"]["rate"]["unjudged"] == "the times of 1 container cannot be"
+    assert measured["scheduler"]["rate"]["unjudged"] == "the times of 1 container are impossible"
     assert find({"measurements": {"await": measured}})[0].id == "impossible-times"
 
 
@@ -113,7 +113,9 @@ def test_what_fails_again_and_again_is_not_waited_for(run_phase, cluster):
     cluster.on_look = on_look
     ran = run_phase(await_containers, OPTIONS, deadline=60)
     assert ran.measurements["settled"] is False
-    assert re.match(r"\d+ containers ended or never began, 3 for each .* none runs", ran.reporter.ended_early)
+    assert re.match(
+        r"\d+ containers exited or never started \(3 attempts per .* none is running", ran.reporter.ended_early
+    )
     tried = [one.service_id for one in cluster.containers.values()]
     assert (tried.count(first.id), tried.count(second.id)) == (len(tried) - 3, 3)
 
@@ -132,7 +134,9 @@ def test_without_a_ready_worker_there_is_no_use_in_waiting(run_phase, cluster, m
     ran = run_phase(await_containers, OPTIONS, deadline=10)
     assert ran.reporter.ended_early == "no worker has been ready for 0 s"
     assert ran.measurements["duration"] < 5
-    assert any(one.startswith("None of 2 nodes is ready: a worker reports") for one in ran.measurements["missing"])
+    assert any(
+        one.startswith("None of 2 nodes is ready: a worker always reports") for one in ran.measurements["missing"]
+    )
     assert "running, 0 placed on nodes, 0 of 2 nodes ready" in ran.status["text"]
 
 
@@ -288,4 +292,4 @@ def test_attempts_count_though_warren_deletes_their_records(run_phase, cluster):
         cluster.add_container(service, state="complete").id = f"attempt-{looks}"
 
     cluster.on_look = on_look
-    assert run_phase(await_containers, OPTIONS).reporter.ended_early.startswith("3 containers ended or never began")
+    assert run_phase(await_containers, OPTIONS).reporter.ended_early.startswith("3 containers exited or never started")

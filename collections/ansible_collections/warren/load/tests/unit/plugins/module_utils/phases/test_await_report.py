@@ -126,7 +126,7 @@ def test_a_node_that_is_down_is_said_though_nothing_of_the_run_is_on_it():
 def test_that_no_worker_is_ready_is_said_once_and_what_failed_with_its_node_is_no_pull_failure():
     found = missing([record("failed")] * 9, [node(status="down", age=99.0)])
     assert found[0] == "worker-1 is down: its last heartbeat was 99 s ago."
-    assert found[1].startswith("None of 1 node is ready: a worker reports to one manager for its life")
+    assert found[1].startswith("None of 1 node is ready: a worker always reports to the same manager")
     assert len(found) == 2
 
 
@@ -141,8 +141,8 @@ def test_failures_by_their_text_and_those_without_one_by_their_image():
     records = [record("failed", error="no space left on device.")] * 3 + [record("failed", image="nginx")] * 2
     assert missing(records, [node()]) == [
         "3 containers failed: no space left on device.",
-        "2 containers of nginx failed without a text: Warren tells why only in the worker's log, and an image that "
-        "cannot be pulled is its most frequent reason (is warren_load_image fully qualified?).",
+        "2 containers of nginx failed without an error message: Warren logs the reason only on the worker, and the "
+        "usual cause is an image that cannot be pulled (is warren_load_image fully qualified?).",
     ]
 
 

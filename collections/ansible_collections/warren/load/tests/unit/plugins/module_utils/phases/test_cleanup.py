@@ -149,7 +149,7 @@ def test_the_deadline_ends_it_and_the_rest_is_counted(run_phase, cluster):
     assert "deadline" in ran.reporter.ended_early
     assert sorted(one.actual_state for one in cluster.containers.values()) == ["failed"] + 11 * ["running"]
     assert ran.reporter.problems == [
-        "1 leftover container record: reported failed, which Warren's reconciler has not taken up",
+        "1 leftover container record: reported failed, but not yet processed by Warren's reconciler",
         "the purge had not reached 11 container records",
     ]
 

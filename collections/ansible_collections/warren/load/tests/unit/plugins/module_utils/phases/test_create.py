@@ -72,7 +72,7 @@ def test_a_create_that_nobody_followed_to_its_end_is_ambiguous(run_phase, cluste
     ran = run_phase(create, options())
     assert (ran.measurements["created"], ran.measurements["ambiguous"]) == (4, 1)
     assert ran.measurements["causes"] == {"lost": 1}
-    assert ran.reporter.problems == ["1 creates were not followed to their end (lost)"]
+    assert ran.reporter.problems == ["1 creates were not tracked to completion (lost)"]
     (event,) = [event for event in journal.read(tmp_path / "journal.jsonl") if event["event"] == "ambiguous"]
     assert (event["service"][-4:], event["error"]) == ("0002", "lost")
 
@@ -108,7 +108,7 @@ def test_very_many_causes_are_counted_together(run_phase, cluster):
     cluster.failing = [Rejected(f"cause {index}") for index in range(30)]
     causes = run_phase(create, options(services=30)).measurements["causes"]
     assert len(causes) == 21
-    assert causes["10 other texts"] == 10
+    assert causes["10 other errors"] == 10
 
 
 def test_the_deadline_ends_it_with_what_it_has(run_phase):

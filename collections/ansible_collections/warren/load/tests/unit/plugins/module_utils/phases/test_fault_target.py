@@ -34,8 +34,8 @@ def test_the_leader_is_who_leads_now():
     choice = choose(found(), Options("leader", "pause"))
     assert (choice.targets, choice.refusals) == (["manager-2"], [])
     assert choice.notes == [
-        "Workers know one manager alone: those of manager-2 stay with it, so from 30 s on all are taken for down, and "
-        "they never attach to the new leader."
+        "Each worker knows only one manager: the workers of manager-2 never connect to the new leader, so Warren "
+        "starts to mark them down after 30 s."
     ]
     assert choose(found(leader="manager-3"), Options("leader", "pause")).targets == ["manager-3"]
 
@@ -49,7 +49,9 @@ def test_a_killed_manager_needs_an_empty_directory():
 def test_a_follower_is_one_that_answers():
     assert choose(found(dead=["manager-1"]), Options("follower", "pause")).targets == ["manager-3"]
     assert choose(found(managers=5), Options("follower", "pause", count=2)).targets == ["manager-1", "manager-3"]
-    with pytest.raises(ValueError, match="a fault of a follower needs as many that answer, and manager-1 has 0"):
+    with pytest.raises(
+        ValueError, match="a fault of a follower needs that many reachable followers, but manager-1 has 0"
+    ):
         choose(found(managers=1), Options("follower", "pause", anyway=True))
 
 
@@ -57,8 +59,8 @@ def test_a_follower_is_one_that_answers():
 def test_one_manager_is_refused(kind, until):
     refused = choose(found(managers=1), Options("leader", kind)).refusals[0]
     assert refused == (
-        f"The cluster has one manager, manager-1: nobody takes over, so nothing is written or read {until}; start 3 "
-        "managers, or set warren_load_fault_anyway to true to inject the fault anyway."
+        "The cluster has one manager, manager-1: no other manager can take over, so nothing is written or read "
+        f"{until}; start 3 managers, or set warren_load_fault_anyway to true to inject the fault anyway."
     )
     assert choose(found(managers=1), Options("leader", "slow_disk")).refusals == []
     newer = choose(found(managers=1, dialect="containers"), Options("leader", kind)).refusals[0]
@@ -106,14 +108,14 @@ def test_the_worker_that_holds_most_is_hit_first():
     choice = choose(found(workers=workers), Options("worker", "kill", count=3))
     assert (choice.targets, choice.refusals) == (["worker-2", "worker-3", "worker-1"], [])
     choice = choose(found(workers={"worker-1": 6, "worker-2": 0}), Options("worker", "kill"))
-    assert choice.notes == ["worker-1 holds all 6 containers, as Warren's scheduler places them."]
+    assert choice.notes == ["worker-1 holds all 6 containers, because Warren's scheduler placed them all there."]
 
 
 def test_workers_that_are_not_enough():
     (refused,) = choose(found(workers={"worker-1": 6}), Options("worker", "kill")).refusals
     assert refused.startswith("Not enough workers are left: fault kill of worker-1 leaves 0 of 1")
     assert choose(found(workers={"worker-1": 6}), Options("worker", "slow_disk")).refusals == []
-    with pytest.raises(ValueError, match="a fault of 3 workers needs as many that are ready, and there are 2"):
+    with pytest.raises(ValueError, match="a fault of 3 workers needs that many ready workers, but there are 2"):
         choose(found(workers={"worker-1": 6, "worker-2": 1}), Options("worker", "kill", count=3))
     with pytest.raises(ValueError, match="no worker holds a container"):
         choose(found(), Options("worker", "kill"))
@@ -131,7 +133,9 @@ def test_who_was_hit_is_hit_no_more():
     # Who was paused goes on again.
     choice = choose(found(workers=workers), Options("worker", "pause", hit=["worker-1", "worker-3"]))
     assert (choice.targets, choice.refusals) == (["worker-2"], [])
-    with pytest.raises(ValueError, match="needs as many that are ready, and there are 0 besides worker-1 and worker-2"):
+    with pytest.raises(
+        ValueError, match="needs that many ready workers, but there are 0 besides worker-1 and worker-2"
+    ):
         choose(found(workers={"worker-1": 1, "worker-2": 1}), Options("worker", "pause", hit=["worker-1", "worker-2"]))
 
 
@@ -149,7 +153,7 @@ def test_a_later_turn_is_a_followers_of_who_leads_by_then():
 
 
 def test_wrong_use():
-    with pytest.raises(ValueError, match="count: 0 is not at least 1"):
+    with pytest.raises(ValueError, match="count: 0 is less than 1"):
         Options("worker", "kill", count=0)
     with pytest.raises(ValueError, match="count: a cluster has one leader"):
         Options("leader", "kill", count=2)

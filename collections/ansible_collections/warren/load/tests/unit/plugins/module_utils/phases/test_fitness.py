@@ -100,13 +100,13 @@ def test_a_fit_cluster() -> None:
         (
             {"managers": [manager(1), manager(2, voters={"manager-1": "10.0.9.1:7946"})]},
             {},
-            "Manager manager-2 (10.0.0.2:8080) belongs to another cluster (that of manager-1 at 10.0.9.1:7946), ",
+            "Manager manager-2 (10.0.0.2:8080) belongs to another cluster (with manager-1 at 10.0.9.1:7946): ",
         ),
         ({"managers": [manager(1), manager(2, voters={})]}, {}, "Manager manager-2 (10.0.0.2:8080) has joined no"),
         (
             {"managers": [manager(1), {**manager(4), "reachable": False}]},
             {},
-            "Manager manager-4 (10.0.0.4:8080) does not answer, and the cluster counts no such manager",
+            "Manager manager-4 (10.0.0.4:8080) does not answer, and the cluster has no such member",
         ),
         (
             {},
@@ -117,17 +117,17 @@ def test_a_fit_cluster() -> None:
             {},
             {"hosts": [host("manager-1", disk=230)], "containers": 150, "hold": 90_000.0},
             "The disk of manager-1 has 230 MB left for /data, and a load of 150 containers that is held for 25:00:00 "
-            "may need 238 MB there: hold it for less (warren_load_hold), or make room",
+            "may need 238 MB there: shorten warren_load_hold, or free some space",
         ),
         (
             {},
             {"hosts": [host("manager-1", files=66)]},
-            "manager-1 may have 66 files open, and 2 workers need about 68: start it again with a higher limit",
+            "manager-1 is limited to 66 open files, but 2 workers need about 68: restart it with a higher limit",
         ),
         (
             {},
             {"hosts": [host("here", "generator", own_files=70)], "outstanding": 16},
-            "The generator here may have 70 files open, and 16 calls at a time need about 96: raise its limit",
+            "The generator here is limited to 70 open files, but 16 calls at a time need about 96: raise its limit",
         ),
     ],
 )
@@ -215,7 +215,7 @@ def test_an_address_alone_is_compared_with_nothing() -> None:
             "The cluster has 1 manager more than the inventory (manager-3), whose memory is not measured",
         ),
         ({"workers_ready": ["worker-1", "worker-2", "x"]}, {}, "3 workers are ready, 1 more than the inventory"),
-        ({}, {"hosts": [host("manager-1", memory=200)]}, "manager-1 has 200 MB of memory left, which is little for 1"),
+        ({}, {"hosts": [host("manager-1", memory=200)]}, "manager-1 has 200 MB of memory left, which is low for 1"),
         (
             {},
             {"hosts": [host("manager-1", sha256="a"), host("manager-2", sha256="b")]},
@@ -224,7 +224,7 @@ def test_an_address_alone_is_compared_with_nothing() -> None:
         (
             {},
             {"hosts": [{"name": "manager-2", "unreachable": True, "msg": "Connection timed out"}]},
-            "Ansible cannot log in to manager-2, so nothing is known of that host and its processes: correct its "
+            "Ansible cannot log in to manager-2, so there is no data on that host and its processes: correct its "
             "ansible_host or its key (Connection timed out).",
         ),
         (
@@ -239,8 +239,8 @@ def test_an_address_alone_is_compared_with_nothing() -> None:
         ),
         (
             {},
-            {"hosts": [host("here", unavailable=["How much is not known of here."])]},
-            "How much is not known of here.",
+            {"hosts": [host("here", unavailable=["How much is unknown for here."])]},
+            "How much is unknown for here.",
         ),
     ],
 )
@@ -266,9 +266,12 @@ def test_a_clock_that_may_be_right_is_not_accused() -> None:
     ],
 )
 def test_why_nobody_answers(hosts: list[dict[str, Any]], remedy: str) -> None:
-    assert remedy in nobody("nobody answers at x:1", hosts)
+    assert remedy in nobody("nothing answers at x:1", hosts)
 
 
 def test_who_answers_where_nobody_leads() -> None:
     seen = cluster(managers=[manager(1), manager(2, reachable=False)])
-    assert leaderless(seen, 15) == "no manager named one within 15 s, and of its 3 managers manager-1 answered"
+    assert (
+        leaderless(seen, 15)
+        == "no manager reported a leader within 15 s, and of the cluster's 3 managers, manager-1 answered"
+    )

@@ -331,7 +331,11 @@ def test_rows_are_as_many_however_long(run_phase, cluster, monkeypatch):
 
 @pytest.mark.parametrize(
     ("changes", "sentence"),
-    [({"seconds": 0}, "seconds: 0"), ({"churn": 101}, "churn: 101 is no percentage"), ({"replicas": 0}, "replicas: 0")],
+    [
+        ({"seconds": 0}, "seconds: 0"),
+        ({"churn": 101}, "churn: 101 is not a percentage"),
+        ({"replicas": 0}, "replicas: 0"),
+    ],
 )
 def test_wrong_options(changes, sentence):
     with pytest.raises(ValueError, match=sentence):

@@ -25,13 +25,13 @@ def test_a_mix_is_read_from_words():
     ("words", "message"),
     [
         ([], "no method is named"),
-        (["Everything"], "'Everything' is none of GetClusterInfo, "),
+        (["Everything"], "'Everything' is not one of GetClusterInfo, "),
         (["ListNodes", "ListNodes:2"], "ListNodes is named twice"),
         (["ListNodes:0"], "whole number of parts"),
         (["ListNodes:-1"], "whole number of parts"),
         (["ListNodes:1.5"], "whole number of parts"),
         (["ListNodes:x"], "such as ListNodes:8"),
-        (["CreateService"], "'CreateService' is none of"),
+        (["CreateService"], "'CreateService' is not one of"),
     ],
 )
 def test_words_that_are_no_mix(words, message):

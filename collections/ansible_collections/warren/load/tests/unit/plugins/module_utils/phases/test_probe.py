@@ -238,9 +238,11 @@ def test_a_manager_that_did_not_answer_before_is_said(tmp_path):
 
 
 def test_wrong_use():
-    with pytest.raises(ValueError, match=r"rate: 5 probes a second see nothing shorter than 200 ms; take at least 10"):
+    with pytest.raises(
+        ValueError, match=r"rate: 5 probes a second cannot detect outages shorter than 200 ms; use at least 10"
+    ):
         probe.Options(RUN_ID, 10, rate=5)
-    with pytest.raises(ValueError, match=r"least_outage: 0.05 s is less than two probes"):
+    with pytest.raises(ValueError, match=r"least_outage: 0.05 s is shorter than the interval between two probes"):
         probe.Options(RUN_ID, 10, least_outage=0.05)
     with pytest.raises(ValueError, match="seconds"):
         probe.Options(RUN_ID, 0)

@@ -74,7 +74,7 @@ def test_no_leader_and_too_few_workers_are_refused(cluster):
     with pytest.raises(ValueError, match=r"No worker is ready \(nodes now: 1 down\)"):
         look(cluster, preflight, preflight.Options())
     cluster.leader_name = None
-    with pytest.raises(NoLeader, match="within 15 s, and of its 1 manager manager-1 answered"):
+    with pytest.raises(NoLeader, match="within 15 s, and of the cluster's 1 manager, manager-1 answered"):
         look(cluster, preflight, preflight.Options())
 
 
@@ -92,7 +92,7 @@ def test_hollow_workers_pull_no_image(cluster):
 
 def test_why_nobody_answers(cluster):
     async def opened():
-        raise Unreachable("nobody answers at 10.0.0.1:8080", sent=False, refused=True)
+        raise Unreachable("nothing answers at 10.0.0.1:8080", sent=False, refused=True)
 
     options = preflight.Options(listed=True, hosts=[{"name": "manager-1", "unreachable": True}])
     with pytest.raises(ValueError, match="limactl start manager-1"):
@@ -142,7 +142,7 @@ def test_a_cluster_that_does_not_answer_yet_is_waited_for(cluster):
     async def opened():
         tries.append(1)
         if len(tries) < 3:
-            raise Unreachable("nobody answers at 10.0.0.1:8080", sent=False, refused=True)
+            raise Unreachable("nothing answers at 10.0.0.1:8080", sent=False, refused=True)
         return cluster
 
     asyncio.run(cluster_info.run(opened, cluster_info.Options({"leader": True}, timeout=10)))
@@ -159,8 +159,8 @@ def test_a_cluster_that_does_not_answer_yet_is_waited_for(cluster):
         (ValueError("the cluster is late."), "The cluster is late."),
         (ValueError("warren_load_image is wrong"), "warren_load_image is wrong."),
         (SecurityError("the CA is wrong"), "The CA is wrong."),
-        (Unreachable("nobody answers at x:1", sent=False), "No manager can be reached: nobody answers at x:1; start"),
-        (NoLeader("nobody leads"), "The cluster has no leader: nobody leads; see"),
+        (Unreachable("nothing answers at x:1", sent=False), "No manager can be reached: nothing answers at x:1; start"),
+        (NoLeader("nobody leads"), "The cluster has no leader: nobody leads; check"),
         (
             Unimplemented("unknown method", "UNIMPLEMENTED", "ListNodes"),
             "ListNodes: unknown method (UNIMPLEMENTED)",
@@ -182,7 +182,7 @@ def test_a_list_without_a_message_is_no_answer(cluster):
         return None
 
     cluster.clients["manager-1"].raw = lambda _method: nothing
-    with pytest.raises(WarrenError, match="ListServices: the reply is no whole message"):
+    with pytest.raises(WarrenError, match="ListServices: the reply is an incomplete message"):
         asyncio.run(Observer(cluster).services())
     cluster.clients["manager-2"] = DoubleClient(cluster, "manager-2")
     assert asyncio.run(Observer(cluster).services()) == []

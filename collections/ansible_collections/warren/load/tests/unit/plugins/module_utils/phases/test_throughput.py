@@ -150,7 +150,7 @@ def test_without_an_answer_nothing_is_planned(run_phase, cluster):
     ran = run_phase(throughput, options())
     assert ran.measurements["planned"] is None
     assert ran.measurements["highest_rate"]["value"] in (None, 0.0)
-    assert any("no rate could be planned" in problem for problem in ran.reporter.problems)
+    assert any("the open-loop rate could not be chosen" in problem for problem in ran.reporter.problems)
 
 
 def test_the_deadline_ends_it(run_phase):

@@ -117,7 +117,7 @@ def test_only_what_is_no_chance_is_coloured():
     found = by_name(diff_flame_graph(BEFORE, AFTER))
     assert found["store.record"][1] == "more"
     assert found["store.newEntry"][1] == "same"
-    assert found["store.newEntry"][0][2] == "no more than the chance of the sampling"
+    assert found["store.newEntry"][0][2] == "within sampling noise"
     assert re.match(r"\+20\.6 MB ± \S+ MB, now 21\.9 MB, before 1\.34 MB", found["store.record"][0][1])
     assert by_name(diff_flame_graph(AFTER, BEFORE))["store.record"][1] == "less"
 

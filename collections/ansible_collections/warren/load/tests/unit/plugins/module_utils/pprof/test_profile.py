@@ -94,7 +94,7 @@ def test_types_are_found_by_name():
 
 
 def test_profiles_of_two_kinds_have_no_difference():
-    with pytest.raises(ProfileError, match="samples, cpu cannot be the base of one of alloc_objects"):
+    with pytest.raises(ProfileError, match="samples, cpu cannot be the base for a profile of alloc_objects"):
         difference(read(HERE / "heap-after.pb.gz"), read(HERE / "cpu.pb.gz"))
 
 

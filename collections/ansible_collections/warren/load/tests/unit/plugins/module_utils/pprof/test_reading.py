@@ -174,8 +174,8 @@ def test_damaged_files_are_corrupt():
     assert "corrupt, its compressed data are damaged" in sentence(bytes(flipped))
     assert "corrupt, its compressed data are damaged" in sentence(whole + b"and more")
     assert "holds several profiles, one after another" in sentence(whole + whole)
-    assert "is a text, no profile ('no protobuf at all')" in sentence(gzip.compress(b"no protobuf at all"))
-    assert "corrupt, or no profile of a Go program" in sentence(bytes(range(128, 256)))
+    assert "is text, not a profile ('no protobuf at all')" in sentence(gzip.compress(b"no protobuf at all"))
+    assert "corrupt, or not a Go profile" in sentence(bytes(range(128, 256)))
 
 
 def test_gzip_may_come_in_parts_and_in_layers():
@@ -189,7 +189,7 @@ def test_gzip_may_come_in_parts_and_in_layers():
     ("begin", "said"),
     [
         (b"\x28\xb5\x2f\xfd", "packed with zstd, which pprof does not read: unpack it first, with zstd -d."),
-        (b"go 1.26 trace\0\0\0", "an execution trace, no profile: look at it with go tool trace."),
+        (b"go 1.26 trace\0\0\0", "an execution trace, not a profile: open it with go tool trace."),
         (b"PERFILE2", "a recording of Linux's perf"),
     ],
 )
@@ -209,7 +209,7 @@ def test_what_else_people_have_is_named(begin, said):
 )
 def test_a_profile_as_text_names_debug(text):
     for data in (text, gzip.compress(text)):
-        assert "is a profile as text" in sentence(data)
+        assert "is a profile in text format" in sentence(data)
         assert "without debug=" in sentence(data)
 
 

@@ -68,7 +68,7 @@ def test_a_function_has_one_sentence_however_many_processes_run_it():
     assert sentences[1] == "other.Run holds 56 % of the CPU of m1 (47 to 65 %)."
     many = [remark.sentence for remark in of_cpu({f"m{number}": CPU for number in range(5)})]
     assert many[0].startswith(
-        "scheduler.(*Scheduler).schedule holds up to 66 % of the CPU of 5 processes, the most of m0 (52 to 78 %), most"
+        "scheduler.(*Scheduler).schedule holds up to 66 % of the CPU of 5 processes, highest in m0 (52 to 78 %), most"
     )
 
 
@@ -103,7 +103,7 @@ def test_what_holds_the_heap_with_its_error():
     assert both[1].startswith("store.newEntry holds 11.")
     assert " and 11." in both[1]
     four = [remark.sentence for remark in of_heap(dict.fromkeys("abcd", AFTER))]
-    assert four[0].endswith("of 34 MB), and some of 1 process more.")
+    assert four[0].endswith("of 34 MB), and some in 1 process more.")
 
 
 def test_what_holds_little_of_the_heap_is_not_told(monkeypatch):
@@ -127,7 +127,7 @@ def test_growth_is_told_with_its_error_and_for_each_service():
 def test_growth_to_the_end_is_told_of_three_captures():
     half = AFTER._replace(samples=BEFORE.samples)
     (remark,) = of_growth([BEFORE, half, AFTER])
-    assert remark.sentence.endswith(", and grew to the end.")
+    assert remark.sentence.endswith(", and was still growing at the end.")
     (stopped,) = of_growth([BEFORE, AFTER, AFTER])
     assert stopped.id == "profile-no-growth"
 
@@ -136,10 +136,10 @@ def test_where_nothing_grew_it_is_told_what_would_have_been_seen():
     (remark,) = of_growth([AFTER, AFTER])
     assert remark.id == "profile-no-growth"
     assert (
-        "a leak of 328 KB in a function that replaces nothing else would have been seen in 95 of 100 runs"
+        "a leak of 328 KB in one function, unless offset by a decrease elsewhere, would be detected in 95 of 100 runs"
         in remark.sentence
     )
-    assert remark.because.startswith("One object in 16 KB is noted there; ")
+    assert remark.because.startswith("Go samples one allocation per 16 KB; ")
     assert "GODEBUG=memprofilerate=4096" in remark.because
     fine = AFTER._replace(period=4096)
     assert not nothing_grew({"m1": [fine, fine]}).because
@@ -147,7 +147,9 @@ def test_where_nothing_grew_it_is_told_what_would_have_been_seen():
 
 def test_processes_in_which_nothing_grew_share_a_sentence():
     remark = nothing_grew({"m2": [AFTER, AFTER], "m1": [AFTER, AFTER]})
-    assert remark.sentence.startswith("Nothing in the heap of m1 and m2 grew by more than chance; a leak of 328 KB in")
+    assert remark.sentence.startswith(
+        "Nothing in the heap of m1 and m2 grew by more than sampling noise; a leak of 328 KB in"
+    )
     assert nothing_grew({f"m{number}": [AFTER] * 2 for number in range(9)}).sentence.startswith(
         "Nothing in the heap of 9 processes grew"
     )
@@ -162,7 +164,9 @@ def test_a_cache_that_another_function_fills_now_is_told_as_moved():
     moved = made.heap([cache("restore", 0), cache("apply", 40)])
     (remark,) = of_growth([before, moved])
     assert remark.sentence.startswith("fsm.apply holds 31.6 MB more than before (")
-    assert remark.sentence.endswith("), while fsm.restore holds 31.6 MB less: it may have moved.")
+    assert remark.sentence.endswith(
+        "), while fsm.restore holds 31.6 MB less: the memory may only have moved between functions."
+    )
     (grown,) = of_growth([before, made.heap([cache("restore", 40), cache("apply", 40)])])
     assert "less" not in grown.sentence
 
@@ -178,8 +182,8 @@ def test_a_leak_of_an_object_per_service_is_named():
 def test_goroutines_that_came_are_counted():
     none = GOROUTINES._replace(samples=())
     assert [remark.sentence for remark in of_goroutines([none, GOROUTINES], known=[("wait", "they wait")])] == [
-        "47 goroutines more than before are in main.wait (47 now, 0 before; begun as pprof.Do).",
-        "25 goroutines more than before are in main.wait (25 now, 0 before; begun as main.goroutines.func2).",
+        "47 goroutines more than before are in main.wait (47 now, 0 before; started as pprof.Do).",
+        "25 goroutines more than before are in main.wait (25 now, 0 before; started as main.goroutines.func2).",
     ]
     assert not list(of_goroutines([GOROUTINES, GOROUTINES]))
     assert not list(of_goroutines([GOROUTINES, none]))

@@ -271,7 +271,7 @@ def test_wrong_profiles_are_named():
         live(cpu)
     with pytest.raises(ProfileError, match="sampled every 16384 bytes, the other every 4096: run both"):
         growth(before, before._replace(period=4096))
-    with pytest.raises(ProfileError, match="two captures"):
+    with pytest.raises(ProfileError, match="two heap profiles"):
         leaks([before])
 
 

@@ -52,7 +52,7 @@ def test_one_stall_among_fast_calls_gives_no_negative_time():
 
 def test_few_samples_get_no_interval():
     assert means.mean_interval([1.0, 2.0, 3.0]) == (2.0, None, None)
-    with pytest.raises(ValueError, match="no mean"):
+    with pytest.raises(ValueError, match="a mean needs"):
         means.mean_interval([])
 
 

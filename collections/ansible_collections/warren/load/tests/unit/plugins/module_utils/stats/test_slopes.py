@@ -17,7 +17,7 @@ def test_a_line_has_no_error():
 
 def test_two_points_tell_no_error():
     assert slope([0, 50], [0, 150]) == (3, None, None)
-    with pytest.raises(ValueError, match="two different places"):
+    with pytest.raises(ValueError, match="two different x values"):
         slope([5, 5, 5], [1, 2, 3])
 
 

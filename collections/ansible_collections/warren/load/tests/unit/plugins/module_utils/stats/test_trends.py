@@ -134,7 +134,7 @@ def test_mann_kendall_s_variance():
 
 
 def test_too_few_points():
-    with pytest.raises(ValueError, match="less than two points"):
+    with pytest.raises(ValueError, match="at least two points"):
         trend([1], [1])
     assert trend([1, 2, 3], [1, 2, 4]).low is None
 
