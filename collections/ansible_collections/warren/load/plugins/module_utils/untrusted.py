@@ -17,7 +17,7 @@ from typing import IO, Any
 from urllib.parse import urlsplit
 
 MEGABYTE = 1 << 20
-REPLY = 16 * MEGABYTE  # bytes of one gRPC reply: 10 000 container records have 4 MB
+REPLY = 64 * MEGABYTE  # bytes of one gRPC reply: Warren has no paging, and 100 000 container records have 25 to 60 MB
 DOCUMENT = 16 * MEGABYTE  # bytes of a file of JSON, YAML or XML: results.json has 1 MB at most
 PROFILE = 64 * MEGABYTE  # bytes of a profile, unpacked: one of a large program has 10 MB
 PROFILE_FIELDS = 500_000  # samples, places, functions and texts of a profile

@@ -104,7 +104,8 @@ class _Sightings:
         self.not_running_at = early.not_running_at  # and of the last look before, where there was one
         self.records_read = 0  # of all looks together, whoever's they are
         self.grew_at = time.monotonic()  # when a look last showed a record that none had shown before
-        self._ended: dict[str, t.Any] = {}  # also those that the reconciler has deleted since
+        # Service name and error, also of those that the reconciler has deleted since. A record would keep its reply.
+        self._ended: dict[str, tuple[str, str]] = {}
         self._known: set[str] = set()
         self._ran: set[str] = set()
         self._looked_at = early.polled_at
@@ -117,7 +118,11 @@ class _Sightings:
         if self.records.keys() - self._known:
             self.grew_at = time.monotonic()
             self._known |= self.records.keys()
-        self._ended |= {one.id: one for one in self.records.values() if one.actual_state in ENDED}
+        self._ended |= {
+            one.id: (one.service_name, one.error.replace(one.id, ""))
+            for one in self.records.values()
+            if one.actual_state in ENDED
+        }
         begun = [one for one in self.records.values() if is_running(one) and one.id not in self._ran]
         self._ran.update(one.id for one in begun)
         for one in (each for each in begun if each.id not in self.running_at):
@@ -139,10 +144,10 @@ class _Sightings:
     def lost(self, wanted: dict[str, _Wanted]) -> str | None:
         """That no container can run, as a clause for a sentence: all were tried several times, and none runs."""
         over = self._ended.values()
-        ended = Counter(one.service_name for one in over)
+        ended = Counter(name for name, _error in over)
         if self.running or not all(ended[name] >= ATTEMPTS * service.replicas for name, service in wanted.items()):
             return None
-        if len({one.error.replace(one.id, "") for one in over}) > 1:
+        if len({error for _name, error in over}) > 1:
             return None  # what fails each time for another reason may come to run
         return (
             f"{sum(ended.values())} containers exited or never started ({ATTEMPTS} attempts per requested container), "

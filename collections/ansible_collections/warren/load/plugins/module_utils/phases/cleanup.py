@@ -91,6 +91,14 @@ class Options:
         return run_id is not None and (self.all_runs or run_id == self.run_id or run_id in self.runs)
 
 
+class Known(t.NamedTuple):
+    """What is kept of a container record. The record itself would keep its whole reply in memory."""
+
+    id: str
+    service_id: str
+    service_name: str
+
+
 class Owner(t.Protocol):
     """What a Cleanup asks of its options."""
 
@@ -146,7 +154,7 @@ class Cleanup:
         self.deletes = TimedDeletes(cluster, reporter)
         self.leftovers = Leftovers()
         self.services: dict[str, t.Any] = {}  # every service of ours that was ever seen, by id
-        self.containers: dict[str, t.Any] = {}  # every container record of ours that was ever seen, by id
+        self.containers: dict[str, Known] = {}  # every container record of ours that was ever seen, by id
         self.services_left: set[str] = set()
         self.claims: set[str] = set()  # services that claim the cluster for a run
         self.containers_left: dict[str, t.Any] = {}
@@ -201,7 +209,8 @@ class Cleanup:
             for one in await observer.containers()
             if self._options.owns(one.service_name) or one.service_id in ours
         }
-        self.containers.update(self.containers_left)
+        for new in self.containers_left.keys() - self.containers.keys():
+            self.containers[new] = Known(new, self.containers_left[new].service_id, self.containers_left[new].service_name)
         self.leftovers.observe(self.containers_left, self.services_left)
         for thing in self.containers.keys() - self.containers_left.keys():
             self._reached(thing, GONE)

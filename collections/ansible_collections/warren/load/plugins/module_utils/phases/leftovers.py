@@ -28,7 +28,7 @@ class Leftovers:
         self._moved = False  # whether the last poll showed Warren acting on more records
         self._deleted_at: float | None = None
         self._present: dict[str, t.Any] = {}
-        self._seen: dict[str, t.Any] = {}
+        self._seen: dict[str, bool] = {}  # whether each should run when it was last seen
         self._orphaned: set[str] = set()  # before any delete of ours
         self._reported: set[str] = set()
         self._stopped: set[str] = set()  # by Warren
@@ -51,16 +51,16 @@ class Leftovers:
                 self._orphaned.discard(one.id)
             elif before is None and self._deleted_at is None:
                 self._orphaned.add(one.id)
-            stopped = before is not None and _wanted(before) and not _wanted(one) and one.actual_state != "failed"
+            stopped = before and not _wanted(one) and one.actual_state != "failed"
             if stopped and one.id not in self._reported:
                 self._stopped.add(one.id)
         soon = self._since_delete() < SOON
         for gone in self._present.keys() - records.keys():
-            if gone not in self._reported or (soon and _wanted(self._seen[gone])):
+            if gone not in self._reported or (soon and self._seen[gone]):
                 self._vanished.add(gone)
         self._moved = len(self._handled) > handled
         self._present = dict(records)
-        self._seen.update(records)
+        self._seen.update((name, _wanted(one)) for name, one in records.items())
 
     @property
     def _handled(self) -> set[str]:

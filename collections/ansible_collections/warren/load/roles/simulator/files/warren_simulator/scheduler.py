@@ -6,9 +6,12 @@
 
 from __future__ import annotations
 
+import asyncio
+import itertools
 import time
 import typing as t
 import uuid
+from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 
@@ -19,6 +22,7 @@ if t.TYPE_CHECKING:
     from .store import Command
 
 ACTIVE = frozenset(("pending", "running"))
+SLICE = 0.05  # seconds that a tick plans before it commits and lets the API answer
 
 
 def _is_active(container: t.Any) -> bool:
@@ -60,27 +64,29 @@ def plan_global(service: t.Any, node_ids: list[str], containers: list[t.Any]) ->
 
 
 def plan_replicated(
-    service: t.Any, node_ids: list[str], containers: list[t.Any], *, spread: bool, fewer: int = 0
+    service: t.Any, node_ids: list[str], containers: list[t.Any], *, spread: bool, fewer: int = 0, turn: int = 0
 ) -> list[Command]:
     """As many containers as replicas. ``node_ids`` and ``containers`` in id order.
 
     Warren picks the node with the fewest of this service and does not count what it has just created, so that all of
     one tick land on the same node; ``spread`` repairs that. ``fewer``: how many too few, of a defect.
+    ``turn``: the position of the node that wins a tie.
     """
     missing = service.replicas - fewer - sum(map(_is_active, containers))
     if missing < 0:
         surplus = [container for container in containers if container.desired_state == "running"]
         return [("steer", container.id, "shutdown", "", "") for container in surplus[:-missing]]
-    load = dict.fromkeys(node_ids, 0)
-    for container in containers:
-        if container.desired_state == "running" and container.node_id in load:
-            load[container.node_id] += 1
-    commands = []
-    for _number in range(missing):
-        node_id = min(node_ids, key=load.__getitem__)  # the first of several: the smallest id
-        load[node_id] += int(spread)
-        commands.append(new_container(service, node_id))
-    return commands
+    if not missing:
+        return []
+    load = Counter(container.node_id for container in containers if container.desired_state == "running")
+    turn %= len(node_ids)
+    in_turn = node_ids[turn:] + node_ids[:turn]
+    if not spread:
+        node_id = min(in_turn, key=lambda one: load.get(one, 0))
+        return [new_container(service, node_id) for _number in range(missing)]
+    # Fill the nodes level by level, so that the search ends with the last replica.
+    places = (one for level in itertools.count() for one in in_turn if load.get(one, 0) <= level)
+    return [new_container(service, node_id) for node_id in itertools.islice(places, missing)]
 
 
 class Scheduler:
@@ -89,6 +95,7 @@ class Scheduler:
     def __init__(self, manager: Manager) -> None:
         self._manager = manager
         self._first_replicas: dict[str, int] = {}  # by service, for defect stuck-scale
+        self._turn = 0  # with repair placement, each service begins at the node after those of the last one
 
     async def tick(self) -> None:
         """Create what is missing and shut down what is too much, of all services."""
@@ -101,7 +108,12 @@ class Scheduler:
         if not node_ids:
             return  # not even pending records, as with Warren
         planned: list[Command] = []
+        sliced = time.monotonic()
         for service in list(store.services):
+            if time.monotonic() - sliced > SLICE:
+                await self._commit(planned)
+                await asyncio.sleep(0)
+                planned, sliced = [], time.monotonic()
             await manager.costs.scan(len(store.containers), loop=True)
             if self._is_younger(service, "late-schedule"):
                 continue
@@ -113,7 +125,8 @@ class Scheduler:
                 fewer = int(self._is_older(service, "short-handed"))
                 if "stuck-scale" in manager.defects:
                     fewer += service.replicas - self._first_replicas.setdefault(service.id, service.replicas)
-                commands = plan_replicated(service, node_ids, containers, spread=spread, fewer=fewer)
+                commands = plan_replicated(service, node_ids, containers, spread=spread, fewer=fewer, turn=self._turn)
+                self._turn += len(commands) if spread else 0
             if manager.costs.batches:
                 planned += commands
             else:

@@ -102,7 +102,7 @@ def test_a_bomb_for_a_profile_is_refused_at_once():
 
 
 def test_the_largest_cluster_fits_into_a_reply():
-    """10 000 records as Warren keeps them, with long names and an error each."""
+    """100 000 records as Warren keeps them, with long names and an error each."""
     record = message("Container")(
         **dict.fromkeys(("id", "service_id", "node_id"), "3e010082-36fd-4c3e-b6cc-b51fd3ecc6bc"),
         service_name="wl-20261123-120102-4f1a-service-0001",
@@ -114,6 +114,6 @@ def test_the_largest_cluster_fits_into_a_reply():
         env={f"NAME_{number}": "a value of some length" for number in range(5)},
         error="failed to pull image: failed to resolve reference: dial tcp 10.0.0.1:443: connection refused",
     )
-    size = message("ListContainersResponse")(containers=[record] * 10_000).ByteSize()
-    print(f"10 000 container records: {size / (1 << 20):.1f} MB of {untrusted.megabytes(untrusted.REPLY)}")
+    size = message("ListContainersResponse")(containers=[record] * 100_000).ByteSize()
+    print(f"100 000 container records: {size / (1 << 20):.1f} MB of {untrusted.megabytes(untrusted.REPLY)}")
     assert size < untrusted.REPLY

@@ -42,6 +42,15 @@ def test_the_repair_spreads():
     assert nodes_of(plan_replicated(service(6), NODES, [], spread=True)) == [*NODES, "manager-1", "worker-1"]
 
 
+def test_the_repair_begins_where_the_last_service_ended():
+    assert nodes_of(plan_replicated(service(2), NODES, [], spread=True, turn=len(NODES) + 3)) == [NODES[3], NODES[0]]
+
+
+def test_the_repair_fills_the_emptiest_nodes_first():
+    have = [record("a", NODES[0]), record("b", NODES[0]), record("c", NODES[1])]
+    assert nodes_of(plan_replicated(service(8), NODES, have, spread=True)) == [*NODES[2:], *NODES[1:]]
+
+
 def test_pending_counts_and_failed_does_not():
     have = [record("a", actual="pending"), record("b", actual="failed"), record("c", desired="shutdown")]
     assert len(plan_replicated(service(3), NODES, have, spread=False)) == 2

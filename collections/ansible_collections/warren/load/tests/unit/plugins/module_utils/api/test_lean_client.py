@@ -198,7 +198,7 @@ def test_a_reply_that_is_too_large() -> None:
                 await client.call("GetSecretByName", message("GetSecretByNameRequest")(name=str(untrusted.REPLY)))
             assert type(error) is type(caught.value) is ReplyTooLarge
             assert vars(error) == vars(caught.value)
-            assert "exceeds the limit of 16 MB" in str(error)
+            assert "exceeds the limit of 64 MB" in str(error)
             assert len(await lean.raw("GetSecretByName", TIMEOUT)(_asking(1000))) > 1000  # the connection goes on
 
     asyncio.run(scenario())
