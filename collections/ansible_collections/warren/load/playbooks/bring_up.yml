@@ -173,8 +173,8 @@
             worker_for_run: "{{ 'yes' if bring_up_run | default(false) and not bring_up_cluster.keep else '' }}"
       rescue: *go_on_without
 
-- name: Start hollow workers on the generator
-  hosts: generators[0]
+- name: Start the fleets of hollow workers
+  hosts: "{{ (groups['hollow_workers'] | default([]) + (groups['generators'] | default([]))[:1]) | unique }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [bring_up]
@@ -189,7 +189,8 @@
     - name: Skip this if no hollow workers need to start
       ansible.builtin.meta: end_host
       when: >-
-        bring_up_cluster.hollow_workers == 0 or (ansible_check_mode and bring_up_run | default(false)) or not bring_up_wanted
+        bring_up_cluster.hollow_workers == 0 or inventory_hostname not in bring_up_cluster.fleet_hosts + [bring_up_cluster.generator]
+        or (ansible_check_mode and bring_up_run | default(false)) or not bring_up_wanted
         or bring_up_restore | default(false) and bring_up_fleet_leaves
         or groups['all'] | map('extract', hostvars) | selectattr('bring_up_trouble', 'defined') | list | length > 0
 

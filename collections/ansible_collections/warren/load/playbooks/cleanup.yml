@@ -22,7 +22,9 @@
         rolespec_validate: false
 
 - name: Stop faults, samplers and profilers
-  hosts: "{{ (groups['managers'] | default([]) + groups['workers'] | default([]) + (groups['generators'] | default([]))[:1]) | unique }}"
+  hosts: >-
+    {{ (groups['managers'] | default([]) + groups['workers'] | default([]) + groups['hollow_workers'] | default([])
+        + (groups['generators'] | default([]))[:1]) | unique }}
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [cleanup]

@@ -4,7 +4,9 @@
   vars: {settings_playbook: cluster-status}
 
 - name: Inspect the hosts
-  hosts: "{{ (groups['managers'] | default([]) + groups['workers'] | default([]) + (groups['generators'] | default([]))[:1]) | unique }}"
+  hosts: >-
+    {{ (groups['managers'] | default([]) + groups['workers'] | default([]) + groups['hollow_workers'] | default([])
+        + (groups['generators'] | default([]))[:1]) | unique }}
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [status]

@@ -19,7 +19,9 @@
         cluster_diagnosis_dir: "{{ lookup('warren.load.cluster').results_dir }}/diagnosis-{{ now(utc=true, fmt='%Y%m%d-%H%M%S') }}"
 
 - name: Collect evidence
-  hosts: "{{ (groups['managers'] | default([]) + groups['workers'] | default([]) + (groups['generators'] | default([]))[:1]) | unique }}"
+  hosts: >-
+    {{ (groups['managers'] | default([]) + groups['workers'] | default([]) + groups['hollow_workers'] | default([])
+        + (groups['generators'] | default([]))[:1]) | unique }}
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [diagnose]

@@ -68,7 +68,9 @@
   vars: {bring_up_run: true}
 
 - name: Inspect and watch the hosts
-  hosts: "{{ (groups['managers'] | default([]) + groups['workers'] | default([]) + (groups['generators'] | default([]))[:1]) | unique }}"
+  hosts: >-
+    {{ (groups['managers'] | default([]) + groups['workers'] | default([]) + groups['hollow_workers'] | default([])
+        + (groups['generators'] | default([]))[:1]) | unique }}
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [load]

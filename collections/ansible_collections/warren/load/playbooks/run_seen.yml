@@ -1,7 +1,9 @@
 ---
 # What samplers and profilers saw on the hosts, collected once: a run with a fault does so before it brings back what it took.
 - name: Collect what the hosts recorded
-  hosts: "{{ (groups['managers'] | default([]) + groups['workers'] | default([]) + (groups['generators'] | default([]))[:1]) | unique }}"
+  hosts: >-
+    {{ (groups['managers'] | default([]) + groups['workers'] | default([]) + groups['hollow_workers'] | default([])
+        + (groups['generators'] | default([]))[:1]) | unique }}
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [load]

@@ -1,8 +1,8 @@
 ---
 # Stops what runs of a cluster that is ours. After a load test (take_down_run) only what that test started, in a cleanup (take_down_left) only what
 # any test started. Trouble is kept for the end: a host that does not answer must not keep others from being stopped.
-- name: Stop hollow workers on the generator
-  hosts: generators[0]
+- name: Stop the fleets of hollow workers
+  hosts: "{{ (groups['hollow_workers'] | default([]) + (groups['generators'] | default([]))[:1]) | unique }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [take_down]
@@ -20,7 +20,7 @@
     - name: Skip hollow workers that are still needed
       ansible.builtin.meta: end_host
       when: >-
-        take_down_in_use
+        take_down_in_use or inventory_hostname not in hollow_workers_cluster.fleet_hosts + [hollow_workers_cluster.generator]
         or take_down_run | default(false) and (not hollow_workers_started or take_down_keeps or take_down_stays and not hollow_workers_leave)
         or take_down_left | default(false) and (hostvars[hollow_workers_cluster.generator].load_lock.note is not defined)
 

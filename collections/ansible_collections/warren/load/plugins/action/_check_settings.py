@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup, mistyped, unused
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
-from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import some
+from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import FLEETS, some
 from ansible_collections.warren.load.plugins.plugin_utils.settings.mistyped import Problem, setting_of
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import (
     host_settings,
@@ -28,6 +28,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variab
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import EMPTY, Public
 
 Variables = Mapping[str, t.Any]
+STARTING = ("run", "repeat", "ab", "cluster-up")  # they start hollow workers
 READ_ONLY = ("report", "compare", "history", "profile-view")  # they measure nothing, so no mistake is fatal
 
 
@@ -54,13 +55,13 @@ class _Check:
         self.has_cluster = "endpoint" in self.used
         groups = variables["groups"]
         self.reader = (groups.get("generators") or ["localhost"])[0] if self.has_cluster else "localhost"
-        hosts = [host for group in ("managers", "workers", "generators") for host in groups.get(group, [])]
+        hosts = [host for group in ("managers", "workers", FLEETS, "generators") for host in groups.get(group, [])]
         self.raw = {host: ansible_compat.raw_host_vars(variables["hostvars"], host) for host in [*hosts, "localhost"]}
         self.hosts = {host: host_settings(*found) for host, found in self.raw.items()}
 
     def problems(self, valid: bool) -> list[Problem]:
         """``valid``: the lookup found no errors, so that it says what the playbook will do."""
-        found = [*self._mistyped(), *self._wrong_on_hosts()]
+        found = [*self._mistyped(), *self._wrong_on_hosts(), *self._other_totals()]
         if self.playbook in READ_ONLY:
             found += [Problem(error) for error in self.public.errors if error.startswith("There is no variable")]
         if valid and not any(one.fatal for one in found):
@@ -102,6 +103,19 @@ class _Check:
                 yield Problem(
                     f"In the variables of {some(hosts)}: {error}", self.playbook not in ("cluster-down", "hosts-down")
                 )
+
+    def _other_totals(self) -> Iterator[Problem]:
+        """Each host works out its share of the hollow workers, so all must see the same total."""
+        if self.playbook not in STARTING or f"{PREFIX}workers" in self.typed:
+            return
+        total = str(self.hosts[self.reader].get("workers"))
+        fleets = self.variables["groups"].get(FLEETS, [])
+        if others := [host for host in fleets if str(self.hosts[host].get("workers")) != total]:
+            yield Problem(
+                f"{PREFIX}workers is the total for the group {FLEETS}, but {self.reader} has another value than "
+                f"{some(others)}: set it for the group all, or with -e.",
+                True,
+            )
 
     def _unused(self) -> Iterator[str]:
         typed = {

@@ -77,6 +77,9 @@ options:
         description:
           - The log file of the process. Defaults to the file that its standard output goes to.
         type: path
+      stats_file:
+        description: The C(--stats-file) of a process with hollow workers.
+        type: path
       transient:
         description: Whether the process starts and exits with the phases of a run, so that its exit is not a crash.
         type: bool
@@ -224,6 +227,12 @@ sampler:
   returned: with O(state=stopped) and O(run_id)
   type: dict
   sample: {host: node-1, samples: 42, cpu_share: {value: 0.3, unit: "%", low: null, high: null, n: 42}}
+hollow:
+  description: The content of each O(processes[].stats_file), with calls and errors counted from the sampler's start.
+  returned: with O(state=stopped) and O(run_id)
+  type: list
+  elements: dict
+  sample: [{nodes: 500, registered: 500, containers: 1500, missed_deadlines: 0}]
 unavailable:
   description: One message for each value that is not available.
   returned: with O(state=stopped) and O(run_id)
@@ -276,6 +285,7 @@ ARGUMENTS: dict[str, t.Any] = {
             "metrics_url": {"type": "str"},
             "pprof_url": {"type": "str"},
             "log_file": {"type": "path"},
+            "stats_file": {"type": "path"},
             "transient": {"type": "bool", "default": False},
         },
     },

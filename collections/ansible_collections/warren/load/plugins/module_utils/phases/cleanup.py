@@ -210,7 +210,9 @@ class Cleanup:
             if self._options.owns(one.service_name) or one.service_id in ours
         }
         for new in self.containers_left.keys() - self.containers.keys():
-            self.containers[new] = Known(new, self.containers_left[new].service_id, self.containers_left[new].service_name)
+            self.containers[new] = Known(
+                new, self.containers_left[new].service_id, self.containers_left[new].service_name
+            )
         self.leftovers.observe(self.containers_left, self.services_left)
         for thing in self.containers.keys() - self.containers_left.keys():
             self._reached(thing, GONE)

@@ -18,7 +18,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.plugin_utils.findings import run_notes
-from ansible_collections.warren.load.plugins.plugin_utils.results import fold, sampled
+from ansible_collections.warren.load.plugins.plugin_utils.results import fleets, fold, sampled
 from ansible_collections.warren.load.plugins.plugin_utils.results.tested_hosts import tested_hosts
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup, objectives_file, services_file
 
@@ -105,7 +105,7 @@ class RunState:
 
     @cached
     def schedule(self) -> Schedule:
-        hollow = self.cluster["hollow_workers"] > 0 and not self.cluster["workers_apart"]
+        hollow = self.cluster["generator"] in self.cluster["fleets"]
         more = {
             "run_dir": f"{self.cluster['dir']}/runs/{self.run_id}",
             "ask_after": self.var("load_ask_after"),
@@ -239,7 +239,9 @@ class RunState:
 
     @cached
     def hollow_stats(self) -> Data:
-        """Before the samplers have started, the file is that of another run."""
+        """What the samplers brought, or else the generator's file. Before they start, it is that of another run."""
+        if collected := [stats for row in self.seen_rows for stats in row.get("hollow") or []]:
+            return fleets.merged(collected)
         path = Path(self.var("load_hollow_file"))
         ours = self.var("load_hollow") and self.cluster["local"] and self.watched_rows and path.is_file()
         return json.loads(path.read_text(encoding="utf-8")) if ours else {}

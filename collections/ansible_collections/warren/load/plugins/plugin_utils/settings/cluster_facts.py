@@ -48,6 +48,9 @@ def _nodes(cluster: Cluster) -> Facts:
         "running_managers": [node["node"] for node in cluster.running if node["labels"].get("role") == "manager"],
         "hollow_workers": cluster.hollow,
         "workers_apart": cluster.apart,
+        "fleet_hosts": cluster.fleet_hosts,
+        "fleets": cluster.fleets,
+        "fleet": cluster.fleet(around.host),
         # Hollow nodes must never take over the record of a worker that an existing cluster has.
         "hollow_prefix": "worker-" if cluster.sandbox else "wl-hollow-",
     }

@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import state_fold
 from ansible_collections.warren.load.plugins.plugin_utils.results.places import caller_folder
 
 from . import former_state
-from .inventory import NAMESPACES, Surroundings, is_here, machine_id
+from .inventory import FLEETS, NAMESPACES, Surroundings, is_here, machine_id
 from .values import Public
 
 OF_STATE_DIR = re.compile(r"host|libraries|packed|programs|known_hosts|lima-.*")  # what lies there besides clusters
@@ -92,6 +92,6 @@ def wrong_names(cluster: str, network: str, around: Surroundings) -> t.Iterator[
     if OF_STATE_DIR.fullmatch(cluster):
         yield f"warren_load_cluster is {cluster!r}, which is a reserved name in the state folder: choose another name."
     named = [("warren_load_netns_name", network)] if network else []
-    hosts = dict.fromkeys(name for group in ("managers", "workers") for name in around.groups.get(group, []))
+    hosts = dict.fromkeys(name for group in ("managers", "workers", FLEETS) for name in around.groups.get(group, []))
     named += [("warren_load_cluster", cluster), *(("The name of a host of the inventory", host) for host in hosts)]
     yield from filter(None, (state_folder.name_error(variable, name) for variable, name in named))

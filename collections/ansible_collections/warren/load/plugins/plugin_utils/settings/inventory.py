@@ -10,6 +10,7 @@ import typing as t
 from dataclasses import dataclass, field
 
 NAMESPACES = "warren.load.netns"  # the connection
+FLEETS = "hollow_workers"  # the group whose hosts share warren_load_workers
 NAMED = 5  # hosts that a sentence names; it counts the others
 
 
@@ -70,7 +71,7 @@ def logins(around: Surroundings, root_too: bool = False) -> list[str]:
 
     ``root_too``: also those where root logs in, which may have a cluster in the former default state folder.
     """
-    hosts = (host for group in ("managers", "workers", "generators") for host in around.groups.get(group, []))
+    hosts = (host for group in ("managers", "workers", FLEETS, "generators") for host in around.groups.get(group, []))
     remote = (host for host in dict.fromkeys(hosts) if not (around.shares_kernel(host) or is_here(around, host)))
     return [host for host in remote if root_too or around.of(host).get("ansible_user") != "root"]
 

@@ -41,6 +41,9 @@ def samplers(cluster: Cluster) -> list[dict[str, t.Any]]:
         row = {"name": name, "kind": kind, "pid_file": f"{found['base']}/{name}/pid.json", "log_file": log, **ways}
         found["processes"].append({key: value for key, value in row.items() if value})
 
+    def add_hollow(host: str, name: str) -> None:
+        add(host, name, "other", stats_file=f"{machine(host)['base']}/{name}/stats.json")
+
     for manager in cluster.managers:
         api = manager["api_address"]
         if cluster.endpoint:
@@ -55,11 +58,13 @@ def samplers(cluster: Cluster) -> list[dict[str, t.Any]]:
     for host in cluster.workers:
         pprof = "http://127.0.0.1:6060/debug/pprof/goroutine?debug=1"
         if host in cluster.hollow_hosts:  # whose memory is not Warren's
-            add(host, cluster.worker(host), "other")
+            add_hollow(host, cluster.worker(host))
         else:
             add(host, cluster.worker(host), "worker", pprof_url=pprof, **_worker_match(cluster))
-    for name in cluster.fleet:
+    for name in cluster.apart:
         add(cluster.generator, name, "other")
+    for host, fleet in cluster.fleets.items():
+        add_hollow(host, fleet["name"])
     machine(cluster.generator)  # the engine's
     return [{key: found[key] for key in ("host", "dir", "processes")} for found in machines.values()]
 
@@ -103,7 +108,9 @@ def node_processes(cluster: Cluster, host: str) -> list[dict[str, t.Any]]:
     elif host in cluster.workers:
         rows.append({"name": cluster.worker(host), "kind": "worker", **_worker_match(cluster)})
     if host == cluster.generator:
-        rows += [{"name": name, "kind": "other"} for name in cluster.fleet]
+        rows += [{"name": name, "kind": "other"} for name in cluster.apart]
+    if host in cluster.fleets:
+        rows.append({"name": cluster.fleets[host]["name"], "kind": "other"})
     return [{**row, "pid_file": f"{cluster.dir}/{row['name']}/pid.json"} for row in rows]
 
 

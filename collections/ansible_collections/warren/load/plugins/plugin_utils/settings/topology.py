@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.untrusted import addre
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import PLACE, is_url
 
 from . import addresses, folders
-from .inventory import Surroundings
+from .inventory import FLEETS, Surroundings
 from .values import Public
 
 # The guide's clusters. `dialect` is that of the sandbox: containers where the guide has one manager, since Warren
@@ -62,7 +62,8 @@ class Cluster:
             public.get("workers", self.found.get("workers", self.scale["workers"]) if self.sandbox else 0)
         )
         self.apart = self._workers_apart()
-        self.fleet = self.apart or (["hollow-workers"] if self.hollow else [])  # the processes of the hollow workers
+        self.fleet_hosts = [] if self.sandbox else list(around.groups.get(FLEETS, []))
+        self.fleets = self._fleets()
         self.kinds = {host: self._worker_kind(host) for host in self.workers if self.ours}
         self.hollow_hosts = [host for host, kind in self.kinds.items() if kind == "hollow"]
         public.errors += [*self._cannot_start(), *self._differences()]
@@ -70,6 +71,15 @@ class Cluster:
     def worker(self, host: str) -> str:
         """What the worker of a host, and its folder, are called: a host may be manager and worker."""
         return f"{host}-worker" if host in self.hosts else host
+
+    def fleet(self, host: str) -> dict[str, t.Any]:
+        """A host's share of the hollow workers: the ``name`` of their process, the ``first`` number, the ``count``."""
+        name = "hollow-workers" if host == self.generator or not self.fleet_hosts else f"{host}-hollow-workers"
+        if host not in self.fleet_hosts:
+            return {"name": name, "first": 1, "count": 0 if self.fleet_hosts else self.hollow}
+        place = self.fleet_hosts.index(host)
+        each, rest = divmod(self.hollow, len(self.fleet_hosts))
+        return {"name": name, "first": 1 + place * each + min(place, rest), "count": each + (place < rest)}
 
     def dir_on(self, host: str) -> str:
         """The cluster's folder on a host."""
@@ -143,6 +153,11 @@ class Cluster:
                 "the sandbox first (playbook cluster-down), or start it with warren_load_fault_target=worker."
             )
         return [f"worker-{number + 1}" for number in range(self.hollow)] if apart else []
+
+    def _fleets(self) -> dict[str, dict[str, t.Any]]:
+        """The fleet() of each host that runs one."""
+        hosts = [] if self.apart else self.fleet_hosts or [self.generator]
+        return {host: fleet for host in hosts if (fleet := self.fleet(host))["count"]}
 
     def _worker_kind(self, host: str) -> str:
         if self.simulated:

@@ -71,7 +71,7 @@ argument_specs:
       warren_load_workers:
         description: >-
           Number of hollow workers. In the sandbox, C(warren_load_scale) sets the default. Elsewhere the default is 0.
-          Integer, 0 or more.
+          The workers run on the generator, or in equal shares on the hosts of the group C(hollow_workers). Integer, 0 or more.
         type: raw
       warren_load_provider:
         description: Where C(hosts_up) creates hosts, V(lima), V(netns), V(aws) or V(hetzner). The inventory of the provider sets it.

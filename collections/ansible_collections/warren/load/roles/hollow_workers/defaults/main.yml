@@ -1,18 +1,29 @@
 ---
 # Everything about the cluster, derived from the public variables; see role cluster. Set warren_load_*, never this.
 hollow_workers_cluster: "{{ lookup('warren.load.cluster') }}"
-hollow_workers_dir: "{{ hollow_workers_cluster.dir }}/hollow-workers"
+hollow_workers_dir: "{{ hollow_workers_cluster.dir }}/{{ hollow_workers_cluster.fleet.name }}"
 hollow_workers_ready_timeout: "{{ 60 + hollow_workers_cluster.hollow_workers }}"
 hollow_workers_leader: >-
   {{ (hollow_workers_cluster.managers | selectattr('name', 'equalto', hollow_workers_info.leader | default('', true)) | list
       + hollow_workers_cluster.managers) | first }}
 hollow_workers_argv: >-
-  {{ [hollow_workers_cluster.python, hollow_workers_cluster.simulator, 'hollow-workers', 'start',
-      '--count', hollow_workers_cluster.hollow_workers | string, '--prefix', hollow_workers_cluster.hollow_prefix,
-      '--stats-file', hollow_workers_dir ~ '/stats.json']
+  {{ ([generator_python | default('python3'), hollow_workers_dir ~ '/warren-simulator.pyz'] if hollow_workers_remote
+      else [hollow_workers_cluster.python, hollow_workers_cluster.simulator])
+     + ['hollow-workers', 'start', '--count', hollow_workers_cluster.fleet.count | string, '--prefix', hollow_workers_cluster.hollow_prefix,
+        '--stats-file', hollow_workers_dir ~ '/stats.json']
+     + (['--first', hollow_workers_cluster.fleet.first | string] if hollow_workers_cluster.fleet.first > 1 else [])
      + hollow_workers_fleet_ways }}
 hollow_workers_fleet_ways: >-
-  {{ hollow_workers_ways + (['--ca-file', hollow_workers_cluster.ca_file] if hollow_workers_cluster.ca_file else []) }}
+  {{ hollow_workers_ways
+     + (['--ca-file', hollow_workers_dir ~ '/ca.crt' if hollow_workers_remote else hollow_workers_cluster.ca_file] if hollow_workers_cluster.ca_file else []) }}
+# A host of the group hollow_workers that needs its own copy of the program, the libraries and the CA certificate.
+hollow_workers_remote: >-
+  {{ inventory_hostname in hollow_workers_cluster.fleet_hosts and inventory_hostname != hollow_workers_cluster.generator
+     and not (hollow_workers_here and hostvars[hollow_workers_cluster.generator].ansible_connection | default('ssh') == 'local') }}
+hollow_workers_files: >-
+  {{ {hollow_workers_dir ~ '/warren-simulator.pyz': lookup('warren.load.simulator')}
+     | combine({hollow_workers_dir ~ '/ca.crt': hollow_workers_ca.content} if hollow_workers_ca.content is defined else {})
+     if hollow_workers_remote else {} }}
 # Of a sandbox in which one worker can fail alone, each its own.
 hollow_workers_apart_argv: >-
   {{ [hollow_workers_cluster.python, hollow_workers_cluster.simulator, 'hollow-workers', 'start', '--node-id', item] + hollow_workers_fleet_ways }}
@@ -26,7 +37,8 @@ hollow_workers_here: "{{ ansible_connection | default('ssh') in ['local', 'warre
 hollow_workers_host_argv: >-
   {{ [hollow_workers_cluster.python if hollow_workers_here else generator_python | default('python3'),
       hollow_workers_host_program, 'hollow-workers', 'start',
-      '--node-id', inventory_hostname, '--address', warren_load_node_address | default(ansible_host | default(inventory_hostname))]
+      '--node-id', inventory_hostname, '--address', warren_load_node_address | default(ansible_host | default(inventory_hostname)),
+      '--stats-file', hollow_workers_cluster.worker_dir ~ '/stats.json']
      + hollow_workers_ways
      + (['--ca-file', hollow_workers_host_ca] if hollow_workers_cluster.tls == 'tls' else []) }}
 hollow_workers_host_ca: "{{ hollow_workers_cluster.ca_file if hollow_workers_here else hollow_workers_cluster.worker_dir ~ '/ca.crt' }}"

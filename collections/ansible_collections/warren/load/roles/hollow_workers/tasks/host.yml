@@ -35,7 +35,8 @@
     on_change: restart
     # A worker that ran before a load test keeps running after it.
     kept_labels: [run]
+    wipe: ["{{ hollow_workers_cluster.worker_dir }}/stats.json"]
     unit: "warren-load-{{ hollow_workers_cluster.name }}-{{ hollow_workers_cluster.worker_dir | basename }}"
     ready_pattern: Hollow workers are running
     ready_timeout: 120
-  register: hollow_workers_start
+  register: hollow_workers_host_start

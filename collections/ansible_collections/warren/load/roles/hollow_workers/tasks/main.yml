@@ -10,6 +10,8 @@
     timeout: 30
   register: hollow_workers_info
   check_mode: false
+  run_once: true
+  delegate_to: "{{ hollow_workers_cluster.generator }}"
   vars:
     ansible_python_interpreter: "{{ hollow_workers_cluster.python }}"
   when:
@@ -17,13 +19,23 @@
     - hollow_workers_cluster.managers | length > 1
     - not hollow_workers_cluster.sandbox or hollow_workers_cluster.running_managers | length > 0
 
+- name: Prepare a host that does not see the generator's files
+  ansible.builtin.include_tasks: remote.yml
+  when: hollow_workers_remote and hollow_workers_cluster.fleet.count > 0
+
+# Its node ids now belong to other hosts.
+- name: Stop the fleet of a host without a share
+  ansible.builtin.include_tasks: stopped.yml
+  when: hollow_workers_cluster.hollow_workers | int > 0 and hollow_workers_cluster.fleet.count == 0
+
 - name: Start the hollow workers
   warren.load.process:
-    name: hollow-workers
+    name: "{{ hollow_workers_cluster.fleet.name }}"
     argv: "{{ hollow_workers_argv }}"
     # A new cluster does not know the workers of the previous one.
     identity: "{{ hollow_workers_identity }}"
     chdir: "{{ hollow_workers_dir }}"
+    files: "{{ hollow_workers_files }}"
     pid_file: "{{ hollow_workers_dir }}/pid.json"
     log_file: "{{ hollow_workers_dir }}/log"
     labels:
@@ -33,11 +45,12 @@
     # A worker that ran before a load test keeps running after it.
     kept_labels: [run]
     wipe: ["{{ hollow_workers_dir }}/stats.json"]
+    unit: "{{ 'warren-load-%s-%s' | format(hollow_workers_cluster.name, hollow_workers_cluster.fleet.name) if hollow_workers_remote else omit }}"
     ready_pattern: Hollow workers are running
     ready_timeout: "{{ hollow_workers_ready_timeout | warren.load._seconds('hollow_workers_ready_timeout') }}"
   register: hollow_workers_start
   when:
-    - hollow_workers_cluster.hollow_workers | int > 0
+    - hollow_workers_cluster.fleet.count > 0
     - hollow_workers_cluster.workers_apart | length == 0
 
 - name: Start hollow workers in separate processes

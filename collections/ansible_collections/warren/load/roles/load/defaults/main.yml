@@ -27,7 +27,7 @@ load_marks: "{{ lookup('warren.load._run', 'marks') }}"
 load_kinds_secrets: "{{ load_cluster.kinds_secrets if warren_load_services_file | default(services_file | default(not load_scenario)) else [] }}"
 # Of a cluster that is only an address, assume that its workers run containers.
 load_containers_real: "{{ load_cluster.container_hosts | length > 0 or 'hollow' not in load_marks }}"
-load_hollow: "{{ load_cluster.hollow_workers | int > 0 and load_cluster.workers_apart | length == 0 }}"
+load_hollow: "{{ load_cluster.generator in load_cluster.fleets }}"
 load_fault: "{{ lookup('warren.load._run', 'fault') }}"
 
 # Folders

@@ -37,7 +37,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats import trends
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
-from . import counters, log_lines, metrics_page, sampling
+from . import counters, fleet_stats, log_lines, metrics_page, sampling
 
 MEGABYTE = 1 << 20  # the guide's MB: its script divides ps's KiB by 1024
 FILES = {"resources": "resources.csv", "metrics": "metrics.csv"}
@@ -107,6 +107,7 @@ def start(
         "seconds": seconds,
         "images": list(images),
         "image_at_hand": at_hand,
+        "stats": {target.name: fleet_stats.read(target.stats_file) for target in targets if target.stats_file},
     }
     paths = {target.name: _log_of(target) for target in targets}
     marks = {name: asdict(log_lines.mark(path)) for name, path in paths.items() if path}
@@ -208,6 +209,8 @@ def collect(
         told["sampler"]["missed"] = 0.0 if ran else round(now - own.times[-1], 1)
     told["files"] = [_packed(folder, name) for name in FILES.values()]
     told["unreadable"] = unreadable.rows()
+    stats = {target.name: fleet_stats.read(target.stats_file) for target in targets if target.stats_file}
+    told["hollow"] = [fleet_stats.since(settings["stats"][name], found) for name, found in stats.items() if found]
     if settings["images"]:
         events = Tally()
         lines = _lines(os.path.join(folder, containerd.WATCH_FILE), events.of(containerd.WATCH_FILE))

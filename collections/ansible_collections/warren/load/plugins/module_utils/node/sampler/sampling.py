@@ -72,6 +72,7 @@ class Target:
     ``listens``: its address as ``host:port``, which tells it from others with the same command line.
 
     ``transient``: it comes and goes with the phases of a run, as our own engine does; that it ends says nothing.
+    ``stats_file``: where a process with hollow workers writes its stats.
     """
 
     name: str
@@ -84,6 +85,7 @@ class Target:
     log_file: str | None = None
     transient: bool = False
     pid: int | None = None
+    stats_file: str | None = None
 
 
 @dataclass

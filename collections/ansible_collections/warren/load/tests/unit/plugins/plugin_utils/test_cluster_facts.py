@@ -903,3 +903,31 @@ def test_a_tilde_in_the_state_folder_is_the_home_on_each_host(own: dict[str, Any
 def test_the_runtime_is_installed_only_on_hosts_that_hosts_up_created(provider, own, given, installs):
     values = {"warren_load_sandbox": False, "warren_load_provider": provider, "warren_load_install_runtime": given}
     assert facts(values, host="worker-1", local=False, host_vars={"worker-1": own})["install_runtime"] is installs
+
+
+def spread(total: int, hosts: list[str], **more: Any) -> dict[str, Any]:
+    groups = {"managers": ["m"], "hollow_workers": hosts, "generators": ["g"]}
+    groups["all"] = ["m", "g", *hosts]
+    return facts({"warren_load_sandbox": False, "warren_load_workers": total}, groups=groups, **more)
+
+
+@given(st.integers(0, 2000), st.integers(1, 9))
+def test_hosts_share_the_hollow_workers_evenly_and_no_number_twice(total: int, hosts: int) -> None:
+    fleets = spread(total, [f"h{number}" for number in range(hosts)])["fleets"].values()
+    assert [one["first"] + index for one in fleets for index in range(one["count"])] == list(range(1, total + 1))
+    assert {one["count"] for one in fleets} <= {total // hosts, total // hosts + 1} - {0}
+
+
+def test_each_fleet_is_sampled_on_its_host_and_the_generator_has_none() -> None:
+    found = spread(5, ["a", "m"], host="g")
+    sampled = {
+        one["host"]: [row["name"] for row in one["processes"] if "stats_file" in row] for one in found["samplers"]
+    }
+    assert sampled == {"a": ["a-hollow-workers"], "m": ["m-hollow-workers"], "g": []}
+    assert found["fleet"]["count"] == 0
+
+
+def test_without_the_group_and_in_the_sandbox_the_generator_has_all_hollow_workers() -> None:
+    assert spread(5, [])["fleets"] == {"g": {"name": "hollow-workers", "first": 1, "count": 5}}
+    groups = {"managers": MANAGERS, "hollow_workers": ["a"], "generators": ["g"]}
+    assert list(facts(groups=groups)["fleets"]) == ["g"]

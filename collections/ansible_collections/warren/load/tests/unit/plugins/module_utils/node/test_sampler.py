@@ -669,3 +669,17 @@ def test_a_manager_has_its_counters_for_every_page(tmp_path, program, watch, mon
     (allocated,), (cpu,) = (counters.decode(rows[0]["counters"][name]) for name in ("allocated", "cpu"))
     assert [size for _when, size in allocated] == [1e9, 1e9, 1e9 + 1]
     assert cpu[-1][1] == pytest.approx(process_table.cpu_clock(watching.watches[0].pid), abs=0.005)
+
+
+@pytest.mark.parametrize(("pid", "missed", "errors"), [(1, 2, {"new": 1}), (2, 7, {"old": 5, "new": 1})])
+def test_hollow_workers_are_counted_from_the_start_of_the_sampler(tmp_path, program, pid, missed, errors):
+    stats, folder = tmp_path / "stats.json", str(tmp_path / "s")
+    stats.write_text(json.dumps({"pid": 1, "nodes": 3, "missed_deadlines": 5, "errors": {"old": 5}}))
+    targets = [
+        Target("fleet", "other", pid_file=program("fleet"), stats_file=str(stats)),
+        Target("silent", "other", stats_file=str(tmp_path / "missing.json")),
+    ]
+    sampler.start(folder, "run", targets, interval=1, scrape=5, seconds=60)
+    stats.write_text(json.dumps({"pid": pid, "nodes": 3, "missed_deadlines": 7, "errors": {"old": 5, "new": 1}}))
+    found = sampler.collect(folder, "run", NONE)["hollow"]
+    assert found == [{"pid": pid, "nodes": 3, "missed_deadlines": missed, "errors": errors}]

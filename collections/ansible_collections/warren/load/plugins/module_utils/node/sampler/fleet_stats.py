@@ -1,0 +1,40 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read the stats file of hollow workers, and count only what happened during a run.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+
+COUNTERS = ("heartbeats", "polls", "missed_deadlines", "errors", "cpu_seconds")  # they grow while the process lives
+
+
+def read(path: str) -> dict[str, Any]:
+    """The content of the file; empty if it is missing or damaged."""
+    try:
+        found = untrusted.load_json(untrusted.read_file(path))
+    except (OSError, ValueError):
+        return {}
+    return found if isinstance(found, dict) else {}
+
+
+def since(before: dict[str, Any], now: dict[str, Any]) -> dict[str, Any]:
+    """``now`` without what the same process had counted ``before``: hollow workers can outlive many runs."""
+    if before.get("pid") != now.get("pid"):
+        return now
+    found = {**now, **{name: _less(now[name], before.get(name)) for name in COUNTERS if name in now}}
+    if isinstance(found.get("errors"), dict):
+        found["errors"] = {text: count for text, count in found["errors"].items() if count}
+    return found
+
+
+def _less(now: Any, before: Any) -> Any:
+    if isinstance(now, dict) and isinstance(before, dict):
+        return {name: _less(count, before.get(name)) for name, count in now.items()}
+    return now - before if isinstance(now, (int, float)) and isinstance(before, (int, float)) else now

@@ -1,0 +1,29 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Join the stats of all processes with hollow workers into ``measurements.hollow``. Pure. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+from collections.abc import Mapping, Sequence
+
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.fleet_stats import COUNTERS
+
+TOTALS = (*COUNTERS, "nodes", "registered", "containers", "states", "rss_bytes")
+
+
+def merged(fleets: Sequence[Mapping[str, t.Any]]) -> dict[str, t.Any]:
+    """The totals of all fleets. Every other value is that of the fleet with the most missed deadlines."""
+    if not fleets:
+        return {}
+    worst = max(fleets, key=lambda stats: _total([stats.get("missed_deadlines")]))
+    return {name: _total([one.get(name) for one in fleets]) if name in TOTALS else worst[name] for name in worst}
+
+
+def _total(values: Sequence[t.Any]) -> t.Any:
+    """The sum of numbers, or of mappings of numbers key by key."""
+    if tables := [one for one in values if isinstance(one, Mapping)]:
+        names = dict.fromkeys(name for table in tables for name in table)
+        return {name: _total([table.get(name) for table in tables]) for name in names}
+    return sum(one for one in values if isinstance(one, (int, float)))
