@@ -96,6 +96,7 @@ measurements:
       records.
     - C(poll_time) is the total time of all polls in seconds, C(poll_share) the same as a percentage of the phase, and
       C(poll_cpu_estimate) their estimated cost to the managers in CPU seconds.
+    - C(ended) is the Unix time at which the wait ended.
     - C(probes) has the results of the probe services, as in M(warren.load.latency).
   returned: always
   type: dict
@@ -108,6 +109,7 @@ measurements:
     not_running: 0
     impossible: 0
     duration: 8.1
+    ended: 1795430470.2
     states: {running: 150}
     scheduling_latency: {p50: {value: 2.4, unit: s, low: 2.3, high: 2.5, n: 150}}
     create_to_running: {p50: {value: 6.2, unit: s, low: 6.1, high: 6.3, n: 150}}

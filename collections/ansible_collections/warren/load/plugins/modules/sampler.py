@@ -184,6 +184,7 @@ rows:
     - Managers also have C(metrics), with the C(start), C(end) and C(max) value of each metric.
     - For managers, C(disturbed) is the time spent waiting for a CPU that other programs used, in ms per second, or null
       if unknown. C(stolen) is the hypervisor's steal time in the same unit. C(cpu_wait) is a time series of both.
+    - A process with O(processes[].stats_file) also has C(cpu_wait).
     - Workers also have C(containers), or null if no container ran. It has their number (C(count), C(count_peak)), and
       the peak memory in MB of their processes (C(memory_peak)) and of containerd's shims (C(shims_peak)). Shared pages
       are counted once.

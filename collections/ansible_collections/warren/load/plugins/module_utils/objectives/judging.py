@@ -33,6 +33,7 @@ could have made the difference is the row ``invalid``. And a pass is invalid whe
 Other programs and steal time delay managers. A manager that waited for a CPU in a third of the time would have
 answered in two thirds of it: where a value would not fail then, it is ``invalid``. The share is that at the time of the
 measurement (``starved``) if known, else the run's average. It never excuses a refused call or a wrong reply.
+What a phase left unfinished is ``invalid`` if managers or hollow workers starved meanwhile (``cpu_shortage``).
 
 A measured number can say what it covers (``coverage``) and that this is not everything (``complete: false``). Then it
 can fail but not pass. ``not judged`` is also what has no value, or one that cannot be, or that says why no limit is for
@@ -76,6 +77,8 @@ _DECIDING = {"acceptable": "target", "missed": "acceptable", "critical": "critic
 _SIGNED = ("trend", "slope")  # the statistics that can be less than 0
 _BY_FACTOR = ("mean", "rate")  # the statistics whose interval is that of their logarithm
 _TIMED_OUT = 0.5  # share of a timeout for which a manager must have waited for a CPU to excuse it
+# Parts of the paths that tell what a phase left unfinished.
+_UNFINISHED = ("await.", "scale.unconverged", "rolling_update.unconverged", "cleanup.containers_left")
 SWITCHED_OFF = "switched off in the objectives file"
 
 Judgement = dict[str, t.Any]
@@ -425,7 +428,10 @@ def _void(row: Row, measurements: dict[str, t.Any], audit: t.Any, side: _Side, m
 
 
 def _busy_host(row: Row, measurements: dict[str, t.Any], audit: t.Any, side: _Side, measured: Measured) -> str:
-    """How a manager's wait for a CPU explains a value that misses its limit; empty if it does not."""
+    """How a wait for a CPU explains a value that misses its limit; empty if it does not."""
+    for phase in (part.partition(".")[0] for part in _UNFINISHED if part in row.path):
+        if shortage := search(f"{phase}.cpu_shortage", measurements):
+            return str(shortage)
     managers = (audit.get("managers") if isinstance(audit, dict) else None) or {}
     counts_answers = row.path == "latency.ok"
     starved = search("latency.response_time.max.starved", measurements) if counts_answers else measured.starved

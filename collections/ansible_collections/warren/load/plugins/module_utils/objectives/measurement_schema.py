@@ -130,6 +130,7 @@ _SAMPLER = Fields(
 
 _ROLLOUT: dict[str, Shape] = {
     **dict.fromkeys(("services", "unconverged", "services_down"), Leaf("services")),
+    "cpu_shortage": Leaf(),
     **dict.fromkeys(("before", "desired", "running", "updated", "retired", "not_stopped"), Leaf("containers")),
     **dict.fromkeys(("fewest_available", "most_unavailable"), Leaf("containers")),
     **dict.fromkeys(("time", "downtime", "resolution", "duration"), Leaf("s")),
@@ -447,6 +448,8 @@ MEASUREMENTS = Fields(
                 "not_running": Leaf("containers"),
                 "impossible": Leaf("1"),
                 "last_running": Leaf(),
+                "ended": Leaf(),
+                "cpu_shortage": Leaf(),
                 "duration": Leaf("s"),
                 "states": _COUNTS,
                 "scheduling_latency": _spread("s"),
@@ -597,6 +600,7 @@ MEASUREMENTS = Fields(
                 "first_delete": Leaf(),
                 "reads": _READS,
                 "last_gone": Leaf(),
+                "cpu_shortage": Leaf(),
             }
         ),
         "hollow": Fields(

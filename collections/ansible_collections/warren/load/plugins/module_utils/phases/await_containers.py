@@ -237,7 +237,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             interval = max(options.interval, LOOK_SHARE * polls.last_time)
             slowest = max(slowest, interval)
             await reporter.pause(interval - (time.monotonic() - looked))
-    duration = time.monotonic() - started
+    duration, ended = time.monotonic() - started, time.time()
     nodes: list[t.Any] | None = None
     try:
         nodes = await observer.nodes()
@@ -268,6 +268,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "unscheduled": times.unscheduled,
         "not_running": times.not_running,
         "duration": duration,
+        "ended": ended,
         "states": dict(Counter(one.actual_state for one in sightings.records.values()).most_common()),
         "scheduling_latency": censored(
             by_ticks(summary(times.scheduling, "s"), scheduler["ticks"]), times.unscheduled_for

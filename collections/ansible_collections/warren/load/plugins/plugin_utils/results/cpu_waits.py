@@ -70,6 +70,11 @@ class Waits:
         waited, passed = self._sum(samples)
         return waited / passed
 
+    def worst(self, until: float, seconds: float) -> float | None:
+        """The largest mean() of any stretch of so many seconds that ends by then."""
+        ends = [end for end in self._times[1:] if self._times[0] + seconds <= end <= until] or [until]
+        return max((share for end in ends if (share := self.mean((end - seconds, end))) is not None), default=None)
+
     def of_tail(self, window: Span, spans: Sequence[Data]) -> float | None:
         """The share of the slow calls' time that waiting explains, for the median call of ``spans``."""
         covering = [self._samples(span["start"], span["end"]) for span in spans]
@@ -94,9 +99,14 @@ class Waits:
 
 def of_managers(resources: Data, clocks: Mapping[str, tuple[float, float]]) -> dict[str, Waits]:
     """By name, of the managers that have a series. ``clocks``: see timeline.offsets()."""
+    return of_rows(resources.get("managers") or [], clocks)
+
+
+def of_rows(rows: Sequence[Data], clocks: Mapping[str, tuple[float, float]]) -> dict[str, Waits]:
+    """The same of any processes."""
     return {
         row["name"]: Waits(row["cpu_wait"], *clocks.get(row.get("host"), (0.0, 0.0)))
-        for row in resources.get("managers") or []
+        for row in rows
         if row.get("cpu_wait")
     }
 

@@ -15,7 +15,7 @@ from collections.abc import Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASES, phase_of
 
-from . import container_lives, cost, cpu_waits, published_targets, replies, sampled, timeline
+from . import container_lives, cost, cpu_waits, published_targets, replies, sampled, shortages, timeline
 from .leaks import leaks
 from .probed import PROBING, with_probes
 from .rounds import over_rounds
@@ -86,8 +86,10 @@ def fold(
         "managers": sampled.disturbance(seen.resources),
         "steps": {key: result["audit"] for key, result in separate.items() if result.get("audit")},
     }
-    waits = cpu_waits.of_managers(seen.resources, timeline.offsets(seen.hosts, seen.generator))
+    clocks = timeline.offsets(seen.hosts, seen.generator)
+    waits = cpu_waits.of_managers(seen.resources, clocks)
     measurements = cpu_waits.annotated(measurements, waits, busy=bool(audits["managers"]))
+    measurements = shortages.marked(measurements, seen.resources, clocks)
     problems = [text for result in results.values() for text in result.get("problems") or []]
     return {
         "measurements": measurements,

@@ -251,6 +251,8 @@ def located(resources: t.Mapping[str, t.Any], measurements: t.Mapping[str, t.Any
         found[f"{kind}_rss_max"] = peak or None
         if rows := found.get(f"{kind}s"):
             found[f"{kind}s"] = [{**_without_series(row), "peaks": _peaks(row, measurements)} for row in rows]
+    if rows := found.get("others"):
+        found["others"] = [_without_series(row) for row in rows]
     return found
 
 

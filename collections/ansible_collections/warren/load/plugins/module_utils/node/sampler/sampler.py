@@ -468,7 +468,7 @@ def _add_disturbance(
 
     ``disturbed``: other programs of its host. ``stolen``: other machines of its hypervisor. ``cpu_wait``: both over
     time, as ``Unix s:ms so far`` with spaces between, then ``@Unix s`` for each sample at which it was asleep.
-    One text costs Ansible far less than a list of numbers.
+    One text costs Ansible far less than a list of numbers. The row of hollow workers gets only ``cpu_wait``.
     """
     stolen = read_metric(path, sampling.STOLEN).get(sampling.OWN, {})
     waited, busy = read_metric(path, sampling.WAITED), read_metric(path, sampling.BUSY).get(sampling.OWN, {})
@@ -481,6 +481,7 @@ def _add_disturbance(
             row["disturbed"] = _number(share, "ms/s", None, 1)
             share = steal(stolen, busy, series.get(row["name"], Series()), window)
             row["stolen"] = _number(share, "ms/s", None, 1)
+        if row["kind"] == "manager" or row["name"] in waited:
             points = cpu_wait(waited.get(row["name"], {}), stolen, busy, own)
             kept = points[:: -max(1, math.ceil(len(points) / MAX_WAIT_POINTS))][::-1]
             sleeping = sorted(asleep.get(row["name"], {}))[-MAX_WAIT_POINTS:]

@@ -47,7 +47,7 @@ PAGE, PROCESS_TABLE = "the metrics page", "the process table"  # sources of unre
 GOROUTINES = "go_goroutines"
 JUDGED = (GOROUTINES, "process_resident_memory_bytes")  # objectives depend on these, so a page must not drop them
 ASLEEP = "cpu_asleep"  # of a manager: written at each sample at which none of its threads wants a CPU
-WAITED = "cpu_waited_s"  # of a manager: what its threads have waited for a CPU so far
+WAITED = "cpu_waited_s"  # of a manager or of hollow workers: what the threads have waited for a CPU so far
 USED = "cpu_used_s"  # of a manager: its CPU time so far, more exact than that in resources.csv
 ALLOCATED = "go_memstats_alloc_bytes_total"
 PAGE_CPU = "process_cpu_seconds_total"
@@ -317,10 +317,12 @@ class Sampler:
     def _contention(self, now: float) -> str:
         """The counters of CPU contention. They are read with every sample, to be matched with single slow calls."""
         managers = [watch for watch in self.watches if watch.target.kind == "manager"]
-        if not managers:
+        hollow = [watch for watch in self.watches if watch.target.stats_file]
+        if not managers and not hollow:
             return ""
         host = {BUSY: process_table.busy(), STOLEN: process_table.stolen()}
         lines = [f"{now:.2f},{OWN},{name},{value:.2f}\n" for name, value in host.items() if value is not None]
+        lines += [self._waited(watch, now) for watch in hollow]
         return "".join(lines + [self._used(watch) + self._waited(watch, now) for watch in managers])
 
     @staticmethod
@@ -331,14 +333,17 @@ class Sampler:
 
     @staticmethod
     def _waited(watch: Watch, now: float) -> str:
-        """What a manager has waited for a CPU."""
+        """What a process has waited for a CPU."""
         waited = None if watch.pid is None else process_table.waited(watch.pid)
         if waited is None or watch.pid is None:
             return ""
         name = csv_cells.cell(watch.target.name)
+        line = f"{now:.2f},{name},{WAITED},{waited:.3f}\n"
+        if watch.target.kind != "manager":
+            return line
         # With its own time: on a busy host this is later than the sample's.
         asleep = f"{time.time():.2f},{name},{ASLEEP},1\n" if process_table.runnable(watch.pid) is False else ""
-        return f"{now:.2f},{name},{WAITED},{waited:.3f}\n{asleep}"
+        return line + asleep
 
     def _owns(self, watch: Watch) -> bool:
         """Whether the page is the target's own; where it was never found, whether it is nobody else's that we know."""

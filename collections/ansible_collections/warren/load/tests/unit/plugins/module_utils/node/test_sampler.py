@@ -683,3 +683,15 @@ def test_hollow_workers_are_counted_from_the_start_of_the_sampler(tmp_path, prog
     stats.write_text(json.dumps({"pid": pid, "nodes": 3, "missed_deadlines": 7, "errors": {"old": 5, "new": 1}}))
     found = sampler.collect(folder, "run", NONE)["hollow"]
     assert found == [{"pid": pid, "nodes": 3, "missed_deadlines": missed, "errors": errors}]
+
+
+def test_hollow_workers_on_a_host_without_a_manager_tell_their_wait_for_a_cpu(tmp_path, program):
+    folder = str(tmp_path / "s")
+    targets = [
+        Target("fleet", "other", pid_file=program("fleet"), stats_file=str(tmp_path / "stats.json")),
+        Target("helper", "other", pid_file=program("helper")),
+    ]
+    sampler.start(folder, "run", targets, interval=1, scrape=5, seconds=60)
+    fleet, helper = sampler.collect(folder, "run", NONE)["rows"]
+    assert bool(fleet.get("cpu_wait")) == (process_table.waited(os.getpid()) is not None)
+    assert "cpu_wait" not in helper

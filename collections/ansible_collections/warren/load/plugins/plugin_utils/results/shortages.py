@@ -1,0 +1,65 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Mark the phases that did not finish while managers or hollow workers had too little CPU. Pure.
+
+PRIVATE to the collection. The mark is ``cpu_shortage``, a clause with the evidence. The judge then calls what the phase
+left unfinished invalid: nobody knows whether Warren would have finished with CPUs of its own.
+"""
+
+from __future__ import annotations
+
+import typing as t
+from collections.abc import Mapping
+
+from ansible_collections.warren.load.plugins.module_utils.api.timers import NODE_DOWN_AFTER
+from ansible_collections.warren.load.plugins.module_utils.units import many
+
+from . import cpu_waits
+
+Data = Mapping[str, t.Any]
+STARVED = 0.5  # seconds of waiting for a CPU in each second, summed over the threads of a process
+
+
+def marked(measurements: Data, resources: Data, clocks: Mapping[str, tuple[float, float]]) -> dict[str, t.Any]:
+    """A copy with the marks, also in ``steps``. ``clocks``: see timeline.offsets()."""
+    waits = cpu_waits.of_rows([*(resources.get("managers") or []), *(resources.get("others") or [])], clocks)
+
+    def mark(phase: t.Any) -> t.Any:
+        shortage = _shortage(phase, waits) if isinstance(phase, Mapping) else ""
+        return {**phase, "cpu_shortage": shortage} if shortage else phase
+
+    found = {name: mark(phase) for name, phase in measurements.items()}
+    if "steps" in found:
+        found["steps"] = {key: mark(step) for key, step in found["steps"].items()}
+    return found
+
+
+def _unfinished(phase: Data) -> cpu_waits.Span | None:
+    """When an await, a rollout or a cleanup ran, if it ended with work left."""
+    start, end, duration = phase.get("started", phase.get("first_delete")), phase.get("ended"), phase.get("duration")
+    left = phase.get("settled") is False or any(map(phase.get, ("unconverged", "services_left", "containers_left")))
+    if not (left and isinstance(duration, (int, float))):
+        return None
+    if isinstance(end, (int, float)):
+        return end - duration, end
+    return (start, start + duration) if isinstance(start, (int, float)) else None
+
+
+def _shortage(phase: Data, waits: Mapping[str, cpu_waits.Waits]) -> str:
+    window = _unfinished(phase)
+    if window is None:
+        return ""
+    # Workers that went down or lost their leader stay down, even if the host is idle afterwards.
+    lost = phase.get("nodes_ready") == 0
+    shares = {name: one.worst(window[1], NODE_DOWN_AFTER) if lost else one.mean(window) for name, one in waits.items()}
+    starved = {name: share for name, share in shares.items() if share is not None and share >= STARVED}
+    if not starved:
+        return ""
+    name = max(starved, key=starved.__getitem__)
+    when = f"for {NODE_DOWN_AFTER:g} s, and in the end no worker was ready" if lost else "during that phase"
+    others = f" ({many(len(starved), 'process', 'processes')} starved)" if len(starved) > 1 else ""
+    return (
+        f"the hosts had too little CPU{others}: the threads of {name} waited {1e3 * starved[name]:.0f} ms of each "
+        f"second for a CPU that other programs used, {when}"
+    )

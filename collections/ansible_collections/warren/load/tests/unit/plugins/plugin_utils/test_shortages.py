@@ -1,0 +1,81 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a phase leaves unfinished is invalid on starved hosts, and fails on idle ones."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
+from ansible_collections.warren.load.plugins.plugin_utils.results import shortages
+from ansible_collections.warren.load.tests.confusion.worlds import rows
+
+STUCK = {"expected": 10_000, "running": 0, "settled": False, "nodes_ready": 100, "ended": 200, "duration": 100}
+CLEAN = {"services_left": 0, "containers_left": 0, "first_delete": 200, "duration": 50}
+
+
+def process(name, start, end, ms=2000):
+    """It waits so many ms of each second from ``start`` to ``end``."""
+    series = " ".join(f"{now}:{ms * (min(max(now, start), end) - start)}" for now in range(300))
+    return {"name": name, "host": name, "cpu_wait": series}
+
+
+def judged(measurements, resources, clocks=None):
+    marked = shortages.marked({"cleanup": CLEAN} | measurements, resources, clocks or {})
+    return {one["id"]: one for one in judge(marked, {}, rows(), scale="massive", marks=["hollow"])["judgements"]}
+
+
+@pytest.mark.parametrize(
+    ("waits", "nodes_ready", "verdict"),
+    [
+        ((100, 200), 100, "invalid"),
+        ((0, 0), 100, "fail"),
+        ((0, 0), 0, "fail"),
+        ((0, 300, 300), 100, "fail"),
+        ((0, 300, 300), 0, "fail"),
+        ((20, 60), 100, "fail"),
+        ((20, 60), 0, "invalid"),
+        ((210, 300), 0, "fail"),
+    ],
+)
+@pytest.mark.parametrize("kind", ["managers", "others"])
+def test_missing_containers_are_excused_only_by_a_wait_that_can_explain_them(kind, waits, nodes_ready, verdict):
+    found = judged({"await": STUCK | {"nodes_ready": nodes_ready}}, {kind: [process("one", *waits)]})
+    assert found["containers-running"]["verdict"] == verdict
+
+
+def test_the_note_names_who_starved_most():
+    resources = {"managers": [process("manager-1", 100, 200, 800), process("manager-2", 90, 210)]}
+    assert judged({"await": STUCK}, resources)["containers-running"]["note"] == (
+        "the hosts had too little CPU (2 processes starved): the threads of manager-2 waited 2000 ms of each second "
+        "for a CPU that other programs used, during that phase"
+    )
+
+
+def test_the_wait_is_read_on_the_clock_of_its_host():
+    resources = {"managers": [process("one", 200, 300)]}
+    assert judged({"await": STUCK}, resources, {"one": (100.0, 0.01)})["containers-running"]["verdict"] == "invalid"
+
+
+def test_containers_that_ran_and_then_went_missing_still_fail():
+    measurements = {"await": STUCK | {"running": 10_000, "settled": True}, "containers": {"running": 9000}}
+    assert judged(measurements, {"managers": [process("one", 0, 300)]})["containers-running"]["verdict"] == "fail"
+
+
+@pytest.mark.parametrize(("waits", "verdict"), [((200, 250), "invalid"), ((100, 190), "fail")])
+@pytest.mark.parametrize(
+    ("measurements", "objective"),
+    [
+        ({"cleanup": CLEAN | {"containers_left": 5}}, "no-leftover"),
+        ({"scale": {"unconverged": 1, "started": 200, "duration": 50}}, "scale-converged"),
+        ({"rolling_update": {"unconverged": 1, "started": 200, "duration": 50}}, "update-finished"),
+    ],
+)
+def test_cleanup_and_rollouts_are_excused_by_a_wait_while_they_ran(measurements, objective, waits, verdict):
+    assert judged(measurements, {"managers": [process("one", *waits)]})[objective]["verdict"] == verdict
+
+
+def test_a_step_of_the_user_with_the_same_keys_is_left_alone():
+    measurements = {"steps": {"mine": {"settled": False, "ended": "never"}}}
+    assert shortages.marked(measurements, {"managers": [process("one", 0, 300)]}, {}) == measurements
