@@ -26,6 +26,7 @@ description:
   - An objective is also V(invalid) if a time or rate misses its limit only because a manager waited for a CPU that
     other programs used. The key C(starved) of a measurement is the share of its value that this wait can explain. Calls
     that Warren refused always count as failures.
+  - An objective about work that a phase did not finish is V(invalid) if the phase has the measurement C(cpu_shortage).
   - The module measures nothing and sends nothing. A failed objective does not fail the task; check RV(green).
 extends_documentation_fragment:
   - warren.load.attributes

@@ -77,8 +77,14 @@ _DECIDING = {"acceptable": "target", "missed": "acceptable", "critical": "critic
 _SIGNED = ("trend", "slope")  # the statistics that can be less than 0
 _BY_FACTOR = ("mean", "rate")  # the statistics whose interval is that of their logarithm
 _TIMED_OUT = 0.5  # share of a timeout for which a manager must have waited for a CPU to excuse it
-# Parts of the paths that tell what a phase left unfinished.
-_UNFINISHED = ("await.", "scale.unconverged", "rolling_update.unconverged", "cleanup.containers_left")
+# Part of a row's path: the phase whose ``cpu_shortage`` can explain a bad value.
+_UNFINISHED = {
+    "await.": "await",
+    "resources.manager_rss_max": "await",  # calls pile up in a manager that cannot keep up
+    "scale.unconverged": "scale",
+    "rolling_update.unconverged": "rolling_update",
+    "cleanup.containers_left": "cleanup",
+}
 SWITCHED_OFF = "switched off in the objectives file"
 
 Judgement = dict[str, t.Any]
@@ -429,7 +435,7 @@ def _void(row: Row, measurements: dict[str, t.Any], audit: t.Any, side: _Side, m
 
 def _busy_host(row: Row, measurements: dict[str, t.Any], audit: t.Any, side: _Side, measured: Measured) -> str:
     """How a wait for a CPU explains a value that misses its limit; empty if it does not."""
-    for phase in (part.partition(".")[0] for part in _UNFINISHED if part in row.path):
+    for phase in (phase for part, phase in _UNFINISHED.items() if part in row.path):
         if shortage := search(f"{phase}.cpu_shortage", measurements):
             return str(shortage)
     managers = (audit.get("managers") if isinstance(audit, dict) else None) or {}

@@ -98,10 +98,11 @@ class ReplyTally:
 
 
 class ReplyChecks(ReplyTally):
-    """The tally of one manager in a run, by that run's journal."""
+    """The tally of one manager in a run, by that run's journal. ``led``: it was the leader when the calls began."""
 
-    def __init__(self, cluster: Cluster, manager: str, reporter: Reporter) -> None:
+    def __init__(self, cluster: Cluster, manager: str, reporter: Reporter, *, led: bool = False) -> None:
         super().__init__()
+        self._led = led
         self._cluster = cluster
         self._manager = manager
         self._journal = reporter.journal.path
@@ -110,14 +111,17 @@ class ReplyChecks(ReplyTally):
         """check() with the lag that this manager is allowed. It decodes: call it when no call is being timed."""
         expected = Expected(journal.read(self._journal))
         # Under a fault a manager may be cut off for any time, or replay its log.
-        lag = math.inf if expected.faults else 0.0 if await self._leads() else FOLLOWER_LAG
-        self.check(recording, expected, lag)
+        self.check(recording, expected, math.inf if expected.faults else await self._allowed_lag())
 
-    async def _leads(self) -> bool:
+    async def _allowed_lag(self) -> float:
         try:
-            return (await self._cluster.leader(LEADER_TIMEOUT))[0] == self._manager
+            leader, _client = await self._cluster.leader(LEADER_TIMEOUT)
         except WarrenError:
-            return False
+            return FOLLOWER_LAG
+        if leader == self._manager:
+            return 0.0
+        # A manager loses the leadership when it stalls or is cut off, and that can last for any time.
+        return math.inf if self._led else FOLLOWER_LAG
 
 
 class _Times:

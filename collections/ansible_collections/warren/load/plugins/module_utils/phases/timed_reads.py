@@ -178,7 +178,7 @@ class TimedReads:
             warm_up = lean.raw(METHOD, max(STOP_POLL, min(TIMEOUT, self._reporter.time_left() / 4)))
             services += len(decoded(METHOD, await warm_up(b"")).services)
         self._rate = read_rate(services)
-        self._checks = ReplyChecks(self._cluster, self._manager, self._reporter)
+        self._checks = ReplyChecks(self._cluster, self._manager, self._reporter, led=True)
         table = self._stack.enter_context(self._reporter.table(COLUMNS, "reads"))
         self._keep = calls_into(table, lambda _index: METHOD)
         self._recording.began, self._recording.origin = self._clock(), time.time()

@@ -105,7 +105,7 @@ def of_managers(resources: Data, clocks: Mapping[str, tuple[float, float]]) -> d
 def of_rows(rows: Sequence[Data], clocks: Mapping[str, tuple[float, float]]) -> dict[str, Waits]:
     """The same of any processes."""
     return {
-        row["name"]: Waits(row["cpu_wait"], *clocks.get(row.get("host"), (0.0, 0.0)))
+        row["name"]: Waits(row["cpu_wait"], *clocks.get(row.get("host", ""), (0.0, 0.0)))
         for row in rows
         if row.get("cpu_wait")
     }

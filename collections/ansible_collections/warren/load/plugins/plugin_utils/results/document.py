@@ -25,6 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.judging imp
 from ansible_collections.warren.load.plugins.module_utils.units import some
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 
+from . import shortages
 from .anatomy import anatomy
 from .timeline import timeline
 
@@ -67,7 +68,13 @@ def assemble(options: dict[str, t.Any], secrets: Secrets = NOTHING_KNOWN) -> dic
     broken = {
         str(phase.get("name")): str(phase.get("error")) for phase in run["phases"] if phase.get("status") == "failed"
     }
+    # A phase that ran out of time on starved hosts is no error, provided that an objective says so.
+    notes = {entry.get("note") for entry in judgements if entry["verdict"] == "invalid"}
+    starved = {name: why for name, why in shortages.by_phase(measurements).items() if why in notes}
+    broken = {name: error for name, error in broken.items() if name not in starved}
     concluded = conclude(judgements, options["audit"], broken=broken, unjudged=_reason(judged))
+    if starved:
+        concluded["summary"] += f"; {next(iter(starved.values()))}"
     steps = anatomy(measurements, run, options["environment"])
     raw = {
         "schema": SCHEMA,

@@ -35,6 +35,17 @@ def marked(measurements: Data, resources: Data, clocks: Mapping[str, tuple[float
     return found
 
 
+def by_phase(measurements: Data) -> dict[str, str]:
+    """The marks, by the name of the phase or step."""
+    steps = measurements.get("steps")
+    phases = {**measurements, **(steps if isinstance(steps, Mapping) else {})}
+    return {
+        name: str(phase["cpu_shortage"])
+        for name, phase in phases.items()
+        if isinstance(phase, Mapping) and phase.get("cpu_shortage")
+    }
+
+
 def _unfinished(phase: Data) -> cpu_waits.Span | None:
     """When an await, a rollout or a cleanup ran, if it ended with work left."""
     start, end, duration = phase.get("started", phase.get("first_delete")), phase.get("ended"), phase.get("duration")

@@ -12,6 +12,9 @@ managers:
 #    manager-2: {ansible_host: 10.0.0.2, warren_load_raft_address: "10.0.0.2:7946"}
 workers:
   hosts: {}
+# hollow_workers:          # these hosts share the hollow nodes of warren_load_workers
+#   hosts:
+#     cheap-1: {ansible_host: 10.0.3.1}
 generators:
   hosts:
     localhost:

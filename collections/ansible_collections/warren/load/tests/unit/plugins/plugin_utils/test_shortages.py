@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
-from ansible_collections.warren.load.plugins.plugin_utils.results import shortages
+from ansible_collections.warren.load.plugins.plugin_utils.results import document, shortages
 from ansible_collections.warren.load.tests.confusion.worlds import rows
 
 STUCK = {"expected": 10_000, "running": 0, "settled": False, "nodes_ready": 100, "ended": 200, "duration": 100}
@@ -74,6 +74,26 @@ def test_containers_that_ran_and_then_went_missing_still_fail():
 )
 def test_cleanup_and_rollouts_are_excused_by_a_wait_while_they_ran(measurements, objective, waits, verdict):
     assert judged(measurements, {"managers": [process("one", *waits)]})[objective]["verdict"] == verdict
+
+
+@pytest.mark.parametrize(
+    ("waits", "switched_off", "verdict"),
+    [((0, 300), False, "invalid"), ((0, 0), False, "fail"), ((0, 300), True, "error")],
+)
+def test_the_verdict_of_a_run_whose_await_timed_out(waits, switched_off, verdict):
+    resources = {"managers": [process("one", *waits)], "manager_rss_max": {"value": 1653, "unit": "MB"}}
+    measurements = shortages.marked({"await": STUCK, "cleanup": CLEAN, "resources": resources}, resources, {})
+    objectives = [row for row in rows() if row.id == "no-leftover" or not switched_off]
+    options = {
+        "run": {"id": "20261123-120102-4f1a"},
+        "phases": [{"name": "await", "status": "failed", "error": "the deadline of 100 s has passed"}],
+        "measurements": measurements,
+        "judgement": judge(measurements, {}, objectives, scale="massive", marks=["hollow"]),
+    }
+    empty = {"marks": [], "findings": [], "audit": {}, "environment": {}, "plan": {}, "files": {}}
+    found = document.assemble(empty | options)["judgement"]
+    assert (found["verdict"], found["green"]) == (verdict, False)
+    assert ("the hosts had too little CPU" in found["summary"]) == (verdict == "invalid")
 
 
 def test_a_step_of_the_user_with_the_same_keys_is_left_alone():

@@ -122,6 +122,14 @@ def test_failed_reads_fail_the_objective_and_not_the_phase(run_phase, monkeypatc
     assert verdict({"create": ran.measurements}, "reads-during-create-p99") == "fail"
 
 
+@pytest.mark.parametrize(("leader", "lag"), [("manager-1", 0.0), ("manager-2", None)])
+def test_a_manager_that_lost_the_leadership_may_be_behind_for_any_time(run_phase, cluster, monkeypatch, leader, lag):
+    cluster.clients["manager-2"] = cluster.clients["manager-1"]
+    cluster.reads_beside_writes = True
+    slow_creates(cluster, monkeypatch, 0.01, lambda _service: setattr(cluster, "leader_name", leader))
+    assert run_phase(create, options()).measurements["reads"]["replies"]["lag_allowed"] == lag
+
+
 def test_the_worst_round_is_judged():
     rounds = [{"orphans": 0, "deleted": 1, "duration": 1, "reads": reads(3, random.Random(1), lock)} for lock in (1, 0)]
     merged = over_rounds([{"measurements": one} for one in rounds])["measurements"]
