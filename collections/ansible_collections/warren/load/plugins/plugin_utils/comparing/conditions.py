@@ -9,7 +9,6 @@ from __future__ import annotations
 import json
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import number
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup, value_of
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import host_text
 
@@ -18,31 +17,30 @@ if t.TYPE_CHECKING:
 
 Document = t.Mapping[str, t.Any]
 
-# Name, path in the document, and the settings that lead to it. Results of every release have these paths.
+# Name, path in the document, and the setting that leads to it. Results of every release have these paths.
 _RECORDED = (
-    ("scenario", "run.scenario", ()),
-    ("scale", "run.scale", ("scale",)),
-    ("number of services", "run.services", ("services",)),
-    ("number of replicas", "run.replicas", ("replicas",)),
-    ("image", "run.image", ("image",)),
-    ("services file", "measurements.create.workload", ("services_file",)),
-    ("dialect", "run.dialect", ("dialect",)),
-    ("number of ready workers", "environment.workers_ready", ()),
-    ("number of hollow workers", "environment.hollow_workers", ("workers",)),
-    ("simulator's cost model", "environment.costs", ("costs",)),
-    ("clock factor", "environment.clock_factor", ("clock_factor",)),
-    ("concurrency of creates", "measurements.create.concurrency", ("create_concurrency",)),
-    ("number of callers in a closed loop", "measurements.latency.concurrency", ("latency_concurrency",)),
-    ("measured calls", "measurements.latency.method", ()),
-    ("number of measured calls", "measurements.latency.calls", ("latency_calls",)),
-    ("planned rate", "measurements.latency.rate_planned", ("latency_rate",)),
-    ("arrivals", "measurements.latency.arrivals", ("latency_arrivals",)),
-    ("time of measuring latency", "measurements.latency.window.seconds", ("latency_seconds",)),
-    ("time of holding the load", "measurements.hold.seconds", ("hold",)),
-    ("churn", "measurements.hold.churn.percent", ("churn",)),
-    ("rounds", "measurements.leaks.rounds", ("rounds",)),
-    ("level from which on a run fails", "run.fail_at", ("fail_at",)),
-    ("warren.load", "environment.controller.collection", ()),
+    ("scenario", "run.scenario", ""),
+    ("scale", "run.scale", "scale"),
+    ("number of services", "run.services", "services"),
+    ("number of replicas", "run.replicas", "replicas"),
+    ("image", "run.image", "image"),
+    ("services file", "measurements.create.workload", "services_file"),
+    ("dialect", "run.dialect", "dialect"),
+    ("number of ready workers", "environment.workers_ready", ""),
+    ("number of hollow workers", "environment.hollow_workers", "workers"),
+    ("simulator's cost model", "environment.costs", "costs"),
+    ("clock factor", "environment.clock_factor", "clock_factor"),
+    ("concurrency of creates", "measurements.create.concurrency", "create_concurrency"),
+    ("number of callers in a closed loop", "measurements.latency.concurrency", "latency_concurrency"),
+    ("measured calls", "measurements.latency.method", ""),
+    ("number of measured calls", "measurements.latency.calls", "latency_calls"),
+    ("planned rate", "measurements.latency.rate_planned", "latency_rate"),
+    ("arrivals", "measurements.latency.arrivals", "latency_arrivals"),
+    ("time of holding the load", "measurements.hold.seconds", "hold"),
+    ("churn", "measurements.hold.churn.percent", "churn"),
+    ("rounds", "measurements.leaks.rounds", "rounds"),
+    ("level from which on a run fails", "run.fail_at", "fail_at"),
+    ("warren.load", "environment.controller.collection", ""),
 )
 # After a throughput step these follow from what it found, so they are results.
 _FOUND = ("measurements.latency.calls", "measurements.latency.rate_planned")
@@ -52,16 +50,18 @@ _IGNORED = frozenset(
 )
 _CAP, _METHOD, _MANAGERS = "cap on creates per second", "measuring method", "number of managers"
 _SAID_OTHERWISE = {"create_rate": _CAP, "managers": _MANAGERS, "profile": "profiles"}
-_SAID_OTHERWISE |= {setting: name for name, _path, settings in _RECORDED for setting in settings}
+_SAID_OTHERWISE |= {setting: name for name, _path, setting in _RECORDED if setting}
+_SAID_OTHERWISE["latency_seconds"] = _SAID_OTHERWISE["latency_rate"]  # follows from the calls and their rate
 
 
 def conditions(document: Document) -> dict[str, str]:
     """The conditions of a run by name. One is missing if the run does not record it."""
-    hosts = _hosts(document)
-    return _recorded(document) | {
+    hosts, recorded = _hosts(document), _recorded(document)
+    others = {name: text for name, text in _settings(document).items() if _SAID_OTHERWISE.get(name) not in recorded}
+    return recorded | {
         "marks": ", ".join(sorted(map(str, document["run"].get("marks") or ()))),
         **({"hosts": "; ".join(hosts)} if hosts else {}),
-        **{f"warren_load_{name}": text for name, text in _settings(document).items() if name not in _SAID_OTHERWISE},
+        **{f"warren_load_{name}": text for name, text in others.items()},
         **{f"content of {name}": digest for name, digest in _digests(document).items()},
     }
 
@@ -79,11 +79,18 @@ def differences(base: Document, new: Document) -> list[str]:
     ]
 
 
+def edited(documents: t.Sequence[Document]) -> str:
+    """A sentence if the settings or files of runs that one command made are not all the same."""
+    if any(any(_other_settings(documents[0], other, ())) for other in documents[1:]):
+        return "A setting or an input file changed between the runs: start a new series."
+    return ""
+
+
 def _recorded(document: Document) -> dict[str, str]:
     run, measured = document["run"], document["measurements"]
     found = {
         name: _scalar(lookup(document, path))
-        for name, path, _settings in _RECORDED
+        for name, path, _setting in _RECORDED
         if not (path in _FOUND and "throughput" in measured)
     }
     if "create" in measured:
@@ -164,8 +171,8 @@ def _other_hosts(base: Document, new: Document) -> Iterator[str]:
 
 
 def _scalar(value: t.Any) -> str | None:
-    """A setting as it can be compared and shown: numbers by their value."""
+    """A setting as it can be compared and shown: numbers by their value, without floating-point noise."""
     found = value_of(value)
     if found is not None:
-        return str(int(found)) if found.is_integer() else number(found)
+        return str(int(found)) if found.is_integer() else f"{found:.10g}"
     return str(value) if isinstance(value, (str, bool)) and value != "" else None

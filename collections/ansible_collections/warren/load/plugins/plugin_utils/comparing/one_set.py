@@ -15,7 +15,8 @@ from ansible_collections.warren.load.plugins.module_utils.stats.shifts import me
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import Case, objective_case
 
-from .sheet import Line, Sheet, described, load_fact, remarks, unlike
+from .conditions import edited
+from .sheet import Line, Sheet, described, load_fact, programs, remarks, unlike
 from .two_sets import GATE
 
 if t.TYPE_CHECKING:
@@ -30,6 +31,9 @@ _WORST_FIRST = ("error", "fail", "invalid", "inconclusive", "not judged", "pass"
 
 def sheet(runs: RunSet, *, error: str = "") -> Sheet:
     """The verdict is the worst of the runs."""
+    error = error or edited(runs.documents)
+    if not error and len(programs(runs)) > 1:
+        error = "The program changed between the runs: start a new series."
     judgements = [document["judgement"] for document in runs.documents]
     verdicts = [one["verdict"] for one in judgements] + ["error"] * bool(runs.errors or error or not judgements)
     verdict = min(verdicts, key=_WORST_FIRST.index)

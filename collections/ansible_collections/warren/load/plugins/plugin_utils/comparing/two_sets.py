@@ -14,6 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import number, q
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import Case
 
 from .changes import FASTER, FEWEST, MOST, NO_CHANGE, SLOWER, UNKNOWN, Change
+from .conditions import edited
 from .gate import Gate, bound_text, decide, fails, percent_text
 from .profile_gains import profile_gains
 from .sheet import Line, Sheet, described, load_fact, programs, remarks, unlike
@@ -45,6 +46,7 @@ def sheet(base: RunSet, new: RunSet, threshold: float, *, error: str = "", same_
     ]
     if differing and not (same_settings or error):
         error = "These runs had different test conditions, so their values cannot be compared."
+    error = error or (edited(documents) if same_settings else "")
     gate = decide(base, new, threshold, error)
     notes = [*differing, *remarks(sides), *([] if same_settings or _alternate(base, new) else [APART])]
     found = Sheet(

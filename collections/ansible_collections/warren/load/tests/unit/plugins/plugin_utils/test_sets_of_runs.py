@@ -13,7 +13,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import formats, one_set, two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import changes
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.conditions import differences
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.conditions import conditions, differences
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import conclude, threshold_of
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import GAUGE, Measure, readings
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, find_set, read_set
@@ -169,6 +169,47 @@ def test_every_setting_that_differs_is_named_once():
         "Not the same warren_load_heartbeats: changes, now the default.",
         "Not the same content of warren_load_scenario_file.",
     ]
+
+
+@pytest.mark.parametrize(("before", "after"), [(100.2, 100.4), (16.66, 16.74), (0.0001, 0.0009)])
+def test_conditions_are_not_rounded(before, after):
+    base, new = run(1, settings={"churn_interval": before}), run(2, settings={"churn_interval": after})
+    base["measurements"]["latency"]["rate_planned"], new["measurements"]["latency"]["rate_planned"] = before, after
+    assert [text.partition(": ")[2] for text in differences(base, new)] == [f"{before}, now {after}."] * 2
+    assert conditions(base) != conditions(new)
+
+
+def test_what_a_run_measured_is_no_condition():
+    base, new = run(1), run(2)
+    new["measurements"]["latency"]["window"]["seconds"] = 1.7  # the phase ended early
+    new["measurements"]["latency"]["rate_planned"] = 1000 / 3 + 1e-13
+    assert (differences(base, new), conditions(base)) == ([], conditions(new))
+
+
+@pytest.mark.parametrize("setting", ["latency_rate", "latency_seconds"])
+def test_a_setting_counts_if_the_run_does_not_record_its_effect(setting):
+    base, new = run(1, settings={setting: 10}), run(2, settings={setting: 20})
+    base["measurements"]["throughput"] = new["measurements"]["throughput"] = {}
+    assert len(differences(base, new)) == 1
+    assert conditions(base) != conditions(new)
+
+
+@pytest.mark.parametrize("edited", [{"settings": {"services": 60}}, {"digests": {"scenario_file": "bb"}}])
+def test_an_edit_during_a_series_is_an_error(edited):
+    base, new = sides()
+    for document in (*base.documents, *new.documents):
+        document["run"] |= {"settings": {"seed": document["run"]["id"]}, "digests": {"scenario_file": "aa"}}
+    assert two_sets.sheet(base, new, 5, same_settings=True).verdict == "no change"
+    assert one_set.sheet(new).verdict == "pass"
+    new.documents[-1]["run"] |= edited
+    for sheet in (two_sets.sheet(base, new, 5, same_settings=True), one_set.sheet(new)):
+        assert (sheet.verdict, sheet.green) == ("error", False)
+        assert "changed between the runs" in sheet.sentence
+
+
+def test_repeated_runs_of_two_programs_are_an_error():
+    base, new = sides()
+    assert one_set.sheet(RunSet(base.documents + new.documents, base.folders + new.folders)).verdict == "error"
 
 
 def test_own_objectives_and_single_steps_are_compared():
