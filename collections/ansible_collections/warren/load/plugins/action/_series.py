@@ -22,13 +22,15 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import formats, gate, one_set, two_sets
-from ansible_collections.warren.load.plugins.plugin_utils.report import command, junit
+from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import shown
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError, plain, whole, write
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError, whole, write
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
 from ansible_collections.warren.load.plugins.plugin_utils.series import launch, request, supervisor
 from ansible_collections.warren.load.plugins.plugin_utils.series.display import SeriesDisplay
 from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Driver, Progress
+from ansible_collections.warren.load.plugins.plugin_utils.series.inputs import inputs
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import MOST_RUNS, RUNS, SIDES, Series
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup
 
@@ -40,6 +42,7 @@ if t.TYPE_CHECKING:
 
 class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
+    sentences = (ResultsError, ScenarioError)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         if supervisor.MISSING:
@@ -64,8 +67,7 @@ class ActionModule(ControllerAction):
         running = [*cluster["running"], *options["running"]]
         request.check_cluster(kind, cluster, running)
         playbook, variables = request.load_test(options["playbook"] or "", cluster)
-        identity |= {"playbook": playbook, "the inventory": list(task_vars["ansible_inventory_sources"])}
-        identity |= plain(command.settings(typed))
+        identity |= inputs(kind, playbook, task_vars, self._templar, self._loader)
         series = _series(kind, cluster, runs, identity)
         display = SeriesDisplay(kind)
         display.say(_plan(series, variables.get("warren_load_scenario_file") or cluster["scenario_file"] or playbook))
@@ -100,14 +102,13 @@ class ActionModule(ControllerAction):
 
 def _series(kind: str, cluster: dict[str, t.Any], runs: int | None, identity: dict[str, t.Any]) -> Series:
     home = Path(cluster["results_dir"])
-    identity.pop("warren_load_results_dir", None)
     if not cluster["resume"]:
         return Series.new(home, kind, runs, cluster["seed"], identity)
     series = Series.find(home, kind, cluster["resume"])
     names = {*identity, *series.identity}
-    if differing := sorted(name for name in names if str(identity.get(name)) != str(series.identity.get(name))):
+    if differing := sorted(name for name in names if identity.get(name) != series.identity.get(name)):
         raise ResultsError(
-            f"{series.folder.name} ran with other values of {all_of(differing)}: repeat its command, or leave out "
+            f"Cannot resume {series.folder.name}, because {all_of(differing)} changed: undo the change, or leave out "
             "resume."
         )
     series.given_runs = runs or series.given_runs

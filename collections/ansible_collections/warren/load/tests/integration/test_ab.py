@@ -51,7 +51,7 @@ def test_a_killed_comparison_cleans_up_and_resumes(place):
 
     other = place.start("ab", **SAME, resume="latest", services=7)
     assert other.wait() == 2
-    assert "ran with other values of services" in other.output
+    assert "because warren_load_services changed" in " ".join(other.output.split())
 
     play = place.start("ab", **SAME, resume="latest")
     code = play.wait()

@@ -39,6 +39,9 @@ def of_run(variables: Data, templar: t.Any, loader: t.Any, cluster: Data) -> dic
     built_in = public.get("scenario_file") in files.built_in_names()  # its name says more than its path
     found = changed(public, _vaulted(variables), paths if built_in else read)
     digests = digests_of({name: read[name] for name in DIGESTED if name in read})
+    if "scenario_file" in digests and (tasks := digests_of({one.tasks: one.tasks for one in scenario.each_step()})):
+        joined = " ".join([digests["scenario_file"], *tasks.values()])
+        digests["scenario_file"] = hashlib.sha256(joined.encode()).hexdigest()
 
     def own(host: str) -> dict[str, t.Any]:
         raw, template = ansible_compat.raw_host_vars(variables["hostvars"], host)

@@ -1,0 +1,44 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The settings, hosts and files of a series, which must be the same to resume it. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.plugin_utils.results.document import plain
+from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup, recorded
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX
+
+from .request import Program
+
+if t.TYPE_CHECKING:
+    from collections.abc import Mapping
+
+_MAY_DIFFER = ("resume", "confirm", "wipe", "results_dir", "binary", "binary_sha256")  # a program counts by its content
+
+
+def inputs(kind: str, playbook: str, variables: Mapping[str, t.Any], templar: t.Any, loader: t.Any) -> dict[str, t.Any]:
+    """By their names in a message. ``playbook`` is a path, or that of the collection. Raises ScenarioError."""
+    own = not playbook.startswith("warren.load.")
+    cluster = cluster_lookup.derive(variables, templar, loader)
+    if cluster["scenario_file"] and (own or playbook == "warren.load.scenario"):
+        variables = {**variables, "load_scenario": ""}
+        cluster = cluster_lookup.derive(variables, templar, loader)
+    run = recorded.of_run(variables, templar, loader, cluster)
+    digests = {PREFIX + name: digest for name, digest in run["digests"].items()}
+    if own:
+        digests |= recorded.digests_of({"playbook": playbook})
+    if kind == "repeat" and cluster["ours"] and cluster["binary"]:
+        program = Program(f"{PREFIX}binary", cluster["binary"], cluster["binary_sha256"])
+        digests[program.option] = program.identity()
+    settings = plain({name: value for name, value in run["settings"].items() if name not in _MAY_DIFFER})
+    return {
+        "playbook": playbook,
+        "the inventory": list(variables["ansible_inventory_sources"]),
+        "the hosts": [sorted(variables["groups"].get(group, ())) for group in ("managers", "workers", "generators")],
+        **{PREFIX + name: value for name, value in settings.items()},
+        **{f"the content of {name}": digest for name, digest in digests.items()},
+    }
