@@ -37,7 +37,7 @@ class ActionModule(ControllerAction):
         """Read both, compare, write, print."""
         home = options["results_dir"] or results_home()
         base, new = (find_set(home, options[name]) for name in ("base", "new"))
-        if len(base) == len(new) == 1:
+        if len(base) == len(new) == 1 and options["threshold"] in (None, ""):  # a threshold asks for a verdict
             return self._two_runs([*base, *new])
         return self._two_sets(base, new, threshold_of(options["threshold"]))
 

@@ -15,7 +15,7 @@ author: warren.load contributors (@warren-load)
 description:
   - Prints the measurements of two runs side by side, with their changes. Also lists any differences in settings and
     environment that make the runs incomparable. The same comparison is written as Markdown to the folder of O(new).
-  - With one run on each side, any change may be chance, so the comparison has no verdict.
+  - With one run on each side, any change may be chance, so there is no verdict unless you give O(threshold).
   - With several runs on a side, the module tests each measurement for a significant change and returns a verdict. It
     writes text, Markdown, HTML and JUnit reports to a subfolder of the last run in O(new).
   - The task succeeds whatever the verdict is, so check RV(green).
@@ -42,8 +42,8 @@ options:
     default: latest
   threshold:
     description: >-
-      Percentage by which a measurement must be worse to fail the comparison. It applies only if a side has several
-      runs. The default is 5.
+      Percentage by which a measurement must be worse to fail the comparison. The default is 5. If you give it with
+      only one run on each side, the comparison fails with the verdict V(not enough runs).
     type: raw
   results_dir:
     description: >-

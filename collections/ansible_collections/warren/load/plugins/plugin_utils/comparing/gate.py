@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.shifts import fi
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, number
 from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError
 
-from .changes import FASTER, NO_CHANGE, SLOWER, UNKNOWN, Change, changes
+from .changes import FASTER, FEWEST, NO_CHANGE, SLOWER, UNKNOWN, Change, changes
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -105,6 +105,8 @@ def _listed(found: Sequence[Change]) -> str:
 def _undecided(unknown: Sequence[Change]) -> str:
     more = [one.more_runs for one in unknown if one.more_runs]
     needed = f": about {max(more)} more per side are needed" if more else ""
+    if all(max(len(one.base), len(one.new)) < FEWEST for one in unknown):
+        needed = f": a verdict needs at least {FEWEST} runs on each side"
     return f"Not enough runs for {all_of([one.measure.label for one in unknown])}{needed}."
 
 

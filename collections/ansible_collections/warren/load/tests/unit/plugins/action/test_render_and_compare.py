@@ -12,6 +12,7 @@ import pytest
 from ansible_collections.warren.load.plugins.action import compare, render
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
 from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble, encode, point_latest
+from ansible_collections.warren.load.tests.support import stored_runs
 
 RUN = {"scale": "small", "services": 50, "replicas": 3}
 OPTIONS = {
@@ -98,9 +99,21 @@ def test_the_latest_is_compared_with_the_one_before(shown, home):
     json.dumps(result)
 
 
+def test_one_run_a_side_never_passes_a_threshold(shown, tmp_path):
+    runs = [stored_runs.run(1, 2.0), stored_runs.run(2, 20.0)]
+    stored_runs.store(tmp_path, *runs)
+    sides = {"base": runs[0]["run"]["id"], "new": runs[1]["run"]["id"]}
+    result = run(compare, tmp_path, **sides, threshold=5)
+    assert (result["verdict"], result["green"]) == ("not enough runs", False)
+    assert "at least 2 runs" in result["summary"]
+    for nothing in ({}, {"threshold": ""}):
+        assert "green" not in run(compare, tmp_path, **sides, **nothing)
+
+
 @pytest.mark.parametrize(
     ("action", "args", "said"),
     [
+        (compare, {"threshold": "much"}, "threshold is 'much'"),
         (render, {"run": "nope"}, "no results of the run 'nope'"),
         (compare, {"base": "nope"}, "no results of the run 'nope'"),
         (compare, {"base": "latest"}, "base and new are the same run, 20261124-120102-77c0"),
