@@ -87,6 +87,8 @@ def student_tail(value: float, freedom: float) -> float:
 
 def student_reach(alpha: float, freedom: float) -> float:
     """The inverse of ``student_tail``."""
+    if alpha >= 1:
+        return 0.0
     low, high = 0.0, 1.0
     while student_tail(high, freedom) > alpha:
         low, high = high, 2 * high

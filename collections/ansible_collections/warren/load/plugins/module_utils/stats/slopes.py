@@ -13,6 +13,8 @@ import functools
 import math
 import typing as t
 
+from .shifts import student_reach
+
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
@@ -42,23 +44,5 @@ def slope(
 
 @functools.lru_cache(maxsize=1024)
 def quantile(probability: float, freedom: int) -> float:
-    """Student's quantile, exact for whole degrees of freedom however few; for a probability of 0.5 or more."""
-    low, high = 0.0, 1.0
-    while _within(high, freedom) < 2 * probability - 1:
-        low, high = high, 2 * high
-    for _halving in range(60):
-        middle = (low + high) / 2
-        low, high = (middle, high) if _within(middle, freedom) < 2 * probability - 1 else (low, middle)
-    return (low + high) / 2
-
-
-def _within(reach: float, freedom: int) -> float:
-    """The chance that Student's variable lies between -reach and reach (Abramowitz and Stegun 26.7.3 and 26.7.4)."""
-    angle = math.atan(reach / math.sqrt(freedom))
-    term = total = math.cos(angle) if freedom % 2 else 1.0
-    for count in range(2 + freedom % 2, freedom - 1, 2):
-        term *= math.cos(angle) ** 2 * (count - 1) / count
-        total += term
-    if freedom % 2 == 0:
-        return math.sin(angle) * total
-    return 2 / math.pi * (angle + (math.sin(angle) * total if freedom > 1 else 0.0))
+    """Student's quantile, for a probability of 0.5 or more."""
+    return student_reach(2 * (1 - probability), freedom)
