@@ -66,6 +66,7 @@ changes:
     - C(run) is the best estimate of the first run after the change. Because of noise, the change may have come at any
       run from C(earliest) to C(latest).
     - C(before) and C(after) are the medians of the measurement before and after the change.
+    - C(worse) is always false for C(send-lag-p50), which measures the load generator.
   returned: success
   type: list
   elements: dict

@@ -6,14 +6,12 @@
 
 from __future__ import annotations
 
-import os
 import statistics
 import typing as t
-import urllib.parse
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.units import number
-from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import with_charts
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import report_link, with_charts
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import SIGNS
 
 if t.TYPE_CHECKING:
@@ -31,7 +29,7 @@ def page(sheet: Sheet, folder: Path) -> bytes:
             "id": document["run"]["id"],
             "side": side,
             "verdict": document["judgement"]["verdict"],
-            "link": urllib.parse.quote(os.path.relpath(place / "report.html", folder)),
+            "link": report_link(place, folder),
         }
         for side, found in sheet.runs.items()
         for document, place in zip(found.documents, found.folders, strict=True)

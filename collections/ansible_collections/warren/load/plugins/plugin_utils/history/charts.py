@@ -40,7 +40,7 @@ def figure(group: Group, measure: Measure, texts: list[str]) -> dict[str, t.Any]
     programs = sorted(new_programs(runs))
     shapes = [_upright(x - 0.5, GRAY, 1, "dot") for x in programs] if len(programs) <= _MOST_PROGRAMS else []
     for change, x in zip(changes, edges[1:], strict=False):
-        color = RED if change.worse else GREEN
+        color = {"fail": RED, "pass": GREEN, "": GRAY}[change.style]
         first, last = (places[change.possible[end].id] - 0.5 for end in (0, -1))
         area = {"type": "rect", "x0": first, "x1": last, "fillcolor": color, "opacity": 0.12}
         shapes += [_upright(x, color, 0, "solid") | area, _upright(x, color, 2, "solid")]

@@ -12,12 +12,11 @@ import itertools
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.stats.change_points import change_points, fewest
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import GAUGE, Measure
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, measures_of
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
-
-    from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import Measure
 
 FALSE_ALARMS = 0.05  # of groups without any change, the share that may show one; a group's measures share it
 
@@ -41,8 +40,15 @@ class Change:
         return 100 * (self.after / self.before - 1)
 
     @property
+    def style(self) -> str:
+        """``fail`` if worse and ``pass`` if better. Empty for the generator's send lag, which is not Warren's."""
+        if self.measure == GAUGE:
+            return ""
+        return "pass" if (self.after > self.before) == self.measure.higher_is_better else "fail"
+
+    @property
     def worse(self) -> bool:
-        return (self.after > self.before) != self.measure.higher_is_better
+        return self.style == "fail"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -65,6 +71,11 @@ def groups(records: Iterable[Record]) -> list[Group]:
     for one in records:
         alike[one.group].append(one)
     return sorted(map(_group, alike.values()), key=lambda group: group.runs[-1].started, reverse=True)
+
+
+def ranked(found: Iterable[Group]) -> list[Group]:
+    """Groups with changes first, then those with enough runs to show one."""
+    return sorted(found, key=lambda group: (not group.changes, not group.searched))
 
 
 def _group(runs: list[Record]) -> Group:

@@ -6,22 +6,20 @@
 
 from __future__ import annotations
 
-import os
 import typing as t
-import urllib.parse
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.units import quantity
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, measures_of
-from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import with_charts
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import measures_of
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import report_link, with_charts
 
 from . import charts, wording
+from .groups import Group, ranked
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
     from .folder import Runs
-    from .groups import Group
 
 MOST_CHARTED = 8  # groups, to bound the time that a browser takes
 LISTED = 50  # runs in the table of a group
@@ -29,16 +27,10 @@ LISTED = 50  # runs in the table of a group
 
 def render(runs: Runs, groups: Sequence[Group], folder: Path) -> bytes:
     """The page, with links to the runs' own reports as seen from ``folder``."""
-
-    def link(run: Record) -> str:
-        report = runs.folders[run.id] / "report.html"
-        return urllib.parse.quote(os.fsencode(os.path.relpath(report, folder))) if os.path.isfile(report) else ""
-
-    ranked = sorted(groups, key=lambda one: (not one.changes, not one.searched))
-    charted = {group.id for group in [one for one in ranked if len(one.runs) > 1][:MOST_CHARTED]}
+    charted = {group.id for group in [one for one in ranked(groups) if len(one.runs) > 1][:MOST_CHARTED]}
     figures: dict[str, t.Any] = {}
     sections = []
-    for group in ranked:
+    for group in ranked(groups):
         measures = measures_of(group.runs)
         texts = charts.hover_texts(group)
         drawn = {f"{group.id}-{index}": one for index, one in enumerate(measures) if group.id in charted}
@@ -51,6 +43,6 @@ def render(runs: Runs, groups: Sequence[Group], folder: Path) -> bytes:
         groups=groups,
         sections=sections,
         wording=wording,
-        link=link,
+        link=lambda run: report_link(runs.folders[run.id], folder),
         quantity=quantity,
     )

@@ -13,12 +13,12 @@ from ansible_collections.warren.load.plugins.module_utils.units import many, som
 from ansible_collections.warren.load.plugins.plugin_utils.report.columns import Line, clip, wrapped
 
 from . import wording
+from .groups import Group, ranked
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
     from .folder import Runs
-    from .groups import Group
 
 MOST = 5  # groups, runs with changes in each, and skipped files; the page has all
 
@@ -26,7 +26,7 @@ MOST = 5  # groups, runs with changes in each, and skipped files; the page has a
 def summary(runs: Runs, groups: Sequence[Group], page: str) -> list[Line]:
     """The lines, which end with the path of the ``page`` unless that is empty. Groups with changes come first."""
     lines = wrapped(wording.overview(runs, groups), "History: ", "")
-    for group in sorted(groups, key=lambda one: (not one.changes, not one.searched))[:MOST]:
+    for group in ranked(groups)[:MOST]:
         lines += [[], *wrapped(f"{wording.title(group)} (group {group.id})", "", "  ")]
         if differences := wording.differences(group, groups):
             lines += wrapped(some([clip(text, 60) for text in differences], 2, "; "), "  With ", "    ")
@@ -52,8 +52,7 @@ def _changes(group: Group) -> list[Line]:
         for change in changes:
             leeway = wording.leeway(change)
             text = f"{change.measure.label}: {wording.levels(change)}, {wording.size(change)}"
-            style = "fail" if change.worse else "pass"
-            lines += wrapped(f"{text} (or {leeway})" if leeway else text, "    ", "      ", style)
+            lines += wrapped(f"{text} (or {leeway})" if leeway else text, "    ", "      ", change.style)
     if earlier := sum(map(len, places[MOST:])):
         lines += wrapped(f"And {many(earlier, 'earlier change point')}.", "  ")
     return lines

@@ -80,7 +80,8 @@ def levels(change: Change) -> str:
 
 def size(change: Change) -> str:
     """``+49 %, worse``"""
-    return f"{change.percent:+.0f} %, {'worse' if change.worse else 'better'}"
+    meaning = {"fail": "worse", "pass": "better", "": "in the load generator"}[change.style]
+    return f"{change.percent:+.0f} %, {meaning}"
 
 
 def leeway(change: Change) -> str:

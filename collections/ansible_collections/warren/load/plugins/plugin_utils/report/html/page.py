@@ -13,7 +13,9 @@ import base64
 import functools
 import hashlib
 import json
+import os
 import typing as t
+import urllib.parse
 from pathlib import Path
 
 import jinja2
@@ -72,6 +74,12 @@ def with_charts(template: str, figures: dict[str, t.Any], **values: t.Any) -> by
         figures=Markup(json.dumps(figures, separators=(",", ":"), allow_nan=False).translate(_JSON_ESCAPES)),
     )
     return page.encode("utf-8", "replace")
+
+
+def report_link(run: Path, folder: Path) -> str:
+    """The link from a page in ``folder`` to the report in the folder ``run``; empty if that has none."""
+    report = run / "report.html"
+    return urllib.parse.quote(os.fsencode(os.path.relpath(report, folder))) if os.path.isfile(report) else ""
 
 
 def _headline(report: Report) -> list[Objective]:

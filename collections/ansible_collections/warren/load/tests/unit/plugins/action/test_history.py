@@ -61,6 +61,19 @@ def test_a_change_under_one_program_says_so(shown, tmp_path):
     assert "Program: unchanged, warren v1.6.0" in printed(shown)
 
 
+@pytest.mark.parametrize("factor", [2, 0.5])
+def test_the_generators_send_lag_is_neither_worse_nor_better(shown, tmp_path, factor):
+    runs = [run(n) for n in range(20)]
+    for document in runs[10:]:
+        document["measurements"]["latency"]["send_lag"]["p50"]["value"] *= factor
+    store(tmp_path, *runs)
+    (change,) = act(tmp_path)["changes"]
+    assert (change["measurement"], change["worse"]) == ("send-lag-p50", False)
+    for text in (printed(shown), page(tmp_path)):
+        assert f"{100 * (factor - 1):+.0f} %, in the load generator" in text
+    assert not any(f'class="status {style}">{100 * (factor - 1):+.0f}' in page(tmp_path) for style in ("pass", "fail"))
+
+
 def test_a_measure_that_some_runs_lack_and_that_is_better_when_higher(shown, tmp_path):
     runs = [run(n) for n in range(40)]
     for n in range(0, 40, 2):
