@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import importlib
 import json
+import os
 import re
 import shutil
 import subprocess
@@ -19,7 +20,6 @@ import yaml
 from ansible_collections.warren.load.tests.support import stored_runs
 from ansible_collections.warren.load.tests.support.worlds import COLLECTION
 
-ROOT = COLLECTION.parents[3]
 # In the order in which their examples build on each other. One that is not listed runs after `await_containers`.
 FIRST = ("cluster_info", "host_info", "preflight", "create", "await_containers")
 LAST = ("recovery", "audit_writes", "fault_target", "settle", "cleanup", "fault", "report", "render", "compare")
@@ -63,19 +63,25 @@ def run_examples(sandbox, tmp_path, modules, earlier_run=""):
             replacements[f"10.0.0.{index + 1}:{port}"] = f"127.0.0.1:{sandbox.port_base + 10 * index + offset}"
     tasks = [task for module in modules for task in examples(module, replacements)]
     play = {"hosts": "localhost", "gather_facts": False, "vars": {"ansible_python_interpreter": sys.executable}}
+    play["ignore_errors"] = True  # to see every example that fails; the recap counts them
     (tmp_path / "examples.yml").write_text(yaml.safe_dump([{**play, "tasks": tasks}]), encoding="utf-8")
-    (tmp_path / "ansible.cfg").write_text(f"[defaults]\ncollections_path = {ROOT / 'collections'}\n", encoding="utf-8")
+    # A copy, as if installed: in the checkout, the default results folder would be the checkout's.
+    installed = tmp_path / "collections/ansible_collections/warren/load"
+    shutil.copytree(COLLECTION, installed, ignore=shutil.ignore_patterns("tests", "docs"))
+    (tmp_path / "ansible.cfg").write_text("[defaults]\ncallback_result_format = yaml\n", encoding="utf-8")
     done = subprocess.run(
         [Path(sys.executable).with_name("ansible-playbook"), "examples.yml"],
         cwd=tmp_path,
+        env={name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "PYTHONPATH"))},
         stdin=subprocess.DEVNULL,
         capture_output=True,
         text=True,
         check=False,
         timeout=600,
     )
-    assert done.returncode == 0, done.stdout[-4000:] + done.stderr
-    assert f"ok={len(tasks)} " in done.stdout
+    print(done.stdout, done.stderr)
+    assert done.returncode == 0
+    assert re.search(rf"ok={len(tasks)} .* ignored=0 ", done.stdout)
 
 
 @pytest.mark.long
@@ -102,6 +108,7 @@ def test_every_example_runs(sandbox, tmp_path):
     measurements = json.loads((first / "results.json").read_text(encoding="utf-8"))["measurements"]
     assert measurements["await"]["running"] == 3 * 3 + 2 * 1
     shutil.copytree(first, tmp_path / "downloads/20261123-120102-4f1a")
+    stored_runs.store(sandbox.results, stored_runs.run(0))  # the run before the one that the example of report writes
     stored_runs.store(tmp_path / "downloads/main", *map(stored_runs.run, (1, 2)))
     stored_runs.store(tmp_path / "downloads/branch", *map(stored_runs.run, (3, 4)))
     (first / "profiles").mkdir()  # a run takes none of the simulator
