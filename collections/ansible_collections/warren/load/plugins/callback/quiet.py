@@ -275,9 +275,11 @@ class CallbackModule(Default):
                 untrusted.lines(said) if isinstance(said, str) else self._dump_results(result.result).strip()
             )
         elif result.result.get("changed") and (result.task.check_mode or result.task.action not in STEPS):
-            self._line(
-                "would" if result.task.check_mode else "changed", self.host_label(result), result.task, C.COLOR_CHANGED
-            )
+            text = self._text("would" if result.task.check_mode else "changed", self.host_label(result), result.task)
+            if text not in self._said:
+                self._display.display(text, color=C.COLOR_CHANGED)
+            if result.task.check_mode:  # nothing changed, so a task that runs again would report the same change
+                self._said.add(text)
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         self._ended(result)

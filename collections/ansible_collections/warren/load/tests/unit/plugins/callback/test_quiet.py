@@ -13,6 +13,7 @@ import re
 import sys
 from pathlib import Path
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import pytest
 from ansible.utils.display import Display
@@ -107,6 +108,16 @@ def test_a_waiting_task_is_named_less_and_less_often(
         "120 s node: Copy",
         "180 s node: Install",
     ]
+
+
+@pytest.mark.parametrize(("check_mode", "words"), [(True, ["would"]), (False, ["changed", "changed"])])
+def test_a_dry_run_names_each_change_once(capfd, check_mode, words):
+    shown = quiet.CallbackModule()
+    shown.host_label, shown._learn, shown._handle_warnings_and_exception = Mock(return_value="node"), Mock(), Mock()
+    task = Mock(action="ansible.builtin.copy", check_mode=check_mode, get_name=lambda: "Install")
+    for _again in range(2):
+        shown.v2_runner_on_ok(Mock(task=task, result={"changed": True}))
+    assert [line.split()[0] for line in capfd.readouterr().out.splitlines()] == words
 
 
 def test_a_line_reaches_a_log_at_once(tmp_path: Path) -> None:
