@@ -245,8 +245,9 @@ def of_plan(
         found["rate_achieved"] = number(found["ok"] / max(recording.sending, seconds), "1/s", found["ok"])
     enough = seconds >= TOLERANCE * options.window
     sees = f"over {seconds:.3g} s" + ("" if enough else f" of the {options.window:g} s required")
-    if found["response_time"]["p99"]["value"] is not None:
-        found["response_time"]["p99"] |= {"coverage": sees, "complete": enough}
+    for tail in ("p99", "p999"):
+        if found["response_time"][tail]["value"] is not None:
+            found["response_time"][tail] |= {"coverage": sees, "complete": enough}
     if options.arrivals in RISING:
         for one in found["response_time"].values():
             one["unjudged"] = "the calls came at rising rates, and the limit is for one rate"

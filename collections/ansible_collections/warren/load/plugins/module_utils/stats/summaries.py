@@ -16,7 +16,7 @@ from .quantiles import quantile, quantile_interval, samples_to_bound
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Sequence
 
-PERCENTILES = {"p50": 0.50, "p95": 0.95, "p99": 0.99}
+PERCENTILES = {"p50": 0.50, "p90": 0.90, "p95": 0.95, "p99": 0.99, "p999": 0.999}
 
 
 class Number(t.TypedDict):
@@ -104,15 +104,16 @@ def rate_number(moments: Sequence[float], since: float, unit: str) -> Number:
 def summary(
     values: Iterable[float], unit: str, *, mean: bool = True, regular: Collection[int] = ()
 ) -> dict[str, Number]:
-    """``{"p50", "p95", "p99", "max", "mean"}`` of samples in the order measured (``mean`` False leaves it out).
+    """The PERCENTILES, ``min``, ``max`` and ``mean`` of samples in the order measured (``mean`` False leaves it out).
 
     ``regular``: the positions of those that waited in a stall which every cycle of a timer has, see stalls.py.
 
-    The maximum has no interval: no number of samples bounds it.
+    The minimum and the maximum have no interval: no number of samples bounds them.
     """
     measured = list(values)
     ordered = sorted(measured)
     result = {name: quantile_number(measured, ordered, q, unit, regular) for name, q in PERCENTILES.items()}
+    result["min"] = number(ordered[0] if ordered else None, unit, len(ordered))
     result["max"] = number(ordered[-1] if ordered else None, unit, len(ordered))
     if mean:
         result["mean"] = mean_number(measured, unit)

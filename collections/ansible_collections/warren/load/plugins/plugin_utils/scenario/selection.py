@@ -11,6 +11,7 @@ from collections.abc import Iterator, Mapping
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import PERCENTILES
 
 from . import files
 from .expansion import Derive, expand
@@ -78,7 +79,7 @@ def _objectives(scenario: Scenario, built_in: list[t.Any]) -> list[dict[str, t.A
                 "label": str(given.get("id")).replace("-", " ").capitalize()[:22],
                 "sentence": f"{path} is within its limits.",
                 "source": f"scenario {scenario.name}",
-                "statistic": last if last in ("p50", "p90", "p95", "p99", "max", "mean", "rate") else "value",
+                "statistic": last if last in (*PERCENTILES, "max", "mean", "rate") else "value",
                 "direction": "below",
                 "timed": not (step and step.tasks),
                 "required": True,

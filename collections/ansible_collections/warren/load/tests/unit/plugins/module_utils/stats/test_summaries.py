@@ -10,6 +10,7 @@ import random
 from hypothesis import given
 from hypothesis import strategies as st
 
+from ansible_collections.warren.load.plugins.module_utils.objectives.measurement_schema import MEASUREMENTS
 from ansible_collections.warren.load.plugins.module_utils.stats import summaries
 
 
@@ -18,8 +19,13 @@ def test_shape():
     assert result["p50"] == {"value": 2.0, "unit": "ms", "low": None, "high": None, "n": 3}
     assert result["max"] == {"value": 3.0, "unit": "ms", "low": None, "high": None, "n": 3}
     assert result["mean"]["value"] == 2.0
-    assert set(result) == {"p50", "p95", "p99", "max", "mean"}
     assert "mean" not in summaries.summary([1.0], "s", mean=False)
+
+
+def test_every_statistic_that_an_objective_may_name_is_measured():
+    result = summaries.summary(map(float, range(1, 2001)), "ms")
+    assert set(result) == set(MEASUREMENTS.of["latency"].of["response_time"].of)
+    assert [result[name]["value"] for name in ("min", "p90", "p999")] == [1, 1800, 1998]
 
 
 def test_a_percentile_without_a_bound_names_its_largest_sample():
