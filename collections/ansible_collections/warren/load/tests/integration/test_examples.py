@@ -108,7 +108,7 @@ def test_every_example_runs(sandbox, tmp_path):
     measurements = json.loads((first / "results.json").read_text(encoding="utf-8"))["measurements"]
     assert measurements["await"]["running"] == 3 * 3 + 2 * 1
     shutil.copytree(first, tmp_path / "downloads/20261123-120102-4f1a")
-    stored_runs.store(sandbox.results, stored_runs.run(0))  # the run before the one that the example of report writes
+    shutil.copytree(first, sandbox.results / "20261101-020000-0000")  # `previous`, after the example of report
     stored_runs.store(tmp_path / "downloads/main", *map(stored_runs.run, (1, 2)))
     stored_runs.store(tmp_path / "downloads/branch", *map(stored_runs.run, (3, 4)))
     (first / "profiles").mkdir()  # a run takes none of the simulator
