@@ -84,7 +84,7 @@ def unlike(documents: Sequence[Document]) -> list[str]:
 
 
 def remarks(sides: Mapping[str, RunSet]) -> Iterator[str]:
-    """Runs that were left out, objectives that failed, and what was simulated."""
+    """Runs that were left out, objectives that failed or got no value, and what was simulated."""
     for side, runs in sides.items():
         kind = f"{side} run".strip()
         if runs.errors:
@@ -92,5 +92,8 @@ def remarks(sides: Mapping[str, RunSet]) -> Iterator[str]:
             yield f"Skipped {many(len(runs.errors), kind)} that ended with an error: {reasons}."
         if failed := [f"{label} ({count})" for (label, _exact), count in failed_objectives(runs).most_common()]:
             yield f"Objectives that failed in {kind}s, and how often: {some(failed)}."
+        entries = (entry for one in runs.documents for entry in one["judgement"]["objectives"])
+        if missing := {str(one["label"]) for one in entries if one.get("required") and one["verdict"] == "not judged"}:
+            yield f"Required objectives that were not judged in some {kind}s: {some(sorted(missing))}."
     marks = {mark for runs in sides.values() for one in runs.documents for mark in one["run"].get("marks") or ()}
     yield from (text for mark, text in MARK_SENTENCES.items() if mark in marks)

@@ -207,6 +207,12 @@ def test_an_edit_during_a_series_is_an_error(edited):
         assert "changed between the runs" in sheet.sentence
 
 
+def test_a_required_objective_without_a_value_is_named():
+    base, new = sides()
+    objective(new.documents[0], "lookups", None, "ms", required=True, verdict="not judged", limits={})
+    assert "Required objectives that were not judged in some new runs: lookups." in two_sets.sheet(base, new, 5).notes
+
+
 def test_repeated_runs_of_two_programs_are_an_error():
     base, new = sides()
     assert one_set.sheet(RunSet(base.documents + new.documents, base.folders + new.folders)).verdict == "error"
