@@ -35,9 +35,7 @@ MARKER_TEXT = "warren.load made this folder, and removes it with all that is in 
 OF_ROOT = "/var/lib/warren-load"
 OF_NAMESPACES = f"{OF_ROOT}/host"  # of hosts that are namespaces: they see the rest of root's folder
 NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.:-]{0,99}")
-NAME_RULE = (
-    "use letters, digits, dots, colons, dashes and underscores, no dot or dash in front, and at most 100 of them"
-)
+NAME_RULE = "use at most 100 letters, digits, dots, colons, dashes and underscores, and do not start with a dot or dash"
 REMEDY = "Set warren_load_cluster to another name, or warren_load_state_dir to another folder."
 MOST_LINKS = 40  # as the kernel's own limit
 OTHERS_WRITE = stat.S_IWGRP | stat.S_IWOTH

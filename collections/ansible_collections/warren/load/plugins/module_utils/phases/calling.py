@@ -49,7 +49,7 @@ COLUMNS = (*engine.COLUMNS, "method")
 _OF_A_PART = ("calls", "ok", "errors", "error_count", "service_time", "response_time", "server_time")
 TAIL, TAIL_SPANS = 0.02, 30  # the share of calls that holds the lower bound of a p99, and how many spans of it are kept
 SLOWEST = 10  # calls whose moments are in the results
-GAVE_UP = "the outcome was certain (warren_load_give_up=false sends them all)"
+GAVE_UP = "the verdict was already certain (warren_load_give_up=false sends all calls)"
 TRIES = 3  # of the call that warms a connection
 
 

@@ -396,7 +396,7 @@ def why_left(records: Iterable[t.Any]) -> list[str]:
         (True, "failed"): "reported failed, but not yet processed by Warren's reconciler",
         (True, ""): "reported running again by the worker, each time before Warren's reconciler saw the failure",
         (False, "complete"): "complete, but not deleted by Warren's reconciler",
-        (False, ""): "told to stop, but still reported by the worker",
+        (False, ""): "marked for shutdown, but still reported by the worker",
     }
     return [f"{many(count, 'leftover container record')}: {reasons[turn]}" for turn, count in turns.most_common()]
 

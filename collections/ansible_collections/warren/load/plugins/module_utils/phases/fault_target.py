@@ -107,8 +107,8 @@ def _manager(found: Mapping[str, t.Any], options: Options) -> Choice:
     majority = len(voters) // 2 + 1
     if not alone and silent and left < majority:
         said = (
-            f"Fault {options.kind} of {all_of(targets)} leaves {left} of {len(voters)} managers, but electing a "
-            f"leader needs {majority}"
+            f"Fault {options.kind} hits {all_of(targets)}, which leaves {left} of {len(voters)} managers, but "
+            f"electing a leader needs {majority}"
         )
         if fatal:
             refusals.append(
@@ -152,8 +152,8 @@ def _worker(found: Mapping[str, t.Any], options: Options) -> Choice:
     left = len(held) - len(targets)
     if options.kind in SILENCING and left < WORKERS_LEFT:
         refusals.append(
-            f"Not enough workers are left: fault {options.kind} of {all_of(targets)} leaves {left} of {len(held)}, so "
-            f"the containers cannot be rescheduled; start more workers (-e workers=N), or {ANYWAY}."
+            f"Not enough workers are left: fault {options.kind} hits {all_of(targets)}, which leaves {left} of "
+            f"{len(held)}, so the containers cannot be rescheduled; start more workers (-e workers=N), or {ANYWAY}."
         )
     if len(held) > 1 and held[targets[0]] == sum(held.values()) > 0:
         notes.append(

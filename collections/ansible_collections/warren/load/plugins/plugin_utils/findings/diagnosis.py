@@ -274,8 +274,8 @@ def memory_in_limits(picture: Picture) -> t.Iterator[Finding]:
                 for _host, row in picture.rows(kind)
                 if (row.get("rss") or 0) > limit
             },
-            f"{{who}} uses more memory than the guide's {limit >> 20} MB for a {kind}.",
-            f"{{count}} {kind}s use more memory than the guide's {limit >> 20} MB: {{who}}.",
+            f"{{who}} uses more memory than the load testing guide's {limit >> 20} MB for a {kind}.",
+            f"{{count}} {kind}s use more memory than the load testing guide's {limit >> 20} MB: {{who}}.",
             "Leaked container records are the usual reason: playbook cleanup removes them.",
         )
 
@@ -320,7 +320,7 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
         yield Finding(
             "placement",
             f"All {sum(counts)} containers are on one node.",
-            "In v1.6.0 ties go to the smallest node id.",
+            "In v1.6.0 the scheduler breaks ties by choosing the smallest node id.",
             "Check how the scheduler breaks ties, or expect one node to carry everything.",
         )
     if cluster.get("orphans"):

@@ -167,8 +167,9 @@ def _calls(options: Options, what: str, *, planned: bool) -> Lines:
     elif seconds < TOLERANCE * options["latency_window"]:
         yield (
             NOTE,
-            f"API latency p99 can fail but not pass: {_time(seconds)} of calls are too short. Four cycles of each "
-            f"assumed timer take {_time(options['latency_window'])} (warren_load_latency_seconds).",
+            f"API latency p99 can fail but not pass: {_time(seconds)} of calls are too short. Covering four cycles of "
+            f"each of Warren's timers, at their assumed periods, takes {_time(options['latency_window'])} "
+            "(warren_load_latency_seconds).",
         )
     if "hold" not in options["phases"] and seconds < STEADY:
         yield _no_trend("soak.yml holds a load for any duration.")

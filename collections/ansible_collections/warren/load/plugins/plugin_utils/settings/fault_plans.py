@@ -200,8 +200,8 @@ def _refusals(role: str, kind: str, there: int, count: int) -> t.Iterator[str]:
     if role == "worker":
         if there <= count:
             yield (
-                f"Not enough workers are left: fault {kind} of {count} leaves {there - count} of {there}, so the "
-                f"containers cannot be rescheduled; start more workers (-e workers=N), or {ANYWAY}."
+                f"Not enough workers are left: fault {kind} hits {count}, which leaves {there - count} of {there}, so "
+                f"the containers cannot be rescheduled; start more workers (-e workers=N), or {ANYWAY}."
             )
     elif there == 1:
         yield (
@@ -210,7 +210,7 @@ def _refusals(role: str, kind: str, there: int, count: int) -> t.Iterator[str]:
         )
     elif kind in FATAL and there - count < there // 2 + 1:
         yield (
-            f"Fault {kind} of {count} leaves {there - count} of {there} managers, but electing a leader needs "
-            f"{there // 2 + 1}: the cluster would never accept writes again, because killed managers remain voters; "
-            f"start more managers, or {ANYWAY}."
+            f"Fault {kind} hits {count}, which leaves {there - count} of {there} managers, but electing a leader "
+            f"needs {there // 2 + 1}: the cluster would never accept writes again, because killed managers remain "
+            f"voters; start more managers, or {ANYWAY}."
         )

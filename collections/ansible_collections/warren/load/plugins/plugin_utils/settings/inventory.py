@@ -86,7 +86,7 @@ def login_errors(around: Surroundings, hosts: t.Iterable[str]) -> t.Iterator[str
             user, other = own.get("ansible_user") or "the user who logs in", own.get("ansible_become_user") or "root"
             found.setdefault((str(user), str(other), reason), []).append(host)
     for (user, other, reason), names in found.items():
-        remedy = "log in as a user who is allowed to (ansible_user), or choose another ansible_become_method"
+        remedy = "log in as a user with that permission (ansible_user), or choose another ansible_become_method"
         if "password" in reason:
             remedy = "give the right password with --ask-become-pass, or in ansible_become_password"
         elif " tty " in reason:

@@ -159,8 +159,8 @@ def _checked(entry: Entry, path: str) -> Entry:
         try:
             if key == "name":
                 raise ValueError(
-                    "there is no key name: the run names its services itself so that the cleanup can find them; "
-                    "remove the key."
+                    "the key name is not allowed: the run names its services itself so that the cleanup can find "
+                    "them; remove the key."
                 )
             if key not in KEYS:
                 near = difflib.get_close_matches(key.lower(), KEYS, 1, 0.6)

@@ -49,9 +49,12 @@ def test_creates_surround_the_fault():
         ),
         (
             {"role": "follower", "there": 3, "count": 2},
-            "Fault kill of 2 leaves 1 of 3 managers, but electing a leader needs 2",
+            "Fault kill hits 2, which leaves 1 of 3 managers, but electing a leader needs 2",
         ),
-        ({"role": "worker", "there": 2, "count": 2}, "Not enough workers are left: fault kill of 2 leaves 0 of 2"),
+        (
+            {"role": "worker", "there": 2, "count": 2},
+            "Not enough workers are left: fault kill hits 2, which leaves 0 of 2",
+        ),
         ({"endpoint": "10.0.0.1:8080"}, "A fault needs access to the target hosts"),
         (
             {"count": 2, "there": 5},

@@ -53,7 +53,7 @@ def test_values_are_taken_as_they_are_written():
         ("- nginx", "line 1: this is a string: give a list of services"),
         ("- {}\n- {replica: 2}", "line 2: there is no key 'replica': did you mean replicas?"),
         ("- {ports: 80}", "there is no key 'ports': the valid keys are image, replicas, env, command, weight."),
-        ("- {name: ../../etc}", "there is no key name: the run names its services"),
+        ("- {name: ../../etc}", "the key name is not allowed: the run names its services"),
         ("- {replicas: 0}", "replicas is '0': give a whole number from 1 to 10000."),
         ("- {replicas: 2.5}", "replicas is '2.5'"),
         ("- {replicas: [1]}", "replicas is a list"),

@@ -182,7 +182,7 @@ def test_what_is_left_says_whose_turn_it_was():
             "3 leftover container records",
             "reported running again by the worker, each time before Warren's reconciler saw the failure",
         ),
-        ("2 leftover container records", "told to stop, but still reported by the worker"),
+        ("2 leftover container records", "marked for shutdown, but still reported by the worker"),
         ("1 leftover container record", "complete, but not deleted by Warren's reconciler"),
     ]
 

@@ -146,7 +146,7 @@ def test_a_hopeless_measurement_stops_and_keeps_its_proof(run_phase, failing):
     failed = ran.measurements["error_count"]
     assert 2_000 <= failed < 10_000
     assert ran.reporter.ended_early is None
-    assert "warren_load_give_up=false sends them all" in ran.reporter.problems[0]
+    assert "warren_load_give_up=false sends all calls" in ran.reporter.problems[0]
     rows = judged(ran)
     assert (rows["api-latency-p99"]["verdict"], rows["calls-answered"]["verdict"]) == ("fail", "fail")
 
