@@ -21,11 +21,13 @@
         tasks_from: companions
         rolespec_validate: false
 
-# Each step beside another has an inventory host that stands for the generator. The free strategy lets none of them wait for the others.
+# Each step beside another has an inventory host that stands for the generator. The free strategy lets none of them wait for the others,
+# nor for the other generators.
 - name: Run the steps
   hosts: >-
-    {{ (groups['generators'] | default([]))[:1] + groups['warren_load_companions'] | default([]) + groups['warren_load_bystanders'] | default([]) }}
-  strategy: "ansible.builtin.{{ 'free' if 'warren_load_companions' in groups else 'linear' }}"
+    {{ (groups['generators'] | default([]))[:1] + groups['warren_load_companions'] | default([]) + groups['warren_load_sharers'] | default([])
+       + groups['warren_load_bystanders'] | default([]) }}
+  strategy: "ansible.builtin.{{ 'free' if 'warren_load_companions' in groups or 'warren_load_sharers' in groups else 'linear' }}"
   gather_facts: false
   tags: [load]
   tasks:
@@ -34,13 +36,21 @@
         name: warren.load.load
         tasks_from: phases
         rolespec_validate: false
-      when: "'warren_load_bystanders' not in group_names"
+      when: "'warren_load_bystanders' not in group_names and 'warren_load_sharers' not in group_names"
+
+    - name: Send the shares of the other generators
+      ansible.builtin.include_role:
+        name: warren.load.load
+        tasks_from: shares
+        rolespec_validate: false
+        apply: {tags: [load]}
+      when: "'warren_load_sharers' in group_names and inventory_hostname in load_run.load_sharers"
 
     # Ansible drops a host whose task could not reach another one. Only a host in the same play can bring it back.
     - name: Wait until the other hosts have run their steps
       warren.load._step:
         state: awaited
-      when: "'warren_load_bystanders' in group_names and 'warren_load_companions' in groups"
+      when: "'warren_load_bystanders' in group_names and ('warren_load_companions' in groups or 'warren_load_sharers' in groups)"
 
     - name: Remember which hosts were dropped
       ansible.builtin.set_fact:

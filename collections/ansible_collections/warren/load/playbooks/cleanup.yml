@@ -51,6 +51,22 @@
         tasks_from: unwatched
         rolespec_validate: false
 
+- name: Clean the other generators
+  hosts: "{{ (groups['generators'] | default([]))[1:] }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tags: [cleanup]
+  tasks:
+    - name: Skip the generators while a run is in progress
+      ansible.builtin.meta: end_play
+      when: hostvars[load_cluster.generator].cluster_claimed.in_use is defined or hostvars[load_cluster.generator].load_lock.note is not defined
+
+    - name: Stop the engines of earlier runs, and remove their files
+      ansible.builtin.import_role:
+        name: warren.load.load
+        tasks_from: shares_removed
+        rolespec_validate: false
+
 # First, since a sandbox that only a run wanted goes with all that is in it.
 - name: Stop the nodes that earlier runs started
   ansible.builtin.import_playbook: take_down.yml

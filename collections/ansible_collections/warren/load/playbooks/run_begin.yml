@@ -63,6 +63,24 @@
       rescue:
         - *refuse
 
+- name: Prepare the other generators
+  hosts: "{{ (groups['generators'] | default([]))[1:] }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tags: [load]
+  tasks:
+    - name: Skip generators that have no calls to send
+      ansible.builtin.meta: end_host
+      when: >-
+        inventory_hostname not in load_cluster.generators or load_run.load_lock is not defined
+        or lookup('warren.load._run', 'shared_steps') | length == 0
+
+    - name: Prepare the generator
+      ansible.builtin.import_role:
+        name: warren.load.load
+        tasks_from: generator
+        rolespec_validate: false
+
 - name: Start the cluster if this run manages it
   ansible.builtin.import_playbook: bring_up.yml
   vars: {bring_up_run: true}

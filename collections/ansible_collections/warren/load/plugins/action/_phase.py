@@ -8,9 +8,15 @@ meta/runtime.yml also makes this the action of those modules.
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 
+from ansible.errors import AnsibleError
+
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ProgressAction
+from ansible_collections.warren.load.plugins.plugin_utils.actions.relay import First
+from ansible_collections.warren.load.plugins.plugin_utils.actions.run_lanes import lanes_of
+from ansible_collections.warren.load.plugins.plugin_utils.actions.task_host import TaskHost
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASE_OF_MODULE, phase_of
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.run_state import RunState
 
@@ -18,6 +24,8 @@ SPEC: dict[str, dict[str, t.Any]] = {"step": {"type": "dict", "required": True},
 
 
 class ActionModule(ProgressAction):
+    _relay: First | None = None
+
     def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         module = str(self._task.resolved_action or self._task.action).rpartition(".")[2]
         if module in PHASE_OF_MODULE:
@@ -25,11 +33,21 @@ class ActionModule(ProgressAction):
             return super().act(task_vars)
         options = self.validate_argument_spec(SPEC)[1]
         step = options["step"]
-        arguments = RunState(task_vars, self._templar, self._loader).arguments(step)
+        run = RunState(task_vars, self._templar, self._loader)
+        arguments = run.arguments(step)
+        if "generators" in arguments:
+            lanes = lanes_of(run, task_vars["inventory_hostname"])
+            self._relay = First(TaskHost(self, run.cluster["python"]), lanes, arguments, run.samples_dir)
         self.phase = step["id"]
-        result = self.follow(
-            f"warren.load.{phase_of(step).module}",
-            arguments | {"job": options["job"]} if options["job"] else arguments,
-            task_vars,
-        )
+        with contextlib.closing(self._relay) if self._relay else contextlib.nullcontext():
+            result = self.follow(
+                f"warren.load.{phase_of(step).module}",
+                arguments | {"job": options["job"]} if options["job"] else arguments,
+                task_vars,
+            )
         return {**result, "step": step["id"]}
+
+    def polled(self, status: dict[str, t.Any]) -> None:
+        if self._relay:
+            with contextlib.suppress(AnsibleError, OSError):  # the next poll tries again
+                self._relay.polled(status.get("asks") or {})

@@ -14,14 +14,13 @@ import time
 import typing as t
 from pathlib import Path
 
-from ansible import constants
-
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, ENDED
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 from ansible_collections.warren.load.plugins.module_utils.units import UNITS
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
-from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction, playbook_pid
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.lanes import MAIN, Lanes
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction
+from ansible_collections.warren.load.plugins.plugin_utils.actions.run_lanes import lanes_of
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.lanes import MAIN
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import TASKS
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.run_state import RunState
 
@@ -34,9 +33,7 @@ class ActionModule(ReachingAction):
     def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         options = self.validate_argument_spec(SPEC)[1]
         self._run, step = RunState(task_vars, self._templar, self._loader), options["step"]
-        host = task_vars["inventory_hostname"]
-        folder = Path(constants.DEFAULT_LOCAL_TMP, f"lanes-{self._run.run_id}")
-        self._lanes = Lanes(folder, MAIN if host == self._run.cluster["generator"] else host, _pause)
+        self._lanes = lanes_of(self._run, task_vars["inventory_hostname"])
         result: dict[str, t.Any] = {}
         if options["state"] == "begun":
             result = self._begin(step, task_vars)
@@ -59,7 +56,7 @@ class ActionModule(ReachingAction):
             return {"failed": True, "msg": f"Other steps must run beside step {step['id']}: {remedy}."}
         if step["beside"] and not self._lanes.wait(f"{step['beside']}.begun", MAIN):
             return {"runs": False}
-        self._lanes.busy_for(self._run.schedule.deadline(step))
+        self._lanes.busy_for(self._run.schedule.deadline(step) + self._run.sharing_time(step))
         self._lanes.signal(f"{step['key']}.begun")
         if step["tasks"]:
             self._journal(step, event=BEGINS)
@@ -94,11 +91,6 @@ class ActionModule(ReachingAction):
         path = Path(self._run.var("load_work_dir"), name)
         folder, file, content = (shlex.quote(str(word)) for word in (path.parent, path, text))
         self._low_level_execute_command(f"umask 077; mkdir -p {folder} && printf %s {content} >>{file}")
-
-
-def _pause(seconds: float) -> None:
-    playbook_pid()  # raises if the playbook has been killed
-    time.sleep(seconds)
 
 
 def _checked(given: t.Any) -> dict[str, t.Any]:

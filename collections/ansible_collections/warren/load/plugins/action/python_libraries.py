@@ -13,6 +13,7 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils.node.state_folder import StateFolderError
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import wheels
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.delivery import DeliveringAction
+from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import NAMESPACES
 
 SPEC: dict[str, dict[str, t.Any]] = {
     "requirements": {"type": "list", "elements": "str", "required": True},
@@ -28,7 +29,7 @@ class ActionModule(DeliveringAction):
         """Use the playbook's own Python where that will do, else look on the host, and copy only what is not there."""
         options: dict[str, t.Any] = self.validate_argument_spec(SPEC)[1]
         wanted = options["requirements"]
-        here = getattr(self._connection, "transport", "") == "local"
+        here = getattr(self._connection, "transport", "") in ("local", NAMESPACES)
         if here and not options["python"] and wheels.installed(wanted):
             return {"changed": False, "python": sys.executable}
         try:

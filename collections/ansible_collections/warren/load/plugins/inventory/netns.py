@@ -12,7 +12,8 @@ author:
 description:
   - Lists the hosts that P(warren.load.netns#module) created, in the groups C(managers) and C(workers), with their
     address (C(ansible_host), C(warren_load_node_address)) and their connection settings.
-  - The group C(generators) contains this machine, which reaches the hosts over one network interface.
+  - The group C(generators) contains the generators that were created. If there are none, it contains this machine,
+    which reaches the hosts over one network interface.
   - The name of the inventory file must end in C(netns.yml) or C(netns.yaml).
 extends_documentation_fragment:
   - ansible.builtin.constructed
@@ -71,18 +72,21 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
         super().parse(inventory, loader, path, cache)
         self._read_config_data(path)
         name, directory = str(self.get_option("name") or "warren"), str(self.get_option("directory"))
-        for group in (*netns_hosts.GROUPS, "generators"):
+        for group in netns_hosts.GROUPS:
             inventory.add_group(group)
         inventory.set_variable("all", "warren_load_netns_name", name)
         inventory.set_variable("all", "warren_load_netns_directory", directory)
-        inventory.add_host("localhost", group="generators")
+        inventory.add_host("localhost")
         self._set("localhost", {"ansible_connection": "local", "ansible_python_interpreter": sys.executable})
         try:
             network = netns_hosts.read(directory, name)
         except netns_hosts.NetnsError as error:
             self.display.warning(str(error))  # hosts-down must still get to work
-            return
-        for host in network.hosts.values() if network else []:
+            network = None
+        hosts = list(network.hosts.values()) if network else []
+        if not any(host.group == "generators" for host in hosts):
+            inventory.add_host("localhost", group="generators")
+        for host in hosts:
             inventory.add_host(host.name, group=host.group)
             variables = {
                 "ansible_connection": "warren.load.netns",

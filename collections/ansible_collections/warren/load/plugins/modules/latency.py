@@ -46,6 +46,13 @@ options:
         server's highest rate.
     type: int
     default: 0
+  generators:
+    description:
+      - The names of the hosts that share the planned calls, this host first. Role C(load) sets this, and runs the other
+        hosts. Leave it empty in a task of your own.
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = r"""
@@ -171,6 +178,7 @@ ARGUMENTS: Arguments = {
     "concurrency": {"type": "int", "default": 0},
     "probes": {"type": "int", "default": 0},
     "probe_image": {"type": "str", "default": ""},
+    "generators": {"type": "list", "elements": "str", "default": []},
 }
 
 

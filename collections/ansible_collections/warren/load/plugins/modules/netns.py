@@ -66,6 +66,11 @@ options:
     type: list
     elements: str
     default: []
+  generators:
+    description: Names of hosts for load generators.
+    type: list
+    elements: str
+    default: []
   latency:
     description: Milliseconds by which each host delays what it sends. Needs the kernel's netem.
     type: float
@@ -145,6 +150,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "range": {"type": "str", "default": "10.213.0.0/16"},
     "managers": {"type": "list", "elements": "str", "default": []},
     "workers": {"type": "list", "elements": "str", "default": []},
+    "generators": {"type": "list", "elements": "str", "default": []},
     "latency": {"type": "float", "default": 0},
     "loss": {"type": "float", "default": 0},
     "containers": {"type": "bool", "default": False},

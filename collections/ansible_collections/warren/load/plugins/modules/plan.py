@@ -83,6 +83,11 @@ options:
     description: The name of the host that sends the load.
     type: str
     default: localhost
+  generators:
+    description: The names of all hosts that share the planned calls, with O(generator) first.
+    type: list
+    elements: str
+    default: []
   marks:
     description: Caveats on the results, such as V(simulator). See the option of the same name in M(warren.load.judge).
     type: list

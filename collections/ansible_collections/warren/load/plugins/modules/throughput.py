@@ -57,6 +57,13 @@ options:
       - How many calls are sent at half of the highest rate, however long that takes. It overrides O(seconds).
       - Deprecated, use O(seconds). A fast server answers a fixed number of calls too soon to show its periodic stalls.
     type: int
+  generators:
+    description:
+      - The names of the hosts that share the planned calls, this host first. Role C(load) sets this, and runs the other
+        hosts. Leave it empty in a task of your own.
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = r"""
@@ -157,6 +164,7 @@ ARGUMENTS: Arguments = {
     "planned_calls": {"type": "int", "removed_in_version": "1.0.0", "removed_from_collection": "warren.load"},
     "probes": {"type": "int", "default": 0},
     "probe_image": {"type": "str", "default": ""},
+    "generators": {"type": "list", "elements": "str", "default": []},
 }
 
 

@@ -186,9 +186,9 @@ class SshHosts(netns.Hosts):
         for host in self.there().hosts.values():
             own = login | self.variables | dict(self.logins.get(host.name, Login()).variables)
             own = {name: value for name, value in own.items() if value is not None}
-            groups[host.group]["hosts"][host.name] = {"ansible_host": host.address, **own}
+            groups.setdefault(host.group, {"hosts": {}})["hosts"][host.name] = {"ansible_host": host.address, **own}
         here = {"ansible_connection": "local", "ansible_python_interpreter": "{{ ansible_playbook_python }}"}
-        groups["generators"] = {"hosts": {"localhost": here}}
+        groups.setdefault("generators", {"hosts": {"localhost": here}})
         self.inventory.mkdir(exist_ok=True)
         (self.inventory / "hosts.json").write_text(json.dumps(groups, indent=1))
         if not (self.inventory / "group_vars").exists():

@@ -19,6 +19,7 @@ import array
 import asyncio
 import contextlib
 import dataclasses
+import itertools
 import struct
 import time
 import typing as t
@@ -45,6 +46,17 @@ def describe_by_type(error: BaseException) -> str:
     return str(error) or type(error).__name__
 
 
+class Share(t.NamedTuple):
+    """Every ``of``-th call of a schedule from number ``place`` on. ``start``: its offset 0, in the loop's time."""
+
+    place: int = 0
+    of: int = 1
+    start: float | None = None
+
+
+ALL = Share()
+
+
 class Recording:
     """What became of every call, in the order in which they ended; in columns, as there may be very many."""
 
@@ -63,6 +75,7 @@ class Recording:
         self.gave_up = False  # there was nothing left to hope for, so the rest was left out
         self.began = 0.0  # 0 of the clocks, in the loop's time
         self.origin = 0.0  # the same as Unix time
+        self.clock_error = 0.0  # seconds by which origin may be off the journal's clock
         self.sending = 0.0  # seconds until the last call was sent
         self.duration = 0.0
         self.queued: list[float] = []  # index, sent and done of answered calls of a closed loop, until flush()
@@ -353,6 +366,7 @@ async def open_loop(
     call: Call,
     offsets: Sequence[float],
     *,
+    share: Share = ALL,
     outstanding: int = 1000,
     patient: bool = False,
     drain: float = 10.0,
@@ -367,7 +381,7 @@ async def open_loop(
     Calls over the bound are never sent late: they are unanswered where the server has been silent for a while, else
     refused. With ``patient`` they wait, and are sent late. Replies to the last ones are waited for up to ``drain`` s.
     As soon as ``ended()`` or ``hopeless(recording)`` says so, no more are sent. ``keep`` gets the recording every
-    WATCH_PERIOD and at the end, to bring into safety what is new.
+    WATCH_PERIOD and at the end, to bring into safety what is new. Only the calls of ``share`` are sent.
     """
     recording = Recording()
     loop = asyncio.get_running_loop()
@@ -379,17 +393,17 @@ async def open_loop(
         pending.pop(task, None)
 
     async with watch.over(recording):
-        start = recording.began = clock() + LEAD
-        recording.origin = time.time() + LEAD
+        start = recording.began = clock() + LEAD if share.start is None else share.start
+        recording.origin = time.time() + start - clock()
         clocked = _Clocked(call, recording, start, describe)
-        for index, offset in enumerate(offsets):
+        for index, offset in itertools.islice(enumerate(offsets), share.place, None, share.of):
             due = start + offset
             while (delay := due - clock()) > 0 and not watch.stop:  # noqa: ASYNC110 - it waits for a time
                 await asyncio.sleep(min(delay, WATCH_PERIOD))
             while patient and len(pending) >= outstanding and not watch.stop:
                 await asyncio.wait(pending, timeout=WATCH_PERIOD, return_when=asyncio.FIRST_COMPLETED)
             if watch.stop:
-                recording.left_out = len(offsets) - index
+                recording.left_out = len(range(index, len(offsets), share.of))
                 break
             if len(pending) >= outstanding:
                 if clock() - next(iter(pending.values())) >= min(UNANSWERED, drain / 2):

@@ -47,6 +47,10 @@ class Stalls:
         self._ends.append(end)
         self._before.append(self._before[-1] + end - begin)
 
+    def spans(self) -> list[tuple[float, float]]:
+        """The begin and end of each stall, in order."""
+        return list(zip(self._begins, self._ends, strict=True))
+
     @property
     def total(self) -> float:
         """Seconds of all stalls."""

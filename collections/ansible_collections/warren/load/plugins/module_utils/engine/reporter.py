@@ -88,6 +88,15 @@ class Reporter:
         """Tell whoever watches; cheap enough for every event."""
         self._status.update(done, total, unit, text, now=now)
 
+    @contextlib.contextmanager
+    def asking(self, request: dict[str, t.Any]) -> Iterator[None]:
+        """Within the block, the progress carries a request to the controller."""
+        self._status.asks = request
+        try:
+            yield
+        finally:
+            self._status.asks = {}
+
     def event(self, event: str, **details: t.Any) -> None:
         """Write one event into the journal, before going on."""
         self.journal.write(self.phase, {"event": event, **details})

@@ -37,6 +37,7 @@ class Status:
         self._clock = clock
         self._started = clock()
         self._written = 0.0
+        self.asks: dict[str, t.Any] = {}  # what the engine waits for from the controller
         self._pid_start = process_table.start_time(os.getpid())
 
     def update(self, done: int, total: int, unit: str, text: str, *, now: bool = False) -> None:
@@ -55,6 +56,7 @@ class Status:
             "text": masked(untrusted.line(text)),
             "started": self._started,
             "updated": time_now,
+            **({"asks": self.asks} if self.asks else {}),
         }
         try:
             with replacing(self._path) as file:

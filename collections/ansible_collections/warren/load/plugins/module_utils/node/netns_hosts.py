@@ -35,7 +35,7 @@ PRIVATE = ("/run", "/var/lib/containerd", "/var/lib/warren", state_folder.OF_NAM
 SWITCH = "switch"
 BRIDGE = "br0"
 CONTROLLER = "controller"  # what the hosts call this machine
-GROUPS = ("managers", "workers")
+GROUPS = ("managers", "workers", "generators")
 
 
 class NetnsError(Exception):

@@ -221,6 +221,16 @@ _LATENCY = Fields(
         "calibration": _CALIBRATION,
         "replies": _REPLIES,
         "warm_up": _WARM_UP,
+        "generators": Items(
+            Fields(
+                {
+                    **dict.fromkeys(("name", "lost"), Leaf()),
+                    **dict.fromkeys(("calls", "sent", "ok"), Leaf("calls")),
+                    "clock_offset": Leaf("s"),
+                    "response_time": _spread("ms"),
+                }
+            )
+        ),
         "rates": Items(Fields({**_CALLS, **_RATE, "response_time": _spread("ms")})),
         "methods": Items(Fields({**_CALLS, "method": Leaf(), "write": Leaf(), "response_time": _spread("ms")})),
     }

@@ -39,6 +39,7 @@ from .probe_results import with_ticks
 from .probe_services import ProbeServices, check_probes
 from .reply_checks import ReplyChecks
 from .retries import Retries
+from .sharing import Sender
 from .warming import WarmUp
 
 if t.TYPE_CHECKING:
@@ -61,6 +62,7 @@ class Options(CallOptions):
     concurrency: int = 0
     probes: int = 0
     probe_image: str = ""
+    generators: list[str] = dataclasses.field(default_factory=list)  # see sharing.py
     check_mode: bool = False
 
     def __post_init__(self) -> None:
@@ -69,6 +71,8 @@ class Options(CallOptions):
         check_positive(calls=self.calls, rate=self.rate)
         if self.concurrency < 0:
             raise ValueError(f"concurrency: {self.concurrency} is less than 0")
+        if self.concurrency and len(self.generators) > 1:
+            raise ValueError("generators: a closed loop has no schedule to share, so set concurrency to 0")
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
@@ -83,6 +87,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     offsets = schedule(options.arrivals, rate, options.calls, options.drawn_from) if planned else []
     seconds = lasting(options.arrivals, rate, options.calls) if planned else None
     probes = ProbeServices(cluster, options, reporter)
+    sender = Sender(options.generators, 0, options, reporter)
     with reporter.table(COLUMNS) as table:
         keep = calls_into(table, calls.plan.__getitem__)
         async with calls.through(client, options.timeout, retries) as call:
@@ -90,18 +95,26 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 reporter.progress(0, options.calls, "calls", "warming up")
             floor = await calibrate(options.calibration, options.arrivals, rate, calls.reply_bytes, reporter)
             warm_up = WarmUp(call, options.calls, options, reporter)
-            await (warm_up.planned(rate) if planned else warm_up.closed(options.concurrency))
-            with collected(), Audit() as audit:
-                started = time.time()
-                async with probes.during(seconds, options.drawn_from):
-                    recording = await _send(call, offsets, options, reporter, keep)
+            if planned:
+                await sender.warm_up(warm_up, manager, rate, options.calls)
+            else:
+                await warm_up.closed(options.concurrency)
+            with collected():
+                await sender.until_start()
+                with Audit() as audit:
+                    started = time.time()
+                    async with probes.during(seconds, options.drawn_from):
+                        recording = await _send(call, offsets, options, reporter, keep, sender)
             ended = time.time()
             warmed = await warm_up.recording()
     probed = await probes.finish(audit.stalls)  # first: decoding would delay a create that is under way
     checks = ReplyChecks(cluster, manager, reporter)
     failed = recording.failed
-    await checks.apply(recording)
-    if recording.failed > failed:  # the samples have the wrong replies as answered
+    if sender.shared:
+        recording = await sender.merge(recording, audit, offsets, calls, checks)
+    else:
+        await checks.apply(recording)
+    if sender.shared or recording.failed > failed:  # the samples lack calls, or have wrong replies as answered
         with reporter.table(COLUMNS) as table:
             calls_into(table, calls.plan.__getitem__)(recording)
     text = f"{len(recording)} of {options.calls} calls{final_text(recording)}"
@@ -114,6 +127,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     reporter.problems += calls.closings()
     lag = recording.own_lag() if planned else []
     reporter.audit = {"generator": audit.report(lag, options.shares_host_with, short)}
+    sender.conclude()
     await calls.settle(reporter, warmed, recording)
     found = {
         **mix_facts(calls),
@@ -137,6 +151,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "answers": answers(recording),
         "probes": probed,
         "replies": checks.summary(),
+        **sender.measurements,
     }
     return with_ticks(found)
 
@@ -147,13 +162,14 @@ async def _send(
     options: Options,
     reporter: Reporter,
     keep: Callable[[Recording], None],
+    sender: Sender,
 ) -> Recording:
     figures = LiveFigures()
+    count = len(sender.own(offsets)) if sender.shared else options.calls
     keep = figures.watching(keep)
 
     def progress(done: int) -> None:
-        text = f"{done} of {options.calls} calls{figures.text()}"
-        reporter.progress(done, options.calls, "calls", text, now=done == options.calls)
+        reporter.progress(done, count, "calls", f"{done} of {count} calls{figures.text()}", now=done == count)
 
     if options.concurrency:
         return await closed_loop(
@@ -169,10 +185,11 @@ async def _send(
     return await open_loop(
         call,
         offsets,
+        share=sender.share,
         outstanding=options.outstanding,
         drain=options.timeout,
         ended=reporter.stopped,
-        hopeless=hopeless(options.calls) if options.give_up else None,
+        hopeless=hopeless(count) if options.give_up else None,
         progress=progress,
         keep=keep,
         describe=describe,

@@ -138,7 +138,8 @@ class _Times:
 
     def of(self, row: int) -> tuple[float, float]:
         recording = self._recording
-        return recording.origin + recording.sent[row], recording.origin + recording.done[row]
+        origin, error = recording.origin, recording.clock_error
+        return origin + recording.sent[row] - error, origin + recording.done[row] + error
 
     def span(self, reply: Reply) -> tuple[float, float]:
         """From the end of the first call with this reply to the start of the last one, less the slack."""

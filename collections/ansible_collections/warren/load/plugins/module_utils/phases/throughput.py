@@ -52,6 +52,7 @@ from .probe_results import with_ticks
 from .probe_services import ProbeServices, check_probes
 from .reply_checks import ReplyChecks
 from .retries import Retries
+from .sharing import Sender
 from .warming import MOST_CALLS, WarmUp
 
 if t.TYPE_CHECKING:
@@ -90,6 +91,7 @@ class Options(CallOptions):
     planned_calls: int | None = None
     probes: int = 0
     probe_image: str = ""
+    generators: list[str] = dataclasses.field(default_factory=list)  # see sharing.py
     check_mode: bool = False
 
     def __post_init__(self) -> None:
@@ -152,6 +154,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             result["probe_services"] = (result["planned"]["probes"] or {}).get("sent", 0)
     if test.left_out or (highest and result["planned"] is None):
         reporter.end_early()
+    test.sender.conclude()
     result["replies"] = checks.summary()
     result["duration"] = time.monotonic() - started
     return result
@@ -238,6 +241,7 @@ class _Test:
         self._figures = LiveFigures()  # of the current part
         self._checked = table.tell()  # the end of the samples whose replies are checked
         self.left_out = 0
+        self.sender = Sender(options.generators, 0, options, reporter)
         self.warmed: dict[str, t.Any] | None = None
 
     async def kept_outstanding(self, name: str, concurrency: int, seconds: float = math.inf) -> _Loop:
@@ -310,30 +314,38 @@ class _Test:
 
     async def planned(self, offsets: list[float], rate: float, probes: ProbeServices) -> dict[str, t.Any]:
         """The measurements of calls due at ``offsets``, at ``rate``/s, on one connection."""
-        options, reporter = self._options, self._reporter
-        self._total += len(offsets)
+        options, reporter, sender = self._options, self._reporter, self.sender
+        count = len(sender.own(offsets))
+        self._total += count
         calls = self._calls(len(offsets))
         seconds = lasting(options.arrivals, rate, len(offsets)) if options.planned_calls else options.seconds
         async with calls.through(self._client, options.timeout, self._retries) as call:
             floor = await calibrate(options.calibration, options.arrivals, rate, calls.reply_bytes, reporter)
             warm_up = WarmUp(call, len(offsets), options, reporter)
-            await warm_up.planned(rate)
-            with collected(), Audit() as audit:
-                async with probes.during(seconds, options.drawn_from):
-                    recording = await open_loop(
-                        call,
-                        offsets,
-                        outstanding=options.outstanding,
-                        drain=options.timeout,
-                        ended=reporter.stopped,
-                        hopeless=hopeless(len(offsets)) if options.give_up else None,
-                        progress=self._teller(f"planned at {rate:.0f}/s"),
-                        keep=self._keeper(calls.plan.__getitem__, "planned"),
-                        describe=describe,
-                    )
+            await sender.warm_up(warm_up, self._manager, rate, len(offsets))
+            with collected():
+                await sender.until_start()
+                with Audit() as audit:
+                    async with probes.during(seconds, options.drawn_from):
+                        recording = await open_loop(
+                            call,
+                            offsets,
+                            share=sender.share,
+                            outstanding=options.outstanding,
+                            drain=options.timeout,
+                            ended=reporter.stopped,
+                            hopeless=hopeless(count) if options.give_up else None,
+                            progress=self._teller(f"planned at {rate:.0f}/s"),
+                            keep=self._keeper(calls.plan.__getitem__, "planned"),
+                            describe=describe,
+                        )
             warmed = await warm_up.recording()
         probed = await probes.finish(audit.stalls)  # first: decoding would delay a create that is under way
-        await self._check(recording, calls.plan.__getitem__, "planned")
+        if sender.shared:
+            recording = await sender.merge(recording, audit, offsets, calls, self._checks)
+            self._rewrite(recording, calls.plan.__getitem__, "planned")
+        else:
+            await self._check(recording, calls.plan.__getitem__, "planned")
         self._add(recording, whole=not recording.gave_up)
         text = f"{len(recording)} of {len(offsets)} calls planned at {rate:.0f}/s{final_text(recording)}"
         reporter.progress(self._done, max(self._done, self._total), "calls", text, now=True)
@@ -358,6 +370,7 @@ class _Test:
             "slowest": calls.slowest(recording),
             "answers": answers(recording),
             "probes": probed,
+            **sender.measurements,
         }
 
     def _keeper(self, method: Callable[[int], str], part: str) -> Callable[[Recording], None]:
@@ -368,9 +381,13 @@ class _Test:
         failed = recording.failed
         await self._checks.apply(recording)
         if recording.failed > failed:
-            self._table.truncate(self._checked)
-            calls_into(self._table, method, part)(recording)
+            self._rewrite(recording, method, part)
         self._checked = self._table.tell()
+
+    def _rewrite(self, recording: Recording, method: Callable[[int], str], part: str) -> None:
+        """Replace the samples of the part that has just ended."""
+        self._table.truncate(self._checked)
+        calls_into(self._table, method, part)(recording)
 
     def _calls(self, count: int) -> Calls:
         return Calls(self._mix, count, self._options.drawn_from, self._encoded)

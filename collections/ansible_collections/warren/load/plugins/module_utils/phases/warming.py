@@ -10,11 +10,18 @@ They come for a time, not for a number of calls, and in the way in which they ar
 from __future__ import annotations
 
 import asyncio
+import math
 import time
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, STEPS, schedule
-from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording, closed_loop, open_loop
+from ansible_collections.warren.load.plugins.module_utils.engine.calls import (
+    ALL,
+    Recording,
+    Share,
+    closed_loop,
+    open_loop,
+)
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import summary
 
 from .calling import describe
@@ -40,10 +47,10 @@ class WarmUp:
         self._reporter = reporter
         self._sending: asyncio.Task[Recording] | None = None
 
-    async def planned(self, rate: float) -> None:
-        """Send by plan, up to the time at which the measurement begins. The last replies may come later."""
-        options, seconds = self._options, self._options.warm_up
-        if not seconds:
+    async def planned(self, rate: float, share: Share = ALL, at_most: float = math.inf) -> None:
+        """Send by plan until the measurement begins, for ``at_most`` seconds. The last replies may come later."""
+        options, seconds = self._options, min(self._options.warm_up, at_most)
+        if seconds <= 0:
             return
         rising = options.arrivals in RISING
         rate = rate / STEPS if rising else rate
@@ -54,6 +61,7 @@ class WarmUp:
             open_loop(
                 self._call,
                 offsets,
+                share=share,
                 outstanding=options.outstanding,
                 drain=options.timeout,
                 ended=self._reporter.stopped,

@@ -290,6 +290,9 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         except AnsibleConnectionFailure as error:
             return self._failure(unreached(error))
 
+    def polled(self, status: dict[str, t.Any]) -> None:
+        """Called with the engine's status after each poll of a module that still runs."""
+
     def _follow(self, work_dir: str, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         limit = _seconds(self._arguments.get("deadline")) + GRACE
         if job := self._arguments.get("job"):
@@ -372,6 +375,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
                 progress.close(text)
                 return self._result(poll)
             progress.update(text, poll.status)
+            self.polled(poll.status)
             ask_after = self._arguments.get("ask_after")
             if ask_after and poll.status.get("done") == 0 and now - begun >= float(ask_after):
                 return {"changed": False, "job": results_file}

@@ -100,6 +100,7 @@ def _recorded(document: Document) -> dict[str, str]:
     if (cold := lookup(measured, "containers.cold")) is not None:
         found["image pull"] = "on" if cold else "off"
     found[_MANAGERS] = _scalar(len(document["environment"].get("managers") or ()) or None)
+    found["number of generators"] = _scalar(len(document["environment"].get("generators") or ()) or 1)
     return {name: text for name, text in found.items() if text is not None}
 
 

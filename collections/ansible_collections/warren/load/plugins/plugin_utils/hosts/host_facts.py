@@ -33,10 +33,13 @@ def derive(public: Public, sources: t.Sequence[str]) -> dict[str, t.Any]:
             f"warren_load_provider to one of {', '.join(PROVIDERS)}."
         )
     kind = public.get("worker_kind")
+    generators = public.get("generator_hosts")
     return {
         "provider": provider,
         "managers": [f"manager-{number}" for number in range(1, public.get("manager_hosts") + 1)],
         "workers": [f"worker-{number}" for number in range(1, public.get("worker_hosts") + 1)],
+        # In network namespaces. A single generator is the controller.
+        "generators": [f"generator-{number}" for number in range(1, generators + 1)] if generators > 1 else [],
         # Whose a host is: that of the cluster with this name, else of the inventory in this place.
         "mark": public.get("cluster") or (sources[0] if sources else ""),
         "latency": public.get("netns_latency"),

@@ -31,6 +31,7 @@ def sections(document: dict[str, t.Any]) -> tuple[Section, ...]:
         "results": _results,
         "steps": _steps,
         "rates": _rates,
+        "generators": _generators,
         "scheduler": scenario_sections.scheduler_entries,
         "throughput": scenario_sections.throughput_entries,
         "rollouts": scenario_sections.rollouts_entries,
@@ -134,6 +135,25 @@ def _results(document: dict[str, t.Any]) -> Iterator[Entry]:
         own = count_at(measured, "cleanup.containers_removed_by_warren")
         text = f"{purged} records purged, " + (f"{own} removed by Warren, " if own else "") + f"{left} left"
         yield fact("Cleanup", text + (f", {number(spent)}s" if spent else ""))
+
+
+def _generators(document: dict[str, t.Any]) -> Iterator[Entry]:
+    """What each generator sent of a shared schedule."""
+    rows = lookup(document["measurements"], "latency.generators") or []
+    if not rows:
+        return
+    yield "Generators"
+    head = ("Generator", "Sent", "p99", "Send lag p99", "Clock ahead", "Audit")
+    yield Table(head, tuple(map(_generator, rows)), (16, 16, 9, 13, 17, 0))
+
+
+def _generator(row: dict[str, t.Any]) -> tuple[str, ...]:
+    times = (value_at(row, "response_time.p99"), value_at(row, "audit.send_lag_p99_ms"))
+    offset = row["clock_offset"]
+    clock = f"{1e3 * offset['value']:+.1f} ± {500 * (offset['high'] - offset['low']):.1f} ms" if offset else "–"
+    audit = "lost" if row["lost"] else "fit to measure" if row["audit"]["valid"] else "not fit to measure"
+    shown = ("–" if time is None else quantity(time, "ms") for time in times)
+    return (row["name"], f"{row['sent']} of {row['calls']}", *shown, clock, audit)
 
 
 def _cost(measured: dict[str, t.Any]) -> Iterator[Entry]:

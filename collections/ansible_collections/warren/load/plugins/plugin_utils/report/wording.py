@@ -178,7 +178,8 @@ def environment_facts(document: t.Mapping[str, t.Any]) -> list[tuple[str, str]]:
         ("Host" if len(names) == 1 else "Hosts", f"{some(names, 4)}: {kind}") for kind, names in _kinds(environment)
     ]
     if environment.get("generator"):
-        facts.append(("Load sent from", str(environment["generator"])))
+        generators = environment.get("generators") or [environment["generator"]]
+        facts.append(("Load sent from", ", ".join(map(str, generators))))
     controller = environment.get("controller") or {}
     versions = [("warren.load", "collection"), ("ansible-core", "ansible_core"), ("Python", "python")]
     told = [f"{name} {controller[key]}" for name, key in versions if controller.get(key)]

@@ -3,15 +3,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """How the hosts that run steps side by side wait for each other. PRIVATE to the collection.
 
-They share nothing but the controller, so they use empty files in a folder there.
+They share nothing but the controller, so they use files in a folder there.
 """
 
 from __future__ import annotations
 
+import json
 import os
 import time
+import typing as t
 from collections.abc import Callable
 from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.files import write_whole
 
 MAIN = "main"  # the generator's lane; companions use their host names
 GRACE = 180.0  # seconds beyond a step's deadline after which its lane counts as gone
@@ -34,6 +38,19 @@ class Lanes:
 
     def signal(self, event: str) -> None:
         (self._folder / event).touch()
+
+    def file(self, name: str) -> Path:
+        """A file that all lanes can read."""
+        return self._folder / name
+
+    def post(self, event: str, content: dict[str, t.Any]) -> None:
+        """Signal an event that has content."""
+        write_whole(self.file(event), json.dumps(content).encode())
+
+    def read(self, event: str) -> dict[str, t.Any] | None:
+        """The content of an event, or None before it is posted."""
+        file = self.file(event)
+        return dict(json.loads(file.read_bytes())) if file.exists() else None
 
     def wait(self, event: str, lane: str) -> bool:
         """Wait for an event of another lane. False if that lane has closed or is gone."""

@@ -48,6 +48,7 @@ class Phase:
     watches: str = ""  # the file that tells it that the step it runs beside has ended
     after_failure: bool = False  # it also runs after a step has failed
     reported: bool = True  # it has a row in the results and a JUnit case
+    shared: Callable[[Options], bool] = lambda _options: False  # it has a schedule of calls that generators can share
     judge_as: str = ""  # whose objectives apply to a scenario with this phase
 
 
@@ -127,6 +128,7 @@ PHASES: dict[str, Phase] = {
         estimate=estimates.latency,
         describe=probing.described(plan_text.latency),
         samples=lambda o: 0 if o["latency_concurrency"] or o["latency_arrivals"] in RISING else o["latency_calls"],
+        shared=lambda o: not o["latency_concurrency"],
         resume="again",
     ),
     "throughput": Phase(
@@ -138,6 +140,7 @@ PHASES: dict[str, Phase] = {
         estimate=estimates.throughput,
         describe=probing.described(plan_text.throughput),
         yields=("latency",),
+        shared=lambda _options: True,
         resume="again",
     ),
     "hold": Phase(

@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import rate_text
 from ansible_collections.warren.load.plugins.plugin_utils.settings import fault_plans
+from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import some
 
 from .estimates import AB_CALLS, AB_CONCURRENCY, CALLS_EACH, CLIENTS, Options, replaced, sending
 
@@ -144,7 +145,9 @@ def tasks(options: Options) -> Lines:
 
 
 def _calls(options: Options, what: str, *, planned: bool) -> Lines:
-    yield "Measures", f"{what}, from {options['generator']}"
+    generators = options.get("generators") or []
+    shared = len(generators) > 1 and options.get("shared")
+    yield "Measures", f"{what}, " + (f"shared by {some(generators)}" if shared else f"from {options['generator']}")
     before = [
         f"{number(seconds)} s {purpose}"
         for seconds, purpose in (

@@ -137,7 +137,7 @@ def _described(schedule: Schedule) -> list[tuple[str, str]]:
         (f"{label} ({step['id']})" if step["separate"] and label != NOTE else label, text)
         for step in schedule.steps
         if step["round"] == 1
-        for label, text in phase_of(step).describe(schedule.options(step))
+        for label, text in phase_of(step).describe(schedule.options(step) | {"shared": step["key"] in schedule.shared})
     ]
 
 

@@ -28,6 +28,7 @@ from .schedule import Schedule, Step
 
 Data = dict[str, t.Any]
 MARGIN = 600.0  # seconds that a lock allows for everything besides the steps
+SHARING = 300.0  # seconds that a shared step may spend on waiting for the other generators
 MOST_SAMPLES = 7200  # of a process while a load is held
 cached = functools.cached_property
 
@@ -110,7 +111,7 @@ class RunState:
             "run_dir": f"{self.cluster['dir']}/runs/{self.run_id}",
             "ask_after": self.var("load_ask_after"),
             "containers_real": self.var("load_containers_real"),
-            "shares_host_with": ["the managers"] if "shared-host" in self.marks else [],
+            "shares_host_with": self.shares_host_with(self.cluster["generator"]),
             "hollow_pid_file": f"{self.var('load_hollow_dir')}/pid.json" if hollow else None,
         }
         return Schedule(self.scenario["steps"], self.cluster | more)
@@ -138,10 +139,53 @@ class RunState:
             "work_dir": f"{run_dir}/{step['id']}" if step["beside"] else run_dir,
             "run_dir": run_dir,
             "step": step["key"],
-            "deadline": deadline,
+            "deadline": deadline + self.sharing_time(step),
+            "generators": self.generators if self.sharing_time(step) else None,
             **phase_of(step).arguments(self.schedule.options(step) | {"run_dir": run_dir}),
         }
         return {name: value for name, value in arguments.items() if value is not None}
+
+    # Several generators
+
+    @cached
+    def _prepared(self) -> dict[str, str]:
+        """The other generators that this run has prepared, each with its error. --limit may leave some out."""
+        facts = {host: self.fact(host, "load_generator") for host in self.cluster["generators"][1:]}
+        return {host: fact["error"] for host, fact in facts.items() if fact.get("run_id") == self.run_id}
+
+    @cached
+    def generators(self) -> list[str]:
+        """The hosts that share the calls, the first generator first."""
+        return [self.cluster["generator"], *self._prepared]
+
+    @cached
+    def generators_refusal(self) -> str:
+        """Why the generators cannot share the calls, or nothing."""
+        for host, error in self._prepared.items():
+            if error:
+                why = error.removeprefix(f"{host}: ").partition(". Run cleanup.yml")[0].rstrip(".")
+                return f"Generator {host} is not ready: {why}. Repair it, or leave it out with --limit '!{host}'."
+        lanes = len(self.generators) + len(self.schedule.companions) + ("tasks" in self.schedule.phases)
+        if self._prepared and lanes > (forks := self.var("ansible_forks")):
+            return f"{len(self.generators)} generators need {lanes} Ansible forks, not {forks}: add --forks {lanes}."
+        return ""
+
+    @cached
+    def shared_steps(self) -> list[str]:
+        """The keys of the shared steps that have yet to run."""
+        done = self._own("load_resumed").get("phases") or {}
+        return [key for key in self.schedule.shared if key not in done]
+
+    def sharing_time(self, step: Step) -> float:
+        """Seconds by which sharing extends the step's deadline. 0 if one generator runs it."""
+        return SHARING if self._prepared and step["key"] in self.schedule.shared else 0.0
+
+    def shares_host_with(self, generator: str) -> list[str]:
+        return ["the managers"] if generator in self.cluster["generators_beside_managers"] else []
+
+    @cached
+    def samples_dir(self) -> Path:
+        return Path(self.cluster["results_dir"], self.run_id, "samples")
 
     # Sizes and times
 
@@ -204,7 +248,8 @@ class RunState:
         """What the run is not made of. The report says so at the top and in every row that it touches."""
         cluster = self.cluster
         hollow = cluster["hollow_workers"] or cluster["hollow_hosts"]
-        marks = {"simulator": cluster["simulated"], "hollow": hollow, "shared-host": cluster["shares_host"]}
+        shared_host = any(map(self.shares_host_with, self.generators))
+        marks = {"simulator": cluster["simulated"], "hollow": hollow, "shared-host": shared_host}
         return [name for name, applies in marks.items() if applies]
 
     @cached

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import functools
 import itertools
 import typing as t
 from collections.abc import Mapping, Sequence
@@ -58,6 +59,15 @@ class Schedule:
     def companions(self) -> dict[str, str]:
         """The hosts that run steps beside others, with the phase of each."""
         return {step["host"]: step["phase"] for step in self.steps if step["beside"]}
+
+    @functools.cached_property
+    def shared(self) -> list[str]:
+        """The keys of the steps that several generators share. Of steps that run side by side, only the first."""
+        first: dict[str, str] = {}
+        for step in self.steps:
+            if phase_of(step).shared(self.options(step)):
+                first.setdefault(step["beside"] or step["key"], step["key"])
+        return list(first.values())
 
     def peak(self, what: str) -> int:
         """The most "services" or "containers" that the run asks for at one time."""

@@ -15,7 +15,7 @@ from . import fault_plans, folders, inventory, load_plan, processes
 from .declarations import HOST_CREATION, PER_HOST, SETTINGS
 from .folders import path_setting
 from .inventory import NAMESPACES, Surroundings
-from .topology import Cluster
+from .topology import WORDS, Cluster
 from .values import Public
 
 Facts = dict[str, t.Any]
@@ -41,6 +41,7 @@ def _nodes(cluster: Cluster) -> Facts:
     same = ("name", "sandbox", "ours", "binary", "simulated", "generator", "running", "found", "hollow_hosts")
     rate = public.get("memory_profile_rate")
     return {name: getattr(cluster, name) for name in same} | {
+        "generators": cluster.generators,
         "program": os.path.basename(address(cluster.binary)) or "warren",
         "environment": {"GODEBUG": f"memprofilerate={rate}"} if rate else {},
         "kept_nodes": [node["node"] for node in cluster.running if node["labels"].get("run", "") != "yes"],
@@ -84,6 +85,8 @@ def _folders(cluster: Cluster) -> Facts:
     state_dir, controller_state = folders.state_dir(public, around), folders.state_dir(public, controller)
     controller_dir = folders.cluster_dir(public, controller, cluster.name)
     sees_controller = around.local or around.of(around.host).get("ansible_connection") == NAMESPACES
+    # Hollow workers in namespaces use the generator's Python, and cannot see into its own state folder.
+    libraries_dir = f"{controller_state if sees_controller else state_dir}/libraries"
     first = next(iter(cluster.inventory), around.host)
     paths = {
         name: path_setting(public, around, name)
@@ -100,10 +103,12 @@ def _folders(cluster: Cluster) -> Facts:
         "programs_dir": f"{controller_state}/programs",
         "packed_dir": f"{controller_state}/packed",
         "state_dir": state_dir,
-        "libraries_dir": f"{state_dir}/libraries",
-        "venv": f"{state_dir}/libraries",  # deprecated
+        "libraries_dir": libraries_dir,
+        "venv": libraries_dir,  # deprecated
         "dir": cluster.dir,
         "node_dir": f"{cluster.dir}/{around.host}",
+        # Several generators can be names of one machine.
+        "shares_dir": f"{cluster.dir}/share-{WORDS.sub('_', around.host)}",
         "first_manager_dir": f"{cluster.dir_on(first)}/{first}",
         "worker_dir": f"{cluster.dir}/{cluster.worker(around.host)}",
         "lock_file": f"{cluster.dir}/locks/{cluster.name}.json",
@@ -120,7 +125,10 @@ def _connection(cluster: Cluster) -> Facts:
     files = {name: path_setting(public, sender, name) for name in ("ca_file", "client_cert_file", "client_key_file")}
     if cluster.ours and not files["ca_file"] and cluster.tls != "plaintext" and cluster.hosts:
         own = f"{cluster.dir}/{cluster.hosts[0]}/home/.warren/certs/manager-{cluster.hosts[0]}/ca.crt"
-        files["ca_file"] = own if cluster.sandbox else f"{cluster.dir_on(cluster.generator)}/ca.crt"
+        folder = cluster.dir_on(cluster.generator)
+        if cluster.around.of(cluster.generator).get("ansible_connection") == NAMESPACES:  # hollow workers read it too
+            folder = folders.cluster_dir(public, replace(cluster.around, local=True), cluster.name)
+        files["ca_file"] = own if cluster.sandbox else f"{folder}/ca.crt"
     protocol = {"dialect": cluster.dialect, "tls": cluster.tls}
     return {
         **files,
@@ -142,9 +150,11 @@ def _connection(cluster: Cluster) -> Facts:
 
 def _processes(cluster: Cluster) -> Facts:
     samplers = processes.samplers(cluster)
+    shares_host = processes.shares_host(cluster, samplers)
     return {
         "samplers": samplers,
-        "shares_host": processes.shares_host(cluster, samplers),
+        "shares_host": shares_host,
+        "generators_beside_managers": [cluster.generator] * shares_host + processes.others_beside_managers(cluster),
         "container_hosts": [
             one["host"] for one in samplers if any(row["kind"] == "worker" for row in one["processes"])
         ],

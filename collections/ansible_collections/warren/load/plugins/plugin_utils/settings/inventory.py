@@ -6,11 +6,13 @@
 from __future__ import annotations
 
 import os
+import re
 import typing as t
 from dataclasses import dataclass, field
 
 NAMESPACES = "warren.load.netns"  # the connection
 FLEETS = "hollow_workers"  # the group whose hosts share warren_load_workers
+NEAR = re.compile(r"(127\.|localhost:|\[::1\])")  # an address of the machine that asks
 NAMED = 5  # hosts that a sentence names; it counts the others
 
 
@@ -59,6 +61,11 @@ def is_here(around: Surroundings, host: str) -> bool:
 def machine_id(own: t.Mapping[str, t.Any], host: str) -> str:
     """What is the same for all names of one machine."""
     return f"{own.get('ansible_host') or host}:{own.get('ansible_port') or 22}"
+
+
+def machine_of(around: Surroundings, host: str) -> str:
+    """The same for a host of the inventory, or for the controller."""
+    return "local" if is_here(around, host) else machine_id(around.of(host), host)
 
 
 def some(names: t.Sequence[str]) -> str:

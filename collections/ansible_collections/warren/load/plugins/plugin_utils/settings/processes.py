@@ -9,10 +9,8 @@ import os
 import re
 import typing as t
 
-from .inventory import NAMESPACES, is_here, machine_id
+from .inventory import NAMESPACES, NEAR, is_here, machine_id, machine_of
 from .topology import Cluster
-
-NEAR = re.compile(r"(127\.|localhost:|\[::1\])")  # the machine that asks
 
 
 def samplers(cluster: Cluster) -> list[dict[str, t.Any]]:
@@ -92,7 +90,21 @@ def shares_host(cluster: Cluster, samplers: list[dict[str, t.Any]]) -> bool:
     own = next(row for row in samplers if row["host"] == cluster.generator)
     inside = any(cluster.around.of(host).get("ansible_connection") == NAMESPACES for host in cluster.hosts)
     beside = any(row["kind"] == "manager" for row in own["processes"])
-    return beside or (inside and is_here(cluster.around, cluster.generator))
+    return beside or (inside and _on_controller(cluster, cluster.generator))
+
+
+def others_beside_managers(cluster: Cluster) -> list[str]:
+    """The generators after the first that run on a manager's machine."""
+    around, others = cluster.around, cluster.generators[1:]
+    if cluster.endpoint or not others:
+        return others if NEAR.match(cluster.endpoint) else []
+    machines = {machine_of(around, host) for host in cluster.hosts}
+    here = any(_on_controller(cluster, host) for host in cluster.hosts)
+    return [host for host in others if machine_of(around, host) in machines or (here and _on_controller(cluster, host))]
+
+
+def _on_controller(cluster: Cluster, host: str) -> bool:
+    return is_here(cluster.around, host) or cluster.around.shares_kernel(host)
 
 
 def node_processes(cluster: Cluster, host: str) -> list[dict[str, t.Any]]:

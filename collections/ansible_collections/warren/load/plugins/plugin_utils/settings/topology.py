@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.untrusted import addre
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import PLACE, is_url
 
 from . import addresses, folders
-from .inventory import FLEETS, Surroundings
+from .inventory import FLEETS, NEAR, Surroundings, machine_of
 from .values import Public
 
 # The guide's clusters. `dialect` is that of the sandbox: containers where the guide has one manager, since Warren
@@ -58,6 +58,7 @@ class Cluster:
         highest = 65536 - addresses.PORTS * max(5, len(self.hosts))
         self.port_base = int(public.get("port_base", self.found.get("port_base"), maximum=highest))
         self.managers = self._managers()
+        self.generators = self._generators()
         self.hollow = int(
             public.get("workers", self.found.get("workers", self.scale["workers"]) if self.sandbox else 0)
         )
@@ -142,6 +143,15 @@ class Cluster:
             addresses.of_manager(self.public, self.around, host, port, bool(self.binary))
             for host, port in zip(self.hosts, ports, strict=True)
         ]
+
+    def _generators(self) -> list[str]:
+        """The first generator, and the others that reach the same managers: loopback is another one on each machine."""
+        around = self.around
+        companions = around.groups.get("warren_load_companions", ())
+        others = [host for host in around.groups.get("generators", [])[1:] if host not in companions]
+        if others and any(NEAR.match(row["api_address"]) for row in self.managers):
+            others = [host for host in others if machine_of(around, host) == machine_of(around, self.generator)]
+        return [self.generator, *others]
 
     def _workers_apart(self) -> list[str]:
         """The hollow workers of a sandbox in which each has its own process, so that it can fail alone."""

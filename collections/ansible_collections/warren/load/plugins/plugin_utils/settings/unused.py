@@ -53,6 +53,7 @@ OF_NODES = (
 CLOUDS = ("aws", "hetzner")
 PROVIDERS = {
     **dict.fromkeys(HOST_CREATION - {"manager_hosts", "worker_hosts", "answer_deadline"}, CLOUDS),
+    "generator_hosts": (*CLOUDS, "netns"),
     **dict.fromkeys(("netns_range", "netns_latency", "netns_loss"), ("netns",)),
     **dict.fromkeys(("machine_disk", "zone", "all_regions"), ("aws",)),
 }

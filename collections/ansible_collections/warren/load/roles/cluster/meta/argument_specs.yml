@@ -112,7 +112,9 @@ argument_specs:
         type: raw
         default: 0
       warren_load_generator_hosts:
-        description: Number of hosts for load generators that C(hosts_up) creates in a cloud. Integer, 0 or more. Short name C(generators).
+        description: >-
+          Number of hosts for load generators that C(hosts_up) creates in a cloud or in network namespaces, where a single one is the controller.
+          Integer, 0 or more. Short name C(generators).
         type: raw
         default: 1
       warren_load_machine_types:

@@ -19,6 +19,13 @@
       ansible.builtin.set_fact:
         load_companions: true
 
+- name: Give the other generators a lane
+  ansible.builtin.add_host:
+    name: "{{ item }}"
+    groups: [warren_load_sharers]
+  changed_when: false
+  loop: "{{ load_sharers if load_trouble == '' and not ansible_check_mode else [] }}"
+
 # playbooks/_steps.yml says why.
 - name: Add a host that outlives the user's tasks
   ansible.builtin.add_host:

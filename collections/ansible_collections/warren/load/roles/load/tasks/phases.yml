@@ -13,4 +13,4 @@
 - name: Tell the other hosts that these steps are over
   warren.load._step:
     state: closed
-  when: load_run.load_companions | default(false)
+  when: load_run.load_companions | default(false) or 'warren_load_sharers' in groups

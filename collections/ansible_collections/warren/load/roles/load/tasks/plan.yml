@@ -16,6 +16,7 @@
     managers: "{{ load_preflight.voters | default(load_cluster.managers | map(attribute='name') | list) }}"
     workers: "{{ load_preflight.workers_ready | length if load_preflight.workers_ready is defined else load_cluster.hollow_workers }}"
     generator: "{{ inventory_hostname }}"
+    generators: "{{ [inventory_hostname] + load_sharers | default([]) }}"
     marks: "{{ load_marks }}"
     dialect: "{{ load_preflight.dialect | default(load_cluster.dialect) }}"
     scenario: "{{ load_scenario_read.judge_as }}"

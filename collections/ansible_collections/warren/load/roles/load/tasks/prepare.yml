@@ -9,6 +9,7 @@
     load_preflight: {}
     load_planned: {}
     load_companions: false
+    load_sharers: "{{ lookup('warren.load._run', 'generators')[1:] }}"
     load_records: "{{ load_before }}"
     # The last result of each phase, for the user's own tasks.
     load_create: "{{ load_before.create | default({}) }}"
@@ -30,6 +31,12 @@
   when: load_trouble == ''
   module_defaults: {group/warren.load.load: "{{ load_cluster.connection }}"}
   block:
+    - name: Check the other generators
+      ansible.builtin.fail:
+        msg: "{{ lookup('warren.load._run', 'generators_refusal') }}"
+      when: load_sharers | length > 0 and lookup('warren.load._run', 'generators_refusal') != ''
+      vars:
+        load_phase: preflight
     - name: Check the cluster
       ansible.builtin.import_tasks: preflight.yml
       # In check mode only where the run would find what is there now, and with what to ask it.

@@ -32,6 +32,7 @@
       workers_ready: "{{ load_preflight.workers_ready | default([]) | length }}"
       hollow_workers: "{{ load_cluster.hollow_workers | int + load_cluster.hollow_hosts | length }}"
       generator: "{{ inventory_hostname }}"
+      generators: "{{ [inventory_hostname] + load_sharers if load_sharers | default([]) else omit }}"
       costs: "{{ load_cluster.costs if 'simulator' in load_marks else 'real' }}"
       clock_factor: "{{ load_cluster.clock_factor }}"
     marks: "{{ load_marks }}"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""This machine as a host of its own, which cannot be reached while the file exists that CONNECTION_CUT names."""
+"""This machine as a host of its own, which cannot be reached while a certain file exists."""
 
 from __future__ import annotations
 
@@ -11,6 +11,12 @@ name: cut
 short_description: This machine as a host that a test can cut off
 description:
   - Runs commands here, as P(ansible.builtin.local#connection) does. Only for these tests.
+options:
+  file:
+    description: The host cannot be reached while this file exists.
+    type: str
+    env: [{name: CONNECTION_CUT}]
+    vars: [{name: connection_cut}]
 """
 
 import os
@@ -24,7 +30,7 @@ class Connection(Local):
     transport = "cut"
 
     def _check(self) -> None:
-        if os.path.exists(os.environ["CONNECTION_CUT"]):
+        if os.path.exists(self.get_option("file")):
             raise AnsibleConnectionFailure("Failed to connect to the host via ssh: No route to host")
 
     def exec_command(self, *args: t.Any, **options: t.Any) -> t.Any:

@@ -1,0 +1,46 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run a generator's share of a step, with the plan of the first generator. Documented in plugins/modules/_share.py."""
+
+from __future__ import annotations
+
+import contextlib
+import typing as t
+
+from ansible.errors import AnsibleError
+
+from ansible_collections.warren.load.plugins.plugin_utils.actions import relay
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ProgressAction
+from ansible_collections.warren.load.plugins.plugin_utils.actions.run_lanes import lanes_of
+from ansible_collections.warren.load.plugins.plugin_utils.actions.task_host import TaskHost
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.lanes import MAIN
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.run_state import RunState
+
+
+class ActionModule(ProgressAction):
+    def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+        """The task succeeds even if this generator is lost: the first generator reports that."""
+        key = self.validate_argument_spec({"step": {"type": "str", "required": True}})[1]["step"]
+        run, name = RunState(task_vars, self._templar, self._loader), task_vars["inventory_hostname"]
+        lane = next(step["host"] for step in run.schedule.steps if step["key"] == key) or MAIN
+        self.phase, self._work_dir = name, f"{run.cluster['shares_dir']}/{run.run_id}-{key}"
+        host, place = TaskHost(self, run.var("generator_python")), run.generators.index(name)
+        self._relay = relay.Other(host, lanes_of(run, name), key, self._work_dir, run.samples_dir, place)
+        if not (plan := self._relay.wait_for_plan(lane)):
+            return {"changed": False}
+        own = run.cluster["connection"] | {"shares_host_with": run.shares_host_with(name)}
+        try:
+            result = self.follow("warren.load._share", self._relay.arguments(plan, own), task_vars)
+        except (AnsibleError, OSError) as error:
+            result = self._failure(str(error))
+        lost = self._relay.end(relay.reason(result.get("msg") or "its module failed") if result.get("failed") else "")
+        return {"changed": False, "measurements": result.get("measurements", {}), "lost": lost}
+
+    def polled(self, status: dict[str, t.Any]) -> None:
+        with contextlib.suppress(AnsibleError, OSError):  # the next poll tries again
+            if not self._relay.polled(status.get("asks") or {}):
+                self._let_go(self._work_dir)
+
+    def _failure(self, reason: str) -> dict[str, t.Any]:
+        return {"failed": True, "msg": reason}

@@ -1,0 +1,183 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One generator's part of a shared schedule: its file format, and the merge of all parts. PRIVATE to the collection.
+
+Of n generators, number k (from 0) sends calls k, k + n, k + 2n and so on. All count time from the same start, so their
+recordings merge call by call, and the statistics are those of one generator that had sent everything.
+"""
+
+from __future__ import annotations
+
+import array
+import base64
+import dataclasses
+import gzip
+import json
+import math
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+
+from .calls import Recording
+from .generator_audit import Stalls
+from .replies import Reply
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Mapping, Sequence
+
+READY, SENT = "ready", "sent"  # the stages in which an engine waits for the controller
+START, OUTCOME = "shared-start.json", "shared-outcome.json"  # its answers
+LARGEST = 512 * untrusted.MEGABYTE  # bytes of an unpacked part: about 5 million calls
+_COLUMNS = ("index", "intended", "ready", "sent", "done", "outcome")
+_FIGURES = (
+    "send_lag_p99_ms",
+    "run_delay_ms_per_s",
+    "cpu_pressure_percent",
+    "cpu_pressure_avg10",
+    "steal",
+    "gc_pause_max_ms",
+    "loop_stall_max_ms",
+)
+
+
+def part_file(place: int) -> str:
+    """The name of the packed part of a generator. The first generator has place 0."""
+    return f"shared-part-{place + 1}.json.gz"
+
+
+def samples_file(step: str, place: int) -> str:
+    """The name of a generator's own samples. Whatever ends in -samples.csv is read as further calls."""
+    return f"{step}-generator-{place + 1}.csv"
+
+
+@dataclasses.dataclass
+class Part:
+    """What one generator recorded. ``audit``: see Audit.report()."""
+
+    recording: Recording
+    stalls: Stalls
+    audit: dict[str, t.Any]
+    problems: list[str] = dataclasses.field(default_factory=list)
+
+
+def pack(part: Part) -> bytes:
+    """The part as compressed JSON, with its replies still unchecked."""
+    recording = part.recording
+    document = {
+        **{name: getattr(recording, name).tolist() for name in _COLUMNS},
+        **{name: getattr(recording, name) for name in ("texts", "unanswered", "refused", "left_out", "gave_up")},
+        **{name: getattr(recording, name) for name in ("began", "sending", "duration")},
+        "replies": [
+            [one.method, *(base64.b64encode(data).decode() for data in (one.request, one.data)), one.calls.tolist()]
+            for one in recording.replies.kept
+        ],
+        "stalls": part.stalls.spans(),
+        "audit": part.audit,
+        "problems": part.problems,
+    }
+    return gzip.compress(json.dumps(document).encode(), 1)
+
+
+def unpack(content: bytes, numbers: range) -> Part:
+    """The reverse of pack(). Raises ValueError unless the part accounts for exactly the calls ``numbers``."""
+    try:
+        return _part(json.loads(untrusted.unpack(content, "the part", LARGEST)), numbers)
+    except (ArithmeticError, AttributeError, LookupError, RecursionError, TypeError, ValueError) as error:
+        raise ValueError(f"its samples are damaged ({untrusted.line(str(error))})") from error
+
+
+def _part(document: Mapping[str, t.Any], numbers: range) -> Part:
+    recording = Recording()
+    texts = [untrusted.line(text) for text in document["texts"]]
+    for index, intended, ready, sent, done, outcome in zip(*(document[name] for name in _COLUMNS), strict=True):
+        recording.add(index, intended, sent, done, texts[outcome] if outcome else None, ready)
+    recording.unanswered = [(int(index), float(intended)) for index, intended in document["unanswered"]]
+    recording.refused, recording.left_out = int(document["refused"]), int(document["left_out"])
+    recording.gave_up = bool(document["gave_up"])
+    recording.began, recording.sending, recording.duration = (
+        float(document[name]) for name in ("began", "sending", "duration")
+    )
+    for method, request, data, calls in document["replies"]:
+        reply = Reply(str(method), base64.b64decode(request), base64.b64decode(data), 0.0, array.array("l", calls))
+        recording.replies.kept.append(reply)
+    sent = set(recording.index)
+    if (
+        len(recording) + recording.unsent != len(numbers)
+        or len(sent) != len(recording)
+        or not all(index in numbers for index in sent)
+        or not all(reply.calls and sent.issuperset(reply.calls) for reply in recording.replies.kept)
+    ):
+        raise ValueError("they are of another schedule")
+    if not math.isfinite(sum(map(sum, (recording.intended, recording.ready, recording.sent, recording.done)))):
+        raise ValueError("a time is not a number")
+    stalls = Stalls()
+    for begin, end in document["stalls"]:
+        stalls.add(begin, end)
+    audit = untrusted.clean(document["audit"])
+    merged_audit({"": audit})  # raises if a field is missing
+    return Part(recording, stalls, audit, [untrusted.line(text) for text in document["problems"]])
+
+
+class Merged(Recording):
+    """The calls of several parts as one recording, in the order in which they ended."""
+
+    def __init__(self, parts: Sequence[Part]) -> None:
+        super().__init__()
+        self._parts = parts
+        recordings = [part.recording for part in parts]
+        rows = [
+            (done, index, intended, sent, one.texts[outcome] if outcome else None, ready)
+            for one in recordings
+            for index, intended, ready, sent, done, outcome in zip(
+                *(getattr(one, name) for name in _COLUMNS), strict=True
+            )
+        ]
+        for done, index, intended, sent, failure, ready in sorted(rows):
+            self.add(index, intended, sent, done, failure, ready)
+        self.unanswered = sorted(call for one in recordings for call in one.unanswered)
+        self.refused = sum(one.refused for one in recordings)
+        self.left_out = sum(one.left_out for one in recordings)
+        self.gave_up = any(one.gave_up for one in recordings)
+        self.began, self.origin = recordings[0].began, recordings[0].origin
+        self.sending = max(one.sending for one in recordings)
+        self.duration = max(one.duration for one in recordings)
+
+    def only(self, wanted: Callable[[int], bool]) -> Recording:
+        """See Recording.only()."""
+        return Merged([dataclasses.replace(part, recording=part.recording.only(wanted)) for part in self._parts])
+
+    def waits(self, timeout: float, stalled: Callable[[float, float], float] | None = None) -> list[float]:
+        """See Recording.waits(). With any ``stalled``, a call is corrected by the stalls of its own generator."""
+        if stalled is None:
+            return super().waits(timeout)
+        waits = [
+            call
+            for part in self._parts
+            for call in zip(part.recording.due(), part.recording.waits(timeout, part.stalls.within), strict=True)
+        ]
+        return [waited for _due, waited in sorted(waits)]
+
+
+def merged_audit(audits: Mapping[str, Mapping[str, t.Any]], lost: Sequence[str] = ()) -> dict[str, t.Any]:
+    """One audit with the worst figures of all generators, whose sentences name the generator.
+
+    ``lost``: a sentence for each generator whose calls are missing.
+    """
+
+    def named(key: str) -> list[str]:
+        return [f"{name}: {text}" for name, audit in audits.items() for text in audit[key]]
+
+    short = [*lost, *(f"{name}: {audit['shortfall']}" for name, audit in audits.items() if audit["shortfall"])]
+    return {
+        **{
+            key: max((float(audit[key]) for audit in audits.values() if audit[key] is not None), default=None)
+            for key in _FIGURES
+        },
+        "shares_host_with": sorted({str(one) for audit in audits.values() for one in audit["shares_host_with"]}),
+        "unavailable": named("unavailable"),
+        "offered": not short,
+        "shortfall": "; ".join(short),
+        "valid": all(audit["valid"] for audit in audits.values()),
+        "reasons": named("reasons"),
+    }

@@ -1,0 +1,244 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Send one schedule of calls from several generators. PRIVATE to the collection.
+
+The engines never talk to each other. An engine says in its status what it waits for, and the action that polls it
+answers with a file in its folder (plugin_utils/actions/relay.py):
+
+    first generator                     every other generator (module _share)
+    READY, with the plan  ───────────▶  starts, connects, READY
+    START: the same moment for all, each on its own clock
+    sends its share                     sends its share, writes PART
+    SENT  ◀───────────────────────────  PART of each, then OUTCOME
+    checks all replies, and merges
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import json
+import time
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.engine import samples
+from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
+from ansible_collections.warren.load.plugins.module_utils.engine.calls import LEAD, Share, open_loop
+from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
+from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveFigures, final_text
+from ansible_collections.warren.load.plugins.module_utils.engine.loop import collected
+from ansible_collections.warren.load.plugins.module_utils.engine.shares import (
+    OUTCOME,
+    READY,
+    SENT,
+    START,
+    Merged,
+    Part,
+    merged_audit,
+    pack,
+    part_file,
+    samples_file,
+    unpack,
+)
+from ansible_collections.warren.load.plugins.module_utils.files import write_whole
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import summary
+
+from .calling import COLUMNS, CallOptions, Calls, describe, encoded_requests, find_manager, hopeless, shortfall
+from .methods import parse_mix
+from .observing import check_positive
+from .retries import Retries
+from .warming import WarmUp
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+
+    from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
+    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+
+    from .reply_checks import ReplyChecks
+
+POLL = 0.05  # seconds between two looks for an answer
+QUIET = 0.25  # seconds between warm-up and start, to collect garbage
+
+
+class Sender:
+    """One engine's share of a schedule. With fewer than two ``generators`` it has all calls, and never waits."""
+
+    def __init__(self, generators: Sequence[str], place: int, options: CallOptions, reporter: Reporter) -> None:
+        self._generators, self._options, self._reporter = generators, options, reporter
+        self.shared = len(generators) > 1
+        self.share = Share(place, max(1, len(generators)))
+        self.measurements: dict[str, t.Any] = {}  # what merge() adds to those of the phase
+        self._audit: dict[str, t.Any] = {}
+        self._lost: list[str] = []
+
+    async def warm_up(self, warm_up: WarmUp, manager: str, rate: float, calls: int) -> None:
+        """Agree on the start, and warm up until shortly before it."""
+        if not self.shared:
+            await warm_up.planned(rate)
+            return
+        plan = {"manager": manager, "rate": rate, "calls": calls}
+        answer = await self._ask(READY, START, "waiting for the other generators", plan=plan)
+        if answer is None:
+            return
+        start = time.monotonic() + float(answer["start"]) - time.time()
+        self.share = self.share._replace(start=start)
+        await self._reporter.pause(start - QUIET - self._options.warm_up - time.monotonic())
+        await warm_up.planned(rate, self.share._replace(start=None), start - QUIET - time.monotonic())
+
+    async def until_start(self) -> None:
+        """Wait until the first call of the schedule is nearly due."""
+        if self.share.start is not None:
+            await self._reporter.pause(self.share.start - LEAD - time.monotonic())
+
+    def own(self, offsets: Sequence[float]) -> Sequence[float]:
+        """The offsets of this generator's calls."""
+        return offsets[self.share.place :: self.share.of] if self.shared else offsets
+
+    def part(self, recording: Recording, audit: Audit, offsets: Sequence[float]) -> Part:
+        """This generator's part, with its audit."""
+        own = self.own(offsets)
+        short = shortfall(recording, own) if own else ""
+        return Part(recording, audit.stalls, audit.report(recording.own_lag(), self._options.shares_host_with, short))
+
+    async def merge(
+        self, recording: Recording, audit: Audit, offsets: Sequence[float], calls: Calls, checks: ReplyChecks
+    ) -> Recording:
+        """On the first generator: wait for the other parts, check the replies of all, and return all calls."""
+        with self.samples(calls) as keep:
+            keep(recording)
+        outcome = await self._ask(SENT, OUTCOME, "collecting the samples of the other generators") or {}
+        parts, rows = {}, []
+        for place, name in enumerate(self._generators):
+            numbers = range(place, len(offsets), self.share.of)
+            told = outcome.get(name) or {"lost": self._reporter.stopped()}
+            row = {"name": name, "calls": len(numbers), "clock_offset": told.get("clock_offset"), "lost": None}
+            try:
+                part = self._received(place, numbers, told) if place else self.part(recording, audit, offsets)
+            except ValueError as error:
+                self._lost.append(f"generator {name} was lost with its {len(numbers)} calls: {error}")
+                rows.append(row | {"lost": str(error), "sent": 0, "ok": 0, "response_time": None, "audit": None})
+                continue
+            own, offset = part.recording, row["clock_offset"]
+            own.origin = recording.origin
+            own.clock_error = (offset["high"] - offset["low"]) / 2 if offset else 0.0
+            await checks.apply(own)
+            parts[name] = part
+            self._reporter.problems += [f"Generator {name}: {text}" for text in part.problems]
+            times = summary(own.waits(self._options.timeout), "ms")
+            rows.append(
+                row | {"sent": len(own), "ok": len(own) - own.failed, "response_time": times, "audit": part.audit}
+            )
+        whole = Merged(list(parts.values()))
+        whole.left_out += sum(row["calls"] for row in rows if row["lost"])
+        self.measurements = {"generators": rows}
+        self._audit = merged_audit({name: part.audit for name, part in parts.items()}, self._lost)
+        return whole
+
+    def conclude(self) -> None:
+        """After merge(): replace the phase's audit by that of all generators. A lost generator fails the step."""
+        if self._audit:
+            self._reporter.audit["generator"] = self._audit
+        if self._lost:
+            self._reporter.end_early("; ".join(self._lost))
+
+    @contextlib.contextmanager
+    def samples(self, calls: Calls) -> t.Iterator[Callable[[Recording], None]]:
+        """Writes this generator's own samples, with times on its own clock."""
+        table = samples.Table(self._reporter.work_dir / samples_file(self._reporter.step, self.share.place), COLUMNS)
+        try:
+            yield samples.calls_into(table, calls.plan.__getitem__)
+        finally:
+            table.close()
+            self._reporter.problems += [table.error] if table.error else []
+
+    def _received(self, place: int, numbers: range, told: dict[str, t.Any]) -> Part:
+        """Raises ValueError with the reason why there is no part."""
+        if told.get("lost"):
+            raise ValueError(told["lost"])
+        path = self._reporter.work_dir / part_file(place)
+        try:
+            content = path.read_bytes()
+            path.unlink()
+        except OSError as error:
+            raise ValueError(f"its samples cannot be read ({error.strerror})") from error
+        return unpack(content, numbers)
+
+    async def _ask(self, stage: str, name: str, text: str, **details: t.Any) -> dict[str, t.Any] | None:
+        """The controller's answer in the file ``name``, or None if the phase must stop first."""
+        path = self._reporter.work_dir / name
+        path.unlink(missing_ok=True)  # of a run that was killed
+        with self._reporter.asking({"stage": stage, **details}):
+            while not self._reporter.stopped():
+                if path.exists():
+                    answer = dict(json.loads(path.read_bytes()))
+                    path.unlink()
+                    return answer
+                self._reporter.progress(0, 0, "calls", text)
+                await self._reporter.pause(POLL)
+        return None
+
+
+@dataclasses.dataclass(frozen=True)
+class Options(CallOptions):
+    """The whole schedule, ``calls`` at ``rate``/s, and this generator's ``place`` among the ``generators``."""
+
+    calls: int = 1
+    rate: float = 1.0
+    generators: list[str] = dataclasses.field(default_factory=list)
+    place: int = 1
+
+    def __post_init__(self) -> None:
+        super().__post_init__()
+        check_positive(calls=self.calls, rate=self.rate)
+        if not 0 < self.place < len(self.generators):
+            raise ValueError(f"place: {self.place} is not from 1 to {len(self.generators) - 1}")
+
+
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
+    """On another generator than the first: send its share, and leave its part for the controller to fetch."""
+    retries = Retries(reporter)
+    manager, client = await retries(lambda: find_manager(cluster, options.manager))
+    mix = parse_mix(options.methods)
+    encoded = await retries(lambda: encoded_requests(client, options.run_id, mix))
+    calls = Calls(mix, options.calls, options.drawn_from, encoded)
+    offsets = schedule(options.arrivals, options.rate, options.calls, options.drawn_from)
+    sender, figures = Sender(options.generators, options.place, options, reporter), LiveFigures()
+    count = len(sender.own(offsets))
+    with sender.samples(calls) as keep:
+        async with calls.through(client, options.timeout, retries) as call:
+            warm_up = WarmUp(call, options.calls, options, reporter)
+            await sender.warm_up(warm_up, manager, options.rate, options.calls)
+            with collected():
+                await sender.until_start()
+                with Audit() as audit:
+                    recording = await open_loop(
+                        call,
+                        offsets,
+                        share=sender.share,
+                        outstanding=options.outstanding,
+                        drain=options.timeout,
+                        ended=reporter.stopped,
+                        hopeless=hopeless(count) if options.give_up else None,
+                        progress=lambda done: reporter.progress(
+                            done, count, "calls", f"{done} of {count} calls{figures.text()}"
+                        ),
+                        keep=figures.watching(keep),
+                        describe=describe,
+                    )
+            warmed = await warm_up.recording()
+    text = f"{len(recording)} of {count} calls{final_text(recording)}"
+    reporter.progress(len(recording), count, "calls", text, now=True)
+    await calls.settle(reporter, warmed, recording)
+    part = sender.part(recording, audit, offsets)
+    part.problems = [*reporter.problems, *calls.closings()]
+    if recording.left_out and not recording.gave_up:
+        part.problems.append(f"it stopped early, as {reporter.stopped()}")
+    path = reporter.work_dir / part_file(options.place)
+    try:
+        write_whole(path, pack(part))
+    except OSError as error:
+        raise ValueError(f"{path} cannot be written ({error.strerror}): free space there") from error
+    return {"calls": count, "sent": len(recording)}
