@@ -87,6 +87,7 @@ measurements:
     - C(replies) says how many replies were checked and how many were wrong, with examples. A call with a wrong reply
       counts as failed.
     - C(answers) records when calls were answered. It is used to compute the cost per call.
+    - With several generators, C(generators) has the calls, response times, audit and clock offset of each.
   returned: always
   type: dict
   sample:

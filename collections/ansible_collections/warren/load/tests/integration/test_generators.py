@@ -17,12 +17,13 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
+from ansible_collections.warren.load.tests.support import ssh_hosts
 from ansible_collections.warren.load.tests.support.joined_samples import ROUNDING, own_samples, percentiles, rows_of
 from ansible_collections.warren.load.tests.support.plays import Place, inventory_of, records_of
 from ansible_collections.warren.load.tests.support.results_rules import results_problems
 from ansible_collections.warren.load.tests.support.worlds import World, simulator
 
-NAMES = ["localhost", "second", "third"]
+NAMES = ["first", "second", "third"]
 SHORT = {"warren_load_probe_services": 0, "warren_load_latency_warm_up": 1}
 
 
@@ -53,9 +54,9 @@ def sending(place: Place, name: str) -> bool:
     return any(len(path.read_bytes().splitlines()) > 3 for path in place.state.rglob(f"share-{name}/*/*.csv"))
 
 
-def check_shared(place: Place, measured: dict[str, t.Any], step: str = "latency") -> None:
+def check_shared(results: Path, measured: dict[str, t.Any], step: str = "latency") -> None:
     """The generators sent one schedule between them, and the percentiles are those of their joined samples."""
-    run, calls = (place.results / "latest").resolve(), measured["calls"]
+    run, calls = (results / "latest").resolve(), measured["calls"]
     own = own_samples(run, step)
     assert [(row["name"], row["sent"], row["lost"]) for row in measured["generators"]] == [
         (name, len(range(at, calls, 3)), None) for at, name in enumerate(NAMES)
@@ -74,7 +75,6 @@ def check_shared(place: Place, measured: dict[str, t.Any], step: str = "latency"
         apart = float(rows[0]["origin_unix_s"]) - float(own[0][0]["origin_unix_s"])
         assert offset["low"] <= apart <= offset["high"]
     assert results_problems(run) == []
-    assert list(place.state.rglob("share-*")) == []
 
 
 def test_three_generators_share_one_schedule(place: Place, world: World) -> None:
@@ -82,17 +82,38 @@ def test_three_generators_share_one_schedule(place: Place, world: World) -> None
     outcome = place.outcome()
     measured = outcome["measurements"]["latency"]
     assert (measured["calls"], measured["replies"]["checked"]) == (100, 100)
-    check_shared(place, measured)
+    check_shared(place.results, measured)
+    assert list(place.state.rglob("share-*")) == []
     assert outcome["environment"]["generators"] == NAMES
-    assert "shared by localhost, second, third" in " ".join(play.output.split())
+    assert "shared by first, second, third" in " ".join(play.output.split())
     assert "33 of 33" in (place.results / "latest/report.txt").read_text(encoding="utf-8")
     assert records_of(world) == 0
 
 
 @pytest.mark.long
-def test_they_share_the_planned_calls_of_a_throughput_test(place: Place) -> None:
-    place.start("api-throughput", warren_load_latency_seconds=2, warren_load_latency_calls=None).wait()
-    check_shared(place, place.outcome()["measurements"]["throughput"]["planned"], "throughput")
+def test_stock_hosts_share_a_throughput_test_over_ssh(tmp_path: Path) -> None:
+    """One with sudo and without pipelining, and one as an ordinary user."""
+    groups = {"manager-1": "managers", "worker-1": "workers"} | dict.fromkeys(NAMES, "generators")
+    logins = {
+        "second": ssh_hosts.Login(variables={"ansible_pipelining": False}),
+        "third": ssh_hosts.Login(variables={"ansible_become": False}),
+    }
+    with ssh_hosts.made(tmp_path, groups, logins) as hosts:
+        hosts.ansible(
+            "ansible-playbook",
+            "playbooks/api-throughput.yml",
+            warren_load_binary=str(hosts.program("--clock-factor", "10")),
+            warren_load_worker_kind="hollow",
+            warren_load_clock_factor=10,
+            warren_load_latency_seconds=2,
+            warren_load_results_dir=str(tmp_path / "results"),
+            services=4,
+        )
+        results = json.loads((tmp_path / "results/latest/results.json").read_text(encoding="utf-8"))
+        assert [row["name"] for row in results["run"]["phases"] if row["status"] == "failed"] == []
+        check_shared(tmp_path / "results", results["measurements"]["throughput"]["planned"], "throughput")
+        for name in NAMES:
+            assert hosts.run(name, "find /var/lib/warren-load /home -name 'share-*' 2>&-") == ""
 
 
 @pytest.mark.long
@@ -129,4 +150,4 @@ def test_a_killed_run_resumes_with_all_generators(place: Place) -> None:
     place.wait_for_engines()
     (run,) = place.results.glob("2*")
     place.run(**load, warren_load_resume=run.name)
-    check_shared(place, place.outcome()["measurements"]["latency"])
+    check_shared(place.results, place.outcome()["measurements"]["latency"])

@@ -16,6 +16,7 @@ import gzip
 import json
 import math
 import typing as t
+import zlib
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 
@@ -29,6 +30,8 @@ if t.TYPE_CHECKING:
 READY, SENT = "ready", "sent"  # the stages in which an engine waits for the controller
 START, OUTCOME = "shared-start.json", "shared-outcome.json"  # its answers
 LARGEST = 512 * untrusted.MEGABYTE  # bytes of an unpacked part: about 5 million calls
+_UNREADABLE = (EOFError, OSError, RecursionError, zlib.error)
+_DAMAGED = (*_UNREADABLE, ArithmeticError, AttributeError, LookupError, TypeError, ValueError)
 _COLUMNS = ("index", "intended", "ready", "sent", "done", "outcome")
 _FIGURES = (
     "send_lag_p99_ms",
@@ -83,7 +86,7 @@ def unpack(content: bytes, numbers: range) -> Part:
     """The reverse of pack(). Raises ValueError unless the part accounts for exactly the calls ``numbers``."""
     try:
         return _part(json.loads(untrusted.unpack(content, "the part", LARGEST)), numbers)
-    except (ArithmeticError, AttributeError, LookupError, RecursionError, TypeError, ValueError) as error:
+    except _DAMAGED as error:
         raise ValueError(f"its samples are damaged ({untrusted.line(str(error))})") from error
 
 

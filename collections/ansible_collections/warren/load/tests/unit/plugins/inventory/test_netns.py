@@ -87,3 +87,10 @@ def test_a_broken_record_is_a_warning_so_that_it_can_be_taken_down(tmp_path: Pat
 def test_its_files_are_told_by_their_name(tmp_path: Path, name: str, ours: bool) -> None:
     (tmp_path / name).touch()
     assert InventoryModule().verify_file(str(tmp_path / name)) is ours
+
+
+def test_generators_in_namespaces_replace_this_machine(tmp_path: Path) -> None:
+    record(tmp_path, "warren", *(netns_hosts.Host(f"generator-{at}", "generators", f"10.9.0.{at}") for at in (1, 2)))
+    found, _warnings = listed(tmp_path)
+    assert found["generators"]["hosts"] == ["generator-1", "generator-2"]
+    assert found["_meta"]["hostvars"]["localhost"]["ansible_connection"] == "local"

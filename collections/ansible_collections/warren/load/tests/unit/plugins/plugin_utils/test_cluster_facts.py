@@ -931,3 +931,27 @@ def test_without_the_group_and_in_the_sandbox_the_generator_has_all_hollow_worke
     assert spread(5, [])["fleets"] == {"g": {"name": "hollow-workers", "first": 1, "count": 5}}
     groups = {"managers": MANAGERS, "hollow_workers": ["a"], "generators": ["g"]}
     assert list(facts(groups=groups)["fleets"]) == ["g"]
+
+
+@pytest.mark.parametrize(("endpoint", "sending"), [("10.0.0.1:8080", 3), ("127.0.0.1:8080", 2)])
+def test_generators_on_other_machines_never_load_their_own_loopback(endpoint: str, sending: int) -> None:
+    names = ["localhost", "alias", "far"]
+    groups = {"generators": [*names, "probes"], "warren_load_companions": ["probes"], "all": [*names, "probes"]}
+    found = facts(
+        {"warren_load_endpoint": endpoint}, groups=groups, host_vars={"alias": {"ansible_connection": "local"}}
+    )
+    assert found["generators"] == names[:sending]
+    assert found["generators_beside_managers"] == ([] if sending == 3 else names[:2])
+
+
+def test_hollow_workers_see_the_files_of_a_generator_in_a_namespace() -> None:
+    groups = {"managers": ["m"], "workers": ["w"], "generators": ["g1", "g2"], "all": ["m", "w", "g1", "g2"]}
+    host_vars = {
+        name: {"ansible_connection": "warren.load.netns", "ansible_host": f"10.213.0.{number}"}
+        for number, name in enumerate(groups["all"], 1)
+    }
+    values = {"warren_load_sandbox": False, "warren_load_binary": "simulator"}
+    worker, first = (facts(values, groups=groups, host_vars=host_vars, host=name, local=False) for name in ("w", "g1"))
+    assert worker["ca_file"] == first["ca_file"] == f"{first['controller_dir']}/ca.crt"
+    assert not first["libraries_dir"].startswith(first["state_dir"])
+    assert first["generators_beside_managers"] == ["g1", "g2"]
