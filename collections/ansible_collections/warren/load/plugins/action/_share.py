@@ -29,9 +29,9 @@ class ActionModule(ProgressAction):
         self._relay = relay.Other(host, lanes_of(run, name), key, self._work_dir, run.samples_dir, place)
         if not (plan := self._relay.wait_for_plan(lane)):
             return {"changed": False}
-        own = run.cluster["connection"] | {"shares_host_with": run.shares_host_with(name)}
         try:
-            result = self.follow("warren.load._share", self._relay.arguments(plan, own), task_vars)
+            arguments = self._relay.arguments(plan, run.shares_host_with(name))
+            result = self.follow("warren.load._share", arguments, task_vars)
         except (AnsibleError, OSError) as error:
             result = self._failure(str(error))
         lost = self._relay.end(relay.reason(result.get("msg") or "its module failed") if result.get("failed") else "")

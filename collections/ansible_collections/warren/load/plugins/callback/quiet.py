@@ -85,7 +85,10 @@ SAYING = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 # These end with a progress line, which says more than "changed".
 STEPS = tuple(f"warren.load.{name}" for name in (*PHASE_OF_MODULE, "_phase", "cleanup"))
 # These have progress lines of their own, or run beside others that have.
-TALKING = (*STEPS, *(f"warren.load.{name}" for name in ("_step", "_series", "lima_vms", "fault", "fault_target")))
+TALKING = (
+    *STEPS,
+    *(f"warren.load.{name}" for name in ("_step", "_share", "_series", "lima_vms", "fault", "fault_target")),
+)
 COLOURS = re.compile(r"\x1b\[[\d;]*m")
 # Without `interpreter_python = auto_silent`, Ansible prints this once for every host.
 DISCOVERED = re.compile(r"\[WARNING\]: Host \S+ is using the discovered Python interpreter")

@@ -78,14 +78,15 @@ def check_shared(results: Path, measured: dict[str, t.Any], step: str = "latency
 
 
 def test_three_generators_share_one_schedule(place: Place, world: World) -> None:
-    play = place.run(warren_load_latency_calls=100, warren_load_latency_rate=100)
+    place.run(warren_load_latency_calls=100, warren_load_latency_rate=100)
     outcome = place.outcome()
     measured = outcome["measurements"]["latency"]
     assert (measured["calls"], measured["replies"]["checked"]) == (100, 100)
     check_shared(place.results, measured)
     assert list(place.state.rglob("share-*")) == []
     assert outcome["environment"]["generators"] == NAMES
-    assert "shared by first, second, third" in " ".join(play.output.split())
+    plan = {fact["label"]: fact["text"] for fact in outcome["plan"]["facts"]}
+    assert plan["Measures"].endswith("from 3 generators: first, second, third")
     assert "33 of 33" in (place.results / "latest/report.txt").read_text(encoding="utf-8")
     assert records_of(world) == 0
 

@@ -13,7 +13,7 @@ import contextlib
 import json
 import time
 import typing as t
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
 from ansible.errors import AnsibleError
@@ -29,11 +29,10 @@ NOTICE = 2.5  # seconds for every relay to notice the start, which is two polls
 ROUND_TRIPS = 3  # to the slowest host, on top of that
 PATIENCE = 120.0  # seconds that the first generator waits for the others, before the calls and again after them
 TRUST = ("ca_file", "pin_file")  # public, and so copied from the first generator. A client key never leaves its host.
-OWN = ("client_cert_file", "client_key_file", "shares_host_with")
 # Only the first generator calibrates and watches the containers.
 COMMON = (
     *("managers", "dialect", "tls", "tls_name", "follow_unlisted", "run_id", "step", "deadline", "generators"),
-    *("methods", "arrivals", "seed", "warm_up", "give_up"),
+    *("methods", "arrivals", "seed", "warm_up", "give_up", "client_cert_file", "client_key_file"),
 )
 
 
@@ -193,9 +192,9 @@ class Other(_Relay):
         self._lanes.wait(self._event("plan"), lane)
         return self._lanes.read(self._event("plan")) or {}
 
-    def arguments(self, plan: Data, own: Mapping[str, t.Any]) -> Data:
+    def arguments(self, plan: Data, shares_host_with: Sequence[str]) -> Data:
         """Copy what proves the managers to the host, and return the module's arguments."""
-        found = plan | {name: own[name] for name in OWN if own.get(name)}
+        found = plan | {"shares_host_with": list(shares_host_with)}
         for name in TRUST:
             if (file := self._lanes.file(self._event(name))).exists():
                 found[name] = f"{self._work_dir}/{name}"

@@ -19,21 +19,24 @@ if t.TYPE_CHECKING:
 
     from ansible.plugins.action import ActionBase
 
-READ_CLOCK = "import time; print('clock=%.6f' % time.time())"  # date has no fractions of a second on macOS
+READ_CLOCK = "import time; print('clock=%.6f' % time.time())"
 
 
 class TaskHost:
     """Implements relay.Host over the action's connection. ``python`` is an interpreter on the host."""
 
     def __init__(self, action: ActionBase, python: str) -> None:
-        self._action, self._python = action, python
+        self._action = action
+        # date starts sooner, which narrows the bounds. Not every date has fractions of a second.
+        self._clocks = ["date +clock=%s.%N", shlex.join([python, "-S", "-c", READ_CLOCK])]
 
     def clock(self) -> float | None:
         if self._action._connection.transport == "local":
             return None
-        found = re.search(r"clock=(\d{1,12}\.\d+)", self._run(shlex.join([self._python, "-S", "-c", READ_CLOCK])))
-        if not found:
-            raise AnsibleError(f"{self._python} did not print the time")
+        while not (found := re.search(r"clock=(\d{1,12}\.\d{6})", self._run(self._clocks[0]))):
+            if len(self._clocks) == 1:
+                raise AnsibleError("neither date nor Python printed the time")
+            del self._clocks[0]
         return float(found[1])
 
     def write(self, path: str, text: str) -> None:

@@ -147,7 +147,8 @@ def tasks(options: Options) -> Lines:
 def _calls(options: Options, what: str, *, planned: bool) -> Lines:
     generators = options.get("generators") or []
     shared = len(generators) > 1 and options.get("shared")
-    yield "Measures", f"{what}, " + (f"shared by {some(generators)}" if shared else f"from {options['generator']}")
+    senders = f"{len(generators)} generators: {some(generators)}" if shared else options["generator"]
+    yield "Measures", f"{what}, from {senders}"
     before = [
         f"{number(seconds)} s {purpose}"
         for seconds, purpose in (

@@ -27,6 +27,7 @@ from .schedule import Schedule
 
 HEAVY_NODE = 1000
 """Containers on one node from which a heartbeat, one commit each, comes near its deadline of 5 s."""
+SHARING = (5.0, 15.0)  # seconds in which several generators agree on a start and hand in their samples
 SHARP_P99 = 3000
 PROFILE = 500_000  # bytes of the profiles of a process at one moment, at the finest rate of sampling
 
@@ -64,7 +65,10 @@ def durations(options: Options) -> dict[str, Span]:
     spans: dict[str, Span] = {}
     for step in schedule.steps:
         if estimate := phase_of(step).estimate:
-            low, high = own[step["key"]] = estimate(schedule.options(step))
+            low, high = estimate(schedule.options(step))
+            if len(options.get("generators") or ()) > 1 and step["key"] in schedule.shared:
+                low, high = low + SHARING[0], high + SHARING[1]
+            own[step["key"]] = low, high
             covered, before = own.get(step["beside"], (0.0, 0.0)), spans.get(step["id"], (0.0, 0.0))
             low, high = sorted((max(0.0, low - covered[0]), max(0.0, high - covered[1])))
             spans[step["id"]] = (before[0] + low, before[1] + high)

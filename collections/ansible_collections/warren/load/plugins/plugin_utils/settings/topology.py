@@ -147,8 +147,10 @@ class Cluster:
     def _generators(self) -> list[str]:
         """The first generator, and the others that reach the same managers: loopback is another one on each machine."""
         around = self.around
-        companions = around.groups.get("warren_load_companions", ())
-        others = [host for host in around.groups.get("generators", [])[1:] if host not in companions]
+        left_out = list(around.groups.get("warren_load_companions", ()))
+        if self.generator not in self.inventory:  # inventories/lima lists a manager in case there is no other generator
+            left_out += self.inventory
+        others = [host for host in around.groups.get("generators", [])[1:] if host not in left_out]
         if others and any(NEAR.match(row["api_address"]) for row in self.managers):
             others = [host for host in others if machine_of(around, host) == machine_of(around, self.generator)]
         return [self.generator, *others]

@@ -955,3 +955,9 @@ def test_hollow_workers_see_the_files_of_a_generator_in_a_namespace() -> None:
     assert worker["ca_file"] == first["ca_file"] == f"{first['controller_dir']}/ca.crt"
     assert not first["libraries_dir"].startswith(first["state_dir"])
     assert first["generators_beside_managers"] == ["g1", "g2"]
+
+
+@pytest.mark.parametrize(("listed", "sending"), [(["g1", "m1", "g2"], ["g1", "g2"]), (["m1", "m2"], ["m1", "m2"])])
+def test_a_manager_sends_no_load_beside_a_dedicated_generator(listed: list[str], sending: list[str]) -> None:
+    groups = {"managers": ["m1", "m2"], "generators": listed, "all": ["m1", "m2", "g1", "g2"]}
+    assert facts({"warren_load_sandbox": False}, groups=groups)["generators"] == sending

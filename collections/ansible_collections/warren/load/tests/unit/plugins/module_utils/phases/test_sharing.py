@@ -72,7 +72,7 @@ def share(cluster, tmp_path, monkeypatch):
             await asyncio.sleep(0.02)
         folder = tmp_path / NAMES[place]
         own = relay.Other(host, lanes, step, str(folder), tmp_path / "samples", place)
-        arguments = own.arguments(plan, {})
+        arguments = own.arguments(plan, [])
         fields = {field.name for field in dataclasses.fields(sharing.Options)}
         options = sharing.Options(**{name: arguments[name] for name in fields & set(arguments)})
         await engine(sharing, options, folder, step, own)
@@ -186,7 +186,7 @@ def test_nobody_waits_for_a_step_that_has_ended(tmp_path):
 
 
 def test_the_module_takes_what_the_relay_hands_out():
-    assert {*relay.COMMON, *relay.TRUST, *relay.OWN} <= {*CONNECTION, *RUN, *_share.ARGUMENTS}
+    assert {*relay.COMMON, *relay.TRUST} <= {*CONNECTION, *RUN, *_share.ARGUMENTS}
 
 
 def test_a_closed_loop_is_not_shared():
