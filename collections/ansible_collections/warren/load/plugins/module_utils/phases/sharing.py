@@ -113,15 +113,16 @@ class Sender:
         parts, rows = {}, []
         for place, name in enumerate(self._generators):
             numbers = range(place, len(offsets), self.share.of)
-            told = outcome.get(name) or {"lost": self._reporter.stopped()}
-            row = {"name": name, "calls": len(numbers), "clock_offset": told.get("clock_offset"), "lost": None}
+            told: dict[str, t.Any] = outcome.get(name) or {"lost": self._reporter.stopped()}
+            offset = told.get("clock_offset")
+            row: dict[str, t.Any] = {"name": name, "calls": len(numbers), "clock_offset": offset, "lost": None}
             try:
                 part = self._received(place, numbers, told) if place else self.part(recording, audit, offsets)
             except ValueError as error:
                 self._lost.append(f"generator {name} was lost with its {len(numbers)} calls: {error}")
                 rows.append(row | {"lost": str(error), "sent": 0, "ok": 0, "response_time": None, "audit": None})
                 continue
-            own, offset = part.recording, row["clock_offset"]
+            own = part.recording
             own.origin = recording.origin
             own.clock_error = (offset["high"] - offset["low"]) / 2 if offset else 0.0
             await checks.apply(own)

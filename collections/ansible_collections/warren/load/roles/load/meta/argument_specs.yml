@@ -49,6 +49,18 @@ argument_specs:
       The new hosts are inventory aliases of the generator. Run C(phases) on all of them in a play with the free
       strategy.
     options: {}
+  generator:
+    short_description: Prepare a generator other than the first
+    description: Installs the libraries and removes the files of earlier runs. Entry point C(prepare) refuses the run if this fails.
+    options: {}
+  shares:
+    short_description: Send this generator's share of the planned calls
+    description: Run it on the group C(warren_load_sharers), in the same play as C(phases) and with the free strategy.
+    options: {}
+  shares_removed:
+    short_description: Remove what earlier runs left on a generator other than the first
+    description: Removes the generator's samples and journals. An engine that still runs there stops.
+    options: {}
   loading:
     short_description: Run this host's steps (alias of phases)
     description: Another name for entry point phases.
