@@ -61,11 +61,18 @@
       ansible.builtin.meta: end_play
       when: hostvars[load_cluster.generator].cluster_claimed.in_use is defined or hostvars[load_cluster.generator].load_lock.note is not defined
 
-    - name: Stop the engines of earlier runs, and remove their files
-      ansible.builtin.import_role:
-        name: warren.load.load
-        tasks_from: shares_removed
-        rolespec_validate: false
+    # A generator that does not answer must not keep the cluster from being cleaned.
+    - name: Clean the generator if it answers
+      block:
+        - name: Stop the engines of earlier runs, and remove their files
+          ansible.builtin.import_role:
+            name: warren.load.load
+            tasks_from: shares_removed
+            rolespec_validate: false
+      rescue:
+        - name: Report that the generator was not cleaned
+          ansible.builtin.debug:
+            msg: "{{ inventory_hostname }} was not cleaned. The cleanup continues without it."
 
 # First, since a sandbox that only a run wanted goes with all that is in it.
 - name: Stop the nodes that earlier runs started

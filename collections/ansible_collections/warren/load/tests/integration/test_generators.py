@@ -135,6 +135,7 @@ def test_a_lost_generator_is_named_and_the_run_does_not_pass(place: Place, world
     assert refused.wait() == 2
     assert "Generator third is not ready: the host cannot be reached" in " ".join(refused.output.split())
 
+    assert "third was not cleaned" in place.run("cleanup").output
     cut.unlink()
     assert [path.name for path in place.state.rglob("share-*")] == ["share-third"]
     place.run("cleanup")
