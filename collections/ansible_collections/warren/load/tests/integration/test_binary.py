@@ -71,7 +71,7 @@ def test_refused_before_anything_is_started(sandbox: Sandbox, program: Path) -> 
     assert run.rc == 2
     assert (
         "A cluster of 3 managers cannot be started in dialect containers: in that dialect `manager join` never "
-        "succeeds and can cost the first manager its quorum." in " ".join(run.stdout.split())
+        "succeeds and can make the first manager lose its quorum." in " ".join(run.stdout.split())
     )
     assert "Traceback" not in run.stdout
     assert sandbox.processes() == {}

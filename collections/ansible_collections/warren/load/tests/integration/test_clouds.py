@@ -65,7 +65,7 @@ def test_aws_from_up_to_down(aws_cloud: tuple[Cloud, Aws]) -> None:
         "203.0.113.7/32, and from nowhere else",
         "USD an hour",
         "quota       8 vCPUs needed, 30 free",
-        "real workers fit small (",
+        "real workers have enough memory for small (",
     ):
         assert line in up.output
     ours = [each for each in account.instances() if "Tags" in each]
@@ -416,7 +416,7 @@ def test_hetzner_refuses_half_way_and_is_mended(hetzner_cloud: tuple[Cloud, Hetz
         each["labels"]["warren-load-expires"] = "20200101T000000Z"
     listed = cloud.play("hosts-list")
     assert listed.output.count("EXPIRED 2020-01-01 00:00 UTC") == 4
-    assert "playbook hosts-down -e warren_load_cluster=cluster-1 removes those" in listed.output
+    assert "playbook hosts-down -e warren_load_cluster=cluster-1 removes the hosts" in listed.output
 
     assert cloud.play("hosts-down", confirm="yes").returncode == 0
     assert counts(api) == {}

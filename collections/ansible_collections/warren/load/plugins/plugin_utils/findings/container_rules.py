@@ -32,7 +32,8 @@ def creations(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "create-ambiguous",
             "problem",
-            f"The outcome of {many(ambiguous, 'create')} is unknown: no answer came, and the name was not found",
+            f"The outcome of {many(ambiguous, 'create')} is unknown: no answer came, and no service with that name "
+            "was found",
         )
     if left_out := evidence.count("create.left_out"):
         yield Finding("create-left-out", "problem", f"{left_out} of {services} creates were never sent")
@@ -115,8 +116,8 @@ def placement(evidence: Evidence) -> Iterator[Finding]:
     name = max(nodes, key=lambda node: nodes[node])
     most = nodes[name]
     because = (
-        "Check how the scheduler breaks ties: v1.6.0 gives all new replicas of a service to the node with the fewest "
-        "of them, and ties go to the smallest node id."
+        "Check how the scheduler breaks ties: v1.6.0 gives all new replicas of a service to the node that has the "
+        "fewest replicas of that service, and ties go to the smallest node id."
     )
     if most == total:
         yield Finding(
@@ -188,7 +189,8 @@ def clocks(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "impossible-times",
             "warning",
-            f"{many(impossible, 'container time')} cannot be right: negative, or longer than the run waited",
+            f"{many(impossible, 'container time')} cannot be right: the time is negative, or longer than the run "
+            "waited",
             "Check whether a clock was set during the run, and whether the managers timestamp their records. The "
             "remaining times can fail an objective but not pass it.",
         )

@@ -179,7 +179,7 @@ def workers_run(picture: Picture) -> t.Iterator[Finding]:
             "workers",
             f"{_names(missing)} {_is_are(missing)} not registered.",
             f"The cluster knows {len(nodes)} nodes.",
-            "See the worker's log in the archive; cluster-down and cluster-up register all workers again.",
+            "See the worker's log in the archive. To register all workers again, run cluster-down and cluster-up.",
         )
     if not nodes:
         yield Finding(
@@ -217,7 +217,7 @@ def leader_there(picture: Picture) -> t.Iterator[Finding]:
         yield Finding(
             "leader",
             f"{_names(down)} {_is_are(down)} not reachable on the API port.",
-            f"{len(answering)} of {len(managers)} managers answer; dead ones still count as voters.",
+            f"{len(answering)} of {len(managers)} managers answer; dead managers still count as Raft voters.",
             "Run cluster-up to rejoin them.",
         )
     yield from _alike(
@@ -229,8 +229,8 @@ def leader_there(picture: Picture) -> t.Iterator[Finding]:
         },
         "{who} lost and regained the leadership repeatedly.",
         "{count} managers lost and regained the leadership repeatedly: {who}.",
-        "In v1.6.0 a stall of 250 ms is enough: give managers idle CPUs, a fast disk and a fast network. Workers do "
-        "not follow a new leader; cluster-up reconnects hollow workers to it.",
+        "In v1.6.0 a stall of 250 ms is enough to trigger an election: give managers idle CPUs, a fast disk and a "
+        "fast network. Workers do not follow a new leader; cluster-up reconnects hollow workers to it.",
     )
 
 
@@ -276,7 +276,7 @@ def memory_in_limits(picture: Picture) -> t.Iterator[Finding]:
             },
             f"{{who}} uses more memory than the load testing guide's {limit >> 20} MB for a {kind}.",
             f"{{count}} {kind}s use more memory than the load testing guide's {limit >> 20} MB: {{who}}.",
-            "Leaked container records are the usual reason: playbook cleanup removes them.",
+            "Leaked container records are the usual reason: run playbook cleanup to remove them.",
         )
 
 
@@ -321,7 +321,7 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
             "placement",
             f"All {sum(counts)} containers are on one node.",
             "In v1.6.0 the scheduler breaks ties by choosing the smallest node id.",
-            "Check how the scheduler breaks ties, or expect one node to carry everything.",
+            "Check how the scheduler breaks ties, or expect all containers to run on one node.",
         )
     if cluster.get("orphans"):
         yield Finding(
@@ -356,7 +356,8 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
     if len(young) >= MANY_ENDS and not explained:
         yield Finding(
             "containers",
-            f"Containers keep ending: {len(young)} that are less than {LOOP:.0f} s old have ended.",
+            f"Containers keep ending: {len(young)} containers that were created in the last {LOOP:.0f} s have already "
+            "ended.",
             f"The latest was created {min(young):.0f} s ago.",
             "The image's default command must keep running, because v1.6.0 ignores a service's command: test the "
             "image with ctr run.",

@@ -26,7 +26,8 @@ def writes_kept(evidence: Evidence) -> Iterator[Finding]:
                 f"writes-{defect}",
                 "problem",
                 f"{many(count, 'service')} {verb} {text}",
-                "Each create in the journal was checked against the leader; measurements.audit_writes lists the names.",
+                "Each create in the journal was checked against the leader; measurements.audit_writes in results.json "
+                "lists the service names.",
             )
 
 
@@ -47,7 +48,8 @@ def outages(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "wrong-target",
             "problem",
-            f"The leadership had just moved when {evidence.get('failover.was')} was hit: no leader was lost",
+            f"The leadership had just moved when {evidence.get('failover.was')} was hit, so the fault missed the "
+            "leader",
         )
 
 
@@ -80,7 +82,7 @@ def lost(evidence: Evidence) -> Iterator[Finding]:
     names = " and ".join(map(str, hit))
     if down and not evidence.count("loss.ready_end"):
         replaced = evidence.count("loss.replaced")
-        again = f", and {replaced} were placed again on workers that went down as well" if replaced else ""
+        again = f", and {replaced} were rescheduled to workers that went down as well" if replaced else ""
         yield Finding(
             "workers-lost",
             "problem",
@@ -96,7 +98,10 @@ def lost(evidence: Evidence) -> Iterator[Finding]:
         again += f"after {number(restored)} s" if restored is not None else ""
         when = f"was marked down {number(detection or 0)} s after the fault"
         if not one:
-            when = f"were hit, and {down} marked down, each within {number(detection or 0)} s of its fault"
+            when = (
+                f"were hit, and Warren marked {many(down, 'worker')} down, each within {number(detection or 0)} s of "
+                "its fault"
+            )
             again += ", counted from the first fault" if again else ""
         yield Finding("workers-down", "note", f"{names} {when}{again}")
         if missing := evidence.count("loss.missing"):

@@ -44,7 +44,7 @@ def held(evidence: Evidence) -> Iterator[Finding]:
             _WHY_RECORDS,
         )
     if churn["late"]:
-        sentence = f"{churn['late']} of {many(churn['cycles'], 'churn')} took longer than the interval between them"
+        sentence = f"{churn['late']} of {many(churn['cycles'], 'churn cycle')} took longer than the churn interval"
         yield Finding("churn-late", "note", f"{sentence}: raise warren_load_churn_interval")
     if churn["slow"]:
         sentence = f"The containers of {many(churn['slow'], 'replaced service')} did not run within 60 s"
@@ -121,7 +121,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
         if evidence.get("settle"):  # which deleted them again
             records = many(evidence.count("settle.records_left"), "container record")
             stayed = f"{many(evidence.count('settle.services_left'), 'service')} and {records} of deleted services"
-        yield Finding("kept", "note", f"{stayed} stayed on the cluster as requested (keep)")
+        yield Finding("kept", "note", f"{stayed} stayed on the cluster because warren_load_keep is set")
         return
     purged, left = evidence.count("cleanup.containers_purged"), evidence.count("cleanup.containers_left")
     if services := evidence.count("cleanup.services_left"):
@@ -132,7 +132,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
             "records-stuck",
             "problem",
             f"{many(stuck, 'container record')} of the run could not be removed, and their node is gone",
-            "In v1.6.0 the reconciler skips such records, and no call removes them.",
+            "In v1.6.0 the reconciler skips such records, and no API call removes them.",
         )
     if left > stuck:
         yield Finding(
@@ -144,7 +144,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
         )
     orphans = evidence.count("cleanup.orphans_found")
     if orphans and not evidence.get("leaks"):
-        sentence = f"Cleanup found {many(orphans, 'container record')} whose service had been deleted before"
+        sentence = f"Cleanup found {many(orphans, 'container record')} whose service had been deleted earlier"
         yield Finding("orphans", "note", sentence)
     duration = evidence.value("cleanup.duration")
     within = f" in {number(duration)} s" if duration is not None else ""

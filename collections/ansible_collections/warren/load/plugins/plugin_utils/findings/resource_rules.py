@@ -110,7 +110,8 @@ def sampling(evidence: Evidence) -> Iterator[Finding]:
     because = ""
     if max(slowness) >= 2:
         because = (
-            f"This overhead is high even for hosts that are up to {number(max(slowness))} times slower than usual."
+            f"This overhead is high, even considering that the hosts are up to {number(max(slowness))} times slower "
+            "than usual."
         )
     sentence = f"{who} {number(costly[host])} % of a core{where}, which adds load"
     yield Finding("sampler-cost", "warning", sentence, because)

@@ -21,7 +21,10 @@ def unconverged(evidence: Evidence) -> Iterator[Finding]:
         if one["refused"]:
             because = f"Warren refused {many(one['refused'], 'request')}{listed(one['causes'])}."
         elif one.get("same_image") and not one["retired"]:
-            because = "The image was the same as before, which this Warren may ignore: set warren_load_update_image."
+            because = (
+                "The image was the same as before, and this Warren may ignore such an update: set "
+                "warren_load_update_image."
+            )
         replaced = f", {one['updated']} of them new" if "images" in one else ""
         yield Finding(
             f"unconverged-{key}",
@@ -41,8 +44,8 @@ def downtime(evidence: Evidence) -> Iterator[Finding]:
             yield Finding(
                 f"downtime-{key}",
                 "problem",
-                f"Step {key}: all replicas were unavailable at once in {number(seen)} of {services}, "
-                f"the longest for at least {number(one['downtime']['value'])} s",
+                f"Step {key}: all replicas were unavailable at once in {number(seen)} of {services}; the longest "
+                f"outage lasted at least {number(one['downtime']['value'])} s",
                 f"The figures come from the leader's container records, polled at most {resolution} s apart. A "
                 "replica counts as available from when its worker reports it running until Warren marks it for "
                 "shutdown.",

@@ -152,7 +152,7 @@ def _choose_zone(facts: Facts, mine: t.Sequence[Row], types: t.Collection[str], 
         )
     else:
         elsewhere = sorted(set(in_use) - {zone})
-        note = f"; traffic to the hosts in {', '.join(elsewhere)} is slower, and billed" if elsewhere else ""
+        note = f"; traffic to the hosts in {', '.join(elsewhere)} is slower and costs extra" if elsewhere else ""
         found.lines.append(("zone", zone + note))
     return zone
 
@@ -167,8 +167,8 @@ def _choose_subnet(facts: Facts, zone: str, hosts: int, found: Findings) -> None
         free = next((each for each in ranges if not any(each.overlaps(other) for other in taken)), None)
         if free is None:
             found.errors.append(
-                f"The network of {facts['name']} ({network}) has no room for a subnet in {zone}: stay in "
-                f"{subnets[0]['zone']} (warren_load_zone), or run hosts-down first."
+                f"The network of {facts['name']} ({network}) has no room for a subnet in {zone}: set warren_load_zone "
+                f"to {subnets[0]['zone']}, or run hosts-down first."
             )
             return
         subnet = {"cidr": str(free), "free": free.num_addresses - RESERVED_ADDRESSES}

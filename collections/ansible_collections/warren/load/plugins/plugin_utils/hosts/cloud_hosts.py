@@ -91,7 +91,7 @@ def derive(public: Public, around: Around) -> dict[str, t.Any]:
     owner = label(public.get("owner", around.owner))
     spot = public.get("spot")
     if spot and not cloud.has_spot:
-        errors.append(f"warren_load_spot is set, but {cloud.title} has no spot instances: leave it out.")
+        errors.append(f"warren_load_spot is set, but {cloud.title} has no spot instances: remove the setting.")
     key = os.path.expanduser(public.get("ssh_public_key") or _own_key(around))
     key = os.path.abspath(key) if key else ""
     if not key or not around.is_file(key):
@@ -168,8 +168,8 @@ def _from_inventory(public: Public, cloud: Provider, around: Around) -> tuple[st
     name = public.get("cluster") or cloud.run_name(content)
     if not NAME.fullmatch(name):
         public.errors.append(
-            f"The hosts' name is {name!r} ({TAG}-run in {path}, or warren_load_cluster): use up to 40 lower-case "
-            "letters, digits and inner hyphens."
+            f"The hosts' name is {name!r} (set by {TAG}-run in {path}, or by warren_load_cluster): use up to 40 "
+            "lower-case letters, digits and hyphens, with no hyphen at either end."
         )
     places = content.get(cloud.place) or []
     if not isinstance(places, list) or len(places) != 1:
@@ -362,8 +362,8 @@ def table(there: t.Sequence[t.Mapping[str, str]], now: dt.datetime, where: str) 
     if over:
         runs = sorted({row["run"] for row in over})
         counted += (
-            f", {len(over)} of them expired: playbook hosts-down -e warren_load_cluster={runs[0]} removes those of "
-            f"{runs[0]}" + (f", and so on for {', '.join(runs[1:])}" if runs[1:] else "")
+            f", {len(over)} of them expired: playbook hosts-down -e warren_load_cluster={runs[0]} removes the hosts "
+            f"of {runs[0]}" + (f", and so on for {', '.join(runs[1:])}" if runs[1:] else "")
         )
     return "\n".join([*text, f"{counted}."])
 

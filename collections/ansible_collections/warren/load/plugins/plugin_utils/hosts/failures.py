@@ -33,7 +33,7 @@ REFUSALS = (
     (
         r"RequestLimitExceeded|Throttling|rate_limit_exceeded",
         "the provider is still throttling API requests",
-        "wait a few minutes, with other clients of this account paused",
+        "pause other API clients of this account and wait a few minutes",
     ),
     (
         r"LimitExceeded|MaxSpotInstanceCountExceeded|resource_limit_exceeded|limit_reached|server limit",

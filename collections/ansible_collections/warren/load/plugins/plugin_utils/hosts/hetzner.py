@@ -65,7 +65,7 @@ class Hetzner(Provider):
             workers = missing["worker"] + sum(row["role"] == "worker" for row in mine)
             found.errors.append(
                 f"{facts['name']} would have {total} servers, but its Hetzner network holds at most {limit}: use at "
-                f"most -e workers={max(0, limit - (total - workers))}, and add hollow nodes to the load test with "
+                f"most -e workers={max(0, limit - (total - workers))}, and add hollow workers to the load test with "
                 "warren_load_workers."
             )
         return found

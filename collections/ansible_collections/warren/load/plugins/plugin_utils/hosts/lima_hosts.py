@@ -119,7 +119,7 @@ def foreign(
             whose = f"inventory {owner_of(instance)}" if owner_of(instance) else "somebody else"
             return (
                 f"VM {name} in {instance['home']} was created by {whose}, and is left alone: set lima_hosts_prefix to "
-                "give the VMs other names, or lima_hosts_home for another LIMA_HOME."
+                "give the VMs other names, or set lima_hosts_home to use another LIMA_HOME."
             )
     return ""
 
@@ -137,7 +137,7 @@ def misfits(wanted: t.Sequence[Wanted], there: t.Mapping[str, records.Instance])
         return []
     return [
         f"{', '.join(ones)}: created with sizes that differ from lima_hosts_cpus, lima_hosts_memory and "
-        "lima_hosts_disk, and left unchanged: run hosts-down, then hosts-up to recreate the VMs."
+        "lima_hosts_disk, and left unchanged. To recreate the VMs with the new sizes, run hosts-down, then hosts-up."
     ]
 
 
@@ -161,7 +161,7 @@ def shortages(
             )
             found.append(
                 f"{why}, so VMs would be emulated, which is about 20 times slower and makes the measurements "
-                "meaningless: load the kernel's kvm module and join group kvm, or accept it with -e "
+                "meaningless: load the kernel's kvm module and join group kvm, or accept emulation with -e "
                 "lima_hosts_emulation=true."
             )
     memory = sum(each.sizes[1] for each in starting)
@@ -174,7 +174,8 @@ def shortages(
     if machine.disk is not None and disk > machine.disk:
         found.append(
             f"The {len(new)} VMs to create need about {gib(disk)} of disk, but only {gib(machine.disk)} are free in "
-            "Lima's folder: ask for fewer (-e managers=… -e workers=…), or set lima_hosts_home to a larger disk."
+            "Lima's folder: ask for fewer (-e managers=… -e workers=…), or set lima_hosts_home to a folder on a "
+            "larger disk."
         )
     return found
 
@@ -399,7 +400,9 @@ class Maker:
         try:
             self._write("create", "--tty=false", f"--name={each.name}", path, limit=CREATE_LIMIT)
         except LimactlError as error:
-            raise LimactlError(f"{error} If the image cannot be fetched, set lima_hosts_image to another.") from None
+            raise LimactlError(
+                f"{error} If the image cannot be fetched, set lima_hosts_image to another image."
+            ) from None
         finally:
             os.unlink(path)
         self.notes.remove(each.name)

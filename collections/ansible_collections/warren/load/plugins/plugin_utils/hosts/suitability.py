@@ -120,7 +120,7 @@ def _check_managers(count: int, dialect: str, found: Findings) -> None:
         )
     elif count > 1 and dialect != "tasks":
         found.lines.append(
-            ("Warren", f"version not checked (warren_load_binary); {count} managers need one before v1.1")
+            ("Warren", f"version not checked (warren_load_binary); {count} managers need a Warren older than v1.1")
         )
 
 
@@ -135,12 +135,15 @@ def _check_memory(use: Facts, types: t.Collection[str], known: t.Mapping[str, Ma
     if use["containers"] > most:
         needed = (use["containers"] * each + SYSTEM_MB) / USABLE_SHARE / 1024
         found.errors.append(
-            f"Warren places all {use['containers']} containers on one worker, and {smallest} has memory for about "
-            f"{most} of {each:g} MB: choose workers with at least {needed:.1f} GB (warren_load_machine_types), or use "
-            "-e warren_load_worker_kind=hollow."
+            f"Warren places all {use['containers']} containers on one worker, and {smallest} has memory for only "
+            f"about {most} containers of {each:g} MB each: choose workers with at least {needed:.1f} GB "
+            "(warren_load_machine_types), or use -e warren_load_worker_kind=hollow."
         )
     sizes = {name: scale["services"] * scale["replicas"] for name, scale in SCALES.items() if name != "custom"}
     fitting = [name for name, size in sizes.items() if size <= most]
     others = [name for name in sizes if name not in fitting]
-    text = f"real workers fit {', '.join(fitting) or 'no scale'} (about {most} containers on one {smallest})"
+    text = (
+        f"real workers have enough memory for {', '.join(fitting) or 'no scale'} (about {most} containers on one "
+        f"{smallest})"
+    )
     found.lines.append(("loads", text + (f"; use hollow or larger workers for {', '.join(others)}" if others else "")))

@@ -86,7 +86,7 @@ def answer(question: Question) -> tuple[list[Line], list[dict[str, t.Any]]]:
         lines = [[("Nothing changed.", "")]]
     elif not rows:
         where = (
-            f" in functions that match {question.function!r}: view top lists the function names"
+            f" in functions that match {question.function!r}: to list the function names, use the view top"
             if question.function
             else ""
         )
@@ -246,12 +246,12 @@ def _value(edge: dict[str, t.Any], scale: Scale, bars: _Bars) -> str:
 def _check(question: Question) -> None:
     if not question.file:
         raise ProfileError(
-            "Which profile? Name one with file, such as results/latest/profiles/manager-1-load-cpu.pb.gz."
+            "Which profile? Give its path in the option file, such as results/latest/profiles/manager-1-load-cpu.pb.gz."
         )
     if question.base and question.diff_base:
         raise ProfileError(
-            "base and diff_base are both given: use base for percentages of the difference, or diff_base for "
-            "percentages of the base."
+            "base and diff_base are both given: use only one. With base, percentages are relative to the difference "
+            "between the profiles; with diff_base, they are relative to the base profile."
         )
     if question.view in OF_A_FUNCTION and not question.function:
         raise ProfileError(f"View {question.view} needs a function: set the option function to a regular expression.")

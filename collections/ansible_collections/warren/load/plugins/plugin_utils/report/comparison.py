@@ -26,8 +26,8 @@ if t.TYPE_CHECKING:
 
 
 CHANCE = (
-    "With one run per side, any change here may be noise (≈: within the intervals of both values). For a verdict, "
-    "repeat the runs with ab.yml."
+    "With one run per side, any change here may be noise (≈ marks a change within the intervals of both values). For "
+    "a verdict, repeat the runs with ab.yml."
 )
 LEGEND = ", ".join(f"{SIGNS[verdict]} {verdict}" for verdict in VERDICTS)
 _GONE = "·"  # the objective is not in that run
@@ -208,8 +208,8 @@ def _remarks(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[str]:
     rates = [value_of(lookup(measured, "throughput.planned.rate_planned")) for _name, measured in runs]
     if rates[0] and rates[1]:
         yield (
-            f"Latency was measured at {number(rates[0])} calls a second, now at {number(rates[1])}. Each run used "
-            "half of its own highest rate."
+            f"Latency was measured at {number(rates[0])} calls a second in the base run, and at {number(rates[1])} in "
+            "the new run. Each run used half of its own highest rate."
         )
     for name, measured in runs:
         if lookup(measured, "throughput.limit.of") not in (None, "server"):

@@ -33,7 +33,9 @@ _EVIDENCE = {
 _DISTURBED = ("audit-void", "less-offered", "send-lag", "manager-disturbed", "host-floor")
 _NEXT = {
     "invalid": "Run again on an idle host, or give the generator a host of its own.",
-    "inconclusive": "Run again with more samples: warren_load_latency_calls for a latency, a longer hold for a trend.",
+    "inconclusive": (
+        "Run again with more samples: raise warren_load_latency_calls (latency) or warren_load_hold (trend)."
+    ),
 }
 
 

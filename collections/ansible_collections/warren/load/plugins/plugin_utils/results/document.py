@@ -210,7 +210,7 @@ def find_run(results_dir: str, wanted: str) -> Path:
         shown = ", ".join(reversed(runs[-5:]))
         there = f"the folder has {shown}" + (f" and {len(runs) - 5} older" if len(runs) > 5 else "")
     told = "no results before the latest run" if wanted == "previous" else f"no results of the run '{wanted}'"
-    raise ResultsError(f"There are {told} in {home}: {there}; name one of them, latest, previous, or a path.")
+    raise ResultsError(f"There are {told} in {home}: {there}; give a run id, `latest`, `previous`, or a path.")
 
 
 def runs_in(home: Path) -> list[str]:
@@ -310,7 +310,9 @@ def bounded(document: dict[str, t.Any], limit: int = LIMIT) -> dict[str, t.Any]:
                     _cut(entry, kept)
     document = _with_cuts(document, cuts)
     if len(encode(document)) > limit:
-        raise ResultsError(f"The results do not fit into {limit} bytes: report this with the work folder of the run.")
+        raise ResultsError(
+            f"The results do not fit into {limit} bytes: report this as a bug, and attach the work folder of the run."
+        )
     return document
 
 
@@ -323,8 +325,8 @@ def _with_cuts(document: dict[str, t.Any], cuts: dict[str, dict[str, t.Any]]) ->
         "id": "truncated",
         "severity": "warning",
         "sentence": f"The results were too large for one document, and were truncated: {some(told)}.",
-        "because": "results.json is limited to 1 MB, and its key truncated lists what was cut. The complete series are in "
-        "samples/.",
+        "because": "results.json is limited to 1 MB, and its key `truncated` lists what was cut. The complete "
+        "series are in samples/.",
     }
     return {**document, "findings": [finding, *document["findings"]], "truncated": list(cuts.values())[:50]}
 

@@ -60,7 +60,7 @@ def _cpu(processes: Sequence[Data], watched: Data | None) -> Number | None:
     if not shares:
         return None
     complete = len(shares) == len(processes) and (watched or {}).get("complete", True)
-    coverage = "of one core" if complete else "of one core, not every process was watched"
+    coverage = "of one core" if complete else "of one core; not every process was sampled"
     return {"value": max(shares), "unit": "%", "coverage": coverage, "complete": complete}
 
 

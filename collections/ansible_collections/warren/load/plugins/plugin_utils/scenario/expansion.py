@@ -182,7 +182,7 @@ def _check_beside(scenario: Scenario) -> None:
             raise scenario.error(item, "beside", f"there is no step {entry.beside!r} to run beside: {remedy}")
         if entry.beside and "repeat" in item:
             raise scenario.error(
-                item, "repeat", f"this step runs whenever {entry.beside} runs: repeat that one instead."
+                item, "repeat", f"this step runs whenever {entry.beside} runs: put `repeat` on that step instead."
             )
         together = sorted(one.phase for one in entries if one.phase in FAULT_PHASES) == sorted(FAULT_PHASES)
         if entry.phase in FAULT_PHASES and not (together and entry.beside == first_create):

@@ -177,7 +177,9 @@ def _group(scenario: Scenario, item: dict[str, t.Any], depth: int) -> Entry:
     _check_keys(scenario, item, ("repeat", "steps"), "a group of steps")
     _check_repeat(scenario, item)
     if depth == DEEPEST:
-        raise scenario.error(item, None, f"groups are nested more than {DEEPEST - 1} deep: write the steps out.")
+        raise scenario.error(
+            item, None, f"groups are nested more than {DEEPEST - 1} deep: list the steps with fewer nested groups."
+        )
     return Entry(item, steps=_entries(scenario, item, depth + 1))
 
 
@@ -196,7 +198,7 @@ def _step(scenario: Scenario, item: dict[str, t.Any]) -> Entry:
     if phase not in PHASES:
         raise scenario.error(item, "phase", f"there is no phase {phase!r}: {suggest(phase, PHASES)}")
     if "timeout" in item:
-        raise scenario.error(item, "timeout", "only a step with `tasks` has a timeout: remove it.")
+        raise scenario.error(item, "timeout", "only a step with `tasks` has a timeout: remove `timeout`.")
     allowed = PHASES[phase].settings
     _match_case(given, allowed)
     for name in given:

@@ -134,8 +134,8 @@ def faults(options: Options) -> Lines:
     yield (
         "Measures",
         f"writes, reads and the known leader on every manager, {number(rate)} times a second (resolution "
-        f"{1000 / rate:.0f} ms); node and container states; then checks every acknowledged create, from "
-        f"{options['generator']}",
+        f"{1000 / rate:.0f} ms); node and container states; then {options['generator']} checks every acknowledged "
+        "create",
     )
     yield from ((NOTE, Remark(sentence)) for sentence in fault_plans.meaning(options["fault"]))
 
@@ -166,14 +166,14 @@ def _calls(options: Options, what: str, *, planned: bool) -> Lines:
         yield (
             NOTE,
             "The rate of calls rises (warren_load_latency_arrivals), so latency is reported for each rate but not "
-            "judged: the limits are for one rate.",
+            "judged: the limits assume a constant rate.",
         )
     elif seconds < TOLERANCE * options["latency_window"]:
         yield (
             NOTE,
-            f"API latency p99 can fail but not pass: {_time(seconds)} of calls are too short. Covering four cycles of "
-            f"each of Warren's timers, at their assumed periods, takes {_time(options['latency_window'])} "
-            "(warren_load_latency_seconds).",
+            f"API latency p99 can fail but not pass: {_time(seconds)} of calls are too short. Raise "
+            f"warren_load_latency_seconds to {_time(options['latency_window'])} to cover four cycles of each of "
+            "Warren's timers, at their assumed periods.",
         )
     if "hold" not in options["phases"] and seconds < STEADY:
         yield _no_trend("soak.yml holds a load for any duration.")

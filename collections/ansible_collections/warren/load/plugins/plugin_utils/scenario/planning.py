@@ -159,7 +159,7 @@ def _notes(options: Options) -> list[str]:
     schedule = schedule_of(options)
     containers, found = schedule.container_records, list(options["notes"])
     if options["keep"]:
-        found.append("The services stay (keep): run cleanup.yml when you no longer need them.")
+        found.append("The services stay because warren_load_keep is set: run cleanup.yml when you no longer need them.")
     elif containers:
         found.append(
             Remark(
@@ -178,7 +178,7 @@ def _notes(options: Options) -> list[str]:
     elif containers > HEAVY_NODE and options["heartbeats"] == "full" and options["costs"] != "ideal":
         found.append(
             f"If Warren puts the {containers} containers on one node, as v1.6.0 does, the run may time out: with more "
-            f"than about {HEAVY_NODE}, that node's heartbeats may miss their deadline."
+            f"than about {HEAVY_NODE} containers, that node's heartbeats may miss their deadline."
         )
     return found + [
         f"{entry['label']} will have {entry['n']} {entry['of']} and needs {entry['needed']} for an upper bound: "
@@ -260,5 +260,5 @@ def _sample_text(entry: dict[str, t.Any]) -> str:
     if not entry["enough"]:
         return f"{have}, too few: an upper bound needs {entry['needed']}"
     if entry["statistic"] == "p99" and entry["n"] < SHARP_P99:
-        return f"{have}, enough for an upper bound ({entry['needed']}); {SHARP_P99} give a tight one"
+        return f"{have}, enough for an upper bound ({entry['needed']}); {SHARP_P99} give a tight bound"
     return f"{have}, enough (an upper bound needs {entry['needed']})"

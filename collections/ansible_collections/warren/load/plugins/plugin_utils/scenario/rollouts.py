@@ -112,7 +112,7 @@ def conflict(anchor: str, phase: str, settings: Settings) -> str:
         return f"{phase} changes the services that {anchor} measures: remove `beside`."
     methods = settings.get("latency_methods", ()) if phase in ("latency", "throughput") else ()
     if any(word.partition(":")[0] == SCALE for word in methods):
-        return f"calls of {SCALE} would undo the {anchor} step: take it out of latency_methods."
+        return f"calls of {SCALE} would undo the {anchor} step: take that method out of latency_methods."
     return ""
 
 

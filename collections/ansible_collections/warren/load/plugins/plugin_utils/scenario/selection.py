@@ -28,7 +28,10 @@ def prepare(
     steps = expand(scenario, settings, derive)
     faults = next((one for one in scenario.each_step() if one.phase == "faults"), None)
     if faults and not (settings["fault"] and scenario.judge_as in _fault_objectives(built_in_objectives)):
-        remedy = "add `settings: {fault_target: leader}` and `judge_as: leader-loss`, or worker and worker-loss."
+        remedy = (
+            "add `settings: {fault_target: leader}` and `judge_as: leader-loss`; for a worker fault, use the values "
+            "`worker` and `worker-loss`."
+        )
         raise scenario.error(faults.source, None, f"a fault needs a target and objectives: {remedy}")
     prepared = {
         "name": scenario.name,

@@ -65,7 +65,10 @@ class Driver:
             side = progress.side
             program = self.programs.get(side)
             if program and program.identity() != series.identity[program.option]:
-                return f"{program.option} changed during the comparison: put the first build back and resume."
+                return (
+                    f"{program.option} changed during the comparison: restore the build that the comparison started "
+                    "with, and resume."
+                )
             attempt, ended = self._one(progress)
             series.attempts.append(attempt)
             series.save()

@@ -83,7 +83,7 @@ def load_test(playbook: str, cluster: Mapping[str, t.Any]) -> tuple[str, dict[st
 def check_cluster(kind: str, cluster: Mapping[str, t.Any], running: list[Mapping[str, t.Any]]) -> None:
     """Raises ResultsError unless the runs can be independent. ``running``: the nodes that are up, with their labels."""
     if cluster["keep"]:
-        raise ResultsError("keep would carry each run's services over to the next run: remove the setting.")
+        raise ResultsError("warren_load_keep would carry each run's services over to the next run: remove the setting.")
     if kind == "ab" and not cluster["ours"]:
         raise ResultsError(
             "ab.yml starts a new cluster for each run, so it cannot test a running one: leave out "

@@ -56,7 +56,7 @@ def unused(changes: list[Row], merged: list[Row], scale: str, scenario: str) -> 
             problem = "is disabled, so its other keys have no effect"
         elif isinstance(only := row.get("scenarios"), list) and only and scenario not in only:
             problem = (
-                f"has no effect: it is judged in {', '.join(map(str, only))}, and this run is judged as {scenario}"
+                f"has no effect: it is judged only in {', '.join(map(str, only))}, and this run is judged as {scenario}"
             )
         elif isinstance(scales, dict) and (others := [name for name in scales if name != scale]):
             problem = f"has limits for scale {', '.join(others)}, which have no effect: this run has scale {scale}"

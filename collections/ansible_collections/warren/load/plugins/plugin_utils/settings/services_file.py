@@ -72,11 +72,11 @@ def unused(text: str, path: str, services: int, typed: t.Collection[str] = ()) -
     shares = Workload(parse(text, path, IMAGE, 1, whole_names=False)).shares(services)
     if idle := [line for (line, _given), count in zip(entries, shares, strict=True) if not count]:
         needed = sum(given.get("weight", 1) for _line, given in entries)
-        problem = f"{len(idle)} of {len(entries)} kinds get none of the {services} services ({_lines(idle)})"
+        problem = f"{len(idle)} of {len(entries)} kinds of service get none of the {services} services ({_lines(idle)})"
         warnings = [*warnings, f"{problem}: run with -e services={needed} or more."]
     for name in ("image", "replicas"):
         if name in typed and all(name in given for _line, given in entries):
-            warnings = [*warnings, f"every kind has its own {name}, so warren_load_{name} has no effect."]
+            warnings = [*warnings, f"every kind of service has its own {name}, so warren_load_{name} has no effect."]
     return [untrusted.line(f"{_SETTING} {path}: {warning}") for warning in warnings]
 
 
@@ -112,7 +112,8 @@ def _load(text: str, path: str) -> tuple[list[tuple[int, Entry]], list[str]]:
         raise ServicesFileError(f"{_SETTING} {path} has no list of services: {_FORMS}")
     if len(entries) > MOST_KINDS:
         raise ServicesFileError(
-            f"{_SETTING} {path} has {len(entries)} entries: give {MOST_KINDS} at most, with weights."
+            f"{_SETTING} {path} has {len(entries)} entries: give {MOST_KINDS} at most, and use `weight` to set each "
+            "entry's share of the services."
         )
     names = ", ".join(f"{name} ({_lines(lines)})" for name, lines in dropped.items())
     warning = (
@@ -200,7 +201,9 @@ def _of_pairs(pairs: list[Entry]) -> Entry:
         user_yaml.match_keys(pair, ("name", "value"))
         name, line = pair.get("name"), user_yaml.line_of(pair)
         if not isinstance(name, str) or pair.keys() - {"name", "value"}:
-            raise ValueError(f"the variable in line {line} has {', '.join(pair)}: give just its name and value.")
+            raise ValueError(
+                f"the variable in line {line} has the keys {', '.join(pair)}: give only `name` and `value`."
+            )
         if name in lines:
             raise ValueError(f"env.{name} appears twice, in lines {lines[name]} and {line}: remove one.")
         lines[name] = line

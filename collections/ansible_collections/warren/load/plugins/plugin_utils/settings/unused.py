@@ -77,7 +77,10 @@ def by_playbook(playbook: str, provider: str) -> Reasons:
             yield [name], f"only hosts-up reads it. Did you mean {PREFIX}{other}?"
     yield ALL.difference(used), "this playbook does not use it."
     if playbook == "hosts-up" and provider not in CLOUDS:
-        yield TO_COME - {"binary", "worker_kind"} | {"hold", "settle"}, "this playbook uses it only in a cloud."
+        yield (
+            TO_COME - {"binary", "worker_kind"} | {"hold", "settle"},
+            "this playbook uses it only with a cloud provider.",
+        )
     if playbook.startswith("hosts-"):
         yield [name for name, those in PROVIDERS.items() if provider not in those], f"the provider is {provider}."
 

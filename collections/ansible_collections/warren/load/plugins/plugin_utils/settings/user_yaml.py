@@ -170,7 +170,10 @@ class _Builder:
 
     def _alias(self, event: t.Any) -> t.Any:
         if event.anchor not in self._anchors:
-            remedy = f"define &{event.anchor} earlier, outside the node that uses it, or quote the value."
+            remedy = (
+                f"define &{event.anchor} earlier in the file, outside the list or mapping that uses it, or quote the "
+                "value."
+            )
             raise self._error(event, f"the alias *{event.anchor} is undefined or recursive: {remedy}")
         value, size = self._anchors[event.anchor]
         self._size += size
@@ -204,14 +207,18 @@ class _Builder:
         while not isinstance(event := self._next(), yaml.MappingEndEvent):
             key, line = self._value(event, depth, is_key=True), event.start_mark.line + 1
             if not isinstance(key, str):
-                raise self._error(event, "a key must be text, and {{ ... }} is not templated here: write the value.")
+                raise self._error(
+                    event, "a key must be text, and {{ ... }} is not templated here: write the literal value."
+                )
             if key in found:
                 raise _duplicate(self._name, key, found.lines[key], line)
             value = self._value(self._next(), depth)
             if key == "<<":
                 inherited += value if isinstance(value, list) else [value]
                 if not all(isinstance(one, dict) for one in inherited):
-                    raise self._error(event, "<< merges mappings: write `<<: *name` or `<<: [*first, *second]`.")
+                    raise self._error(
+                        event, "`<<` can merge only mappings: write `<<: *name` or `<<: [*first, *second]`."
+                    )
             else:
                 found[key], found.lines[key] = value, line
         for other in inherited:  # the mapping's own keys win, then those of the earlier source

@@ -151,7 +151,7 @@ def heat_map(run: Run) -> Iterator[Chart]:
     yield Chart(
         "latency-heat",
         base.marked(run, "Latency heat map", "simulator"),
-        f"All {many(len(calls), 'answered call')} by time and response time; the color is the number of calls.",
+        f"All {many(len(calls), 'answered call')} by time and response time; the color shows the number of calls.",
         base.over_time(
             run, [heat, *failures], _log_axis(min([low, *failed]), max([high, *failed])), 310, hovermode="closest"
         ),
@@ -246,7 +246,11 @@ def distribution(run: Run) -> Iterator[Chart]:
         "distribution",
         base.marked(run, "Latency distribution", "simulator"),
         "Response time of the answered calls by percentile"
-        + ("; reads are within a limit if their curve passes below its marker." if limits else "."),
+        + (
+            "; each marker is a limit, and the reads meet that limit if their curve passes below the marker."
+            if limits
+            else "."
+        ),
         {"data": data, "layout": {"height": 340, "showlegend": True, "xaxis": xaxis, "yaxis": yaxis}},
         base.table(
             ["Calls", "Count", "p50 (ms)", "p95 (ms)", "p99 (ms)", "Max (ms)"],

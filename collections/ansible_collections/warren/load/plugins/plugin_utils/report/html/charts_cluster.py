@@ -75,8 +75,8 @@ def timeline(run: Run) -> Iterator[Chart]:
     yield Chart(
         "timeline",
         "Timeline",
-        "What ran when, in seconds since the run began; drag across a time chart to zoom them all, and double-click "
-        "to reset.",
+        "What ran when, in seconds since the run began. Drag across any time chart to zoom all time charts, and "
+        "double-click to reset.",
         figure,
         base.table(["What", "From (s)", "To (s)"], listed),
     )
@@ -199,7 +199,8 @@ def containers(run: Run) -> Iterator[Chart]:
     yield Chart(
         "containers",
         base.marked(run, "Containers", "simulator", "hollow"),
-        f"Containers of the run's services until the services were deleted, as last polled; {outcome}{_missed(run)}.",
+        "The number of the run's containers, as seen by polling. Each container counts until its service is deleted; "
+        f"{outcome}{_missed(run)}.",
         base.over_time(run, data, base.axis("containers"), 290),
         base.table(["Containers", "Peak", "Reached at (s)"], [(k, int(y), float(x)) for k, (x, y) in peaks.items()]),
     )
@@ -281,8 +282,8 @@ def start_time(run: Run) -> Iterator[Chart]:
     yield Chart(
         "start-time",
         base.marked(run, "Where a container's start time goes", "simulator", "hollow"),
-        "Mean time of each stage from create to running, with bounds for stages that were not observed directly; "
-        f"'{longest['step']}' took at least {quantity(longest['low'], 's')}.",
+        "Mean time of each stage between the create call and a running container. A stage that was not observed "
+        f"directly is shown as a range; '{longest['step']}' took at least {quantity(longest['low'], 's')}.",
         {"data": data, "layout": layout},
         base.table(
             ["Stage", "What happens", "Mean", "Timer (s)"],
@@ -314,7 +315,8 @@ def placement(run: Run) -> Iterator[Chart]:
     yield Chart(
         "placement",
         base.marked(run, "Placement by node", "simulator", "hollow"),
-        f"{len(nodes)} of {many(known, 'worker')} got containers; the fullest has {nodes[0][1]} of {counts.total()}.",
+        f"{len(nodes)} of {many(known, 'worker')} got containers; the fullest worker has {nodes[0][1]} of "
+        f"{counts.total()}.",
         {"data": [bars], "layout": layout | {"yaxis": base.axis("containers", fixedrange=True)}},
         base.table(["Node", "Containers"], nodes),
     )

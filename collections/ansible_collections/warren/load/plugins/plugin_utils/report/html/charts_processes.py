@@ -134,7 +134,12 @@ def _by_node(run: Run, key: str, title: str, what: str, unit: str, curves: dict[
     yield Chart(
         key,
         title if key == "host-cpu" else base.marked(run, title, "simulator"),
-        summary + (f"; up to {OUTLIERS} outliers above a band have their own line." if bands else "."),
+        summary
+        + (
+            f"; a shaded band stands for a group, and up to {OUTLIERS} outliers above it are drawn as separate lines."
+            if bands
+            else "."
+        ),
         base.over_time(run, bands + lines, base.axis(unit or title.lower(), hoverformat=",.1~f")),
         base.table(["Name", f"Peak ({unit})" if unit else "Peak", "At (s)"], rows),
     )
@@ -205,7 +210,7 @@ def raft(run: Run) -> Iterator[Chart]:
         scrapes = [(at, count, sums[at]) for at, count in own.get(f"{RAFT}_count", []) if at in sums]
         means = [(at, (s1 - s0) / (n1 - n0)) for (_at, n0, s0), (at, n1, s1) in itertools.pairwise(scrapes) if n1 > n0]
         curves[process] = [max(one) * 1e3 if one else None for one in run.binned(p for p in means if p[1] >= 0)]
-    what = "Mean time of a Raft commit since the previous scrape"
+    what = "Mean time of a Raft commit, averaged between two metrics scrapes"
     for chart in _by_node(run, "raft", "Raft commit time", what, "ms", curves):
         chart.figure["layout"]["height"] = 230
         for trace in chart.figure["data"]:
@@ -265,8 +270,8 @@ def leaks(run: Run) -> Iterator[Chart]:
         yield Chart(
             f"leak-{thing.replace('_', '-')}",
             base.marked(run, f"Leak trend: {title.lower()}", "simulator"),
-            f"{title} after each round, by the services deleted so far; it keeps growing in {growing} of {len(rows)} "
-            "processes.",
+            f"{title} after each round, plotted against the number of services deleted so far; it keeps growing in "
+            f"{growing} of {len(rows)} processes.",
             {"data": data, "layout": layout | {"xaxis": base.axis("services deleted", fixedrange=True)}},
             base.table(
                 ["Process", f"Before ({unit})", f"After ({unit})", "Per service"],

@@ -104,8 +104,8 @@ def _chart(run: Run, row: Row, profile: Profile) -> Chart:
     return Chart(
         f"flame-{row['kind']}-{row['profile']}",
         base.marked(run, f"Flame graph: {what} of {clean(row['process'])}", "simulator"),
-        f"{text(root.width)} of {what} under load, callers above callees and Warren's own code in dark orange; "
-        "click a frame to zoom.",
+        f"{text(root.width)} of {what} under load. Callers are drawn above callees, and Warren's own code is dark "
+        "orange. Click a frame to zoom.",
         {"data": [icicle], "layout": layout | {"uniformtext": {"minsize": 9, "mode": "hide"}}},
         base.table(
             ["Function", "Self", "Share (%)"],

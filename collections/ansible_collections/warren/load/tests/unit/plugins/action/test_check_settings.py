@@ -112,7 +112,7 @@ def test_nothing_is_said_about(check, option):
         ("cluster-down", "services=5", SANDBOX, "services has no effect: this playbook does not use it"),
         ("cluster-status", "warren_load_port_base=20000", "", "it is only for the sandbox"),
         ("hosts-up", "warren_load_spot=1", "warren_load_provider=netns", "the provider is netns"),
-        ("hosts-up", "warren_load_managers=5", "warren_load_provider=lima", "only in a cloud"),
+        ("hosts-up", "warren_load_managers=5", "warren_load_provider=lima", "only with a cloud provider"),
         ("hosts-up", "lima_hosts_cpu=4", "warren_load_provider=lima", "did you mean lima_hosts_cpus?"),
         ("report", "run_id=x", "", "did you mean run?"),
         ("compare", "results_dir=x", "", "did you mean warren_load_results_dir?"),

@@ -143,7 +143,7 @@ def test_a_binary_that_cannot_run_on_the_hosts_is_refused(tmp_path):
 
 @pytest.mark.parametrize("provider", ["aws", "hetzner"])
 def test_the_load_must_fit_into_one_real_worker(provider, tmp_path):
-    assert "real workers fit small (about 423 containers" in plan(provider)["text"]
+    assert "real workers have enough memory for small (about 423 containers" in plan(provider)["text"]
     assert "at least 5.5 GB" in refusal(provider, scale="medium")
     assert "all 500 containers" in refusal(provider, services=100, replicas=5)
     assert "all 150 containers" in refusal(provider, scale="small", warren_load_container_memory=50)

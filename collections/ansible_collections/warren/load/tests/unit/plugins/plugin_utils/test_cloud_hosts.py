@@ -85,7 +85,7 @@ def test_the_shipped_inventories_say_what_is_made(provider: str, place: str, typ
 @pytest.mark.parametrize(
     ("provider", "values", "sentence"),
     [
-        ("aws", {"warren_load_cluster": "Big One"}, "The hosts' name is 'Big One' (warren-load-run in "),
+        ("aws", {"warren_load_cluster": "Big One"}, "The hosts' name is 'Big One' (set by warren-load-run in "),
         ("hetzner", {"warren_load_spot": True}, "warren_load_spot is set, but Hetzner has no spot instances"),
         ("aws", {"warren_load_ssh_from": "home"}, "warren_load_ssh_from is 'home': give the address or network"),
         (

@@ -90,7 +90,8 @@ def test_what_api_throughput_finds_is_no_setting(runs):
     assert found.differences == []
     assert row(found, "Highest call rate").percent == "-50 %"
     assert found.remarks == [
-        "Latency was measured at 700 calls a second, now at 350. Each run used half of its own highest rate.",
+        "Latency was measured at 700 calls a second in the base run, and at 350 in the new run. Each run used half of "
+        "its own highest rate.",
         "The highest call rate of the base may not be the server's limit: the generator used 97 % of a CPU.",
     ]
     assert found.remarks[1] in markdown(found)

@@ -152,7 +152,7 @@ CASES: dict[str, tuple[Any, str, str, str]] = {
     "crash loop": (
         lambda p: p["cluster"].update(ended={"4f1a": 7.0, "00aa": 8.0, "00ab": 9.0, "old": 300.0}),
         "containers",
-        "Containers keep ending: 3 that are less than 60 s old",
+        "Containers keep ending: 3 containers that were created in the last 60 s",
         "must keep running",
     ),
     "silent containerd": (

@@ -36,7 +36,7 @@ def test_the_large_run_has_it_all(large):
     found = [finding["sentence"] for finding in assemble(large)["findings"]]
     assert found == [
         "3 of 1000 creates failed (2 x no leader elected yet, 1 x deadline of 30 s passed).",
-        "The outcome of 1 create is unknown: no answer came, and the name was not found.",
+        "The outcome of 1 create is unknown: no answer came, and no service with that name was found.",
         "1931 of 2988 containers ran after 600 s (the others: 769 pending, 288 without a record).",
         "Hollow workers missed 57 heartbeat deadlines.",
         "4 of 3000 measured calls failed (4 x DEADLINE_EXCEEDED).",
@@ -194,9 +194,13 @@ def test_what_a_lost_leader_cost():
 
 def test_kept_services_are_not_called_leftovers():
     measured = {"create": {"created": 50}, "cleanup": {"containers_left": 150}}
-    assert sentences(measured, run={"keep": True}) == ["50 services stayed on the cluster as requested (keep)."]
+    assert sentences(measured, run={"keep": True}) == [
+        "50 services stayed on the cluster because warren_load_keep is set."
+    ]
     measured["cleanup"] = {"services_vanished": 1}
-    assert sentences(measured, run={"keep": True}) == ["49 services stayed on the cluster as requested (keep)."]
+    assert sentences(measured, run={"keep": True}) == [
+        "49 services stayed on the cluster because warren_load_keep is set."
+    ]
 
 
 def test_send_lag_is_set_against_the_response_time():
@@ -385,7 +389,7 @@ def test_what_churn_left():
     assert sentences({"hold": held | {"churn": late}}) == [
         "70 services that were replaced left 210 container records behind, still on the cluster.",
         "The containers of 1 replaced service did not run within 60 s.",
-        "2 of 14 churns took longer than the interval between them: raise warren_load_churn_interval.",
+        "2 of 14 churn cycles took longer than the churn interval: raise warren_load_churn_interval.",
     ]
 
 
@@ -425,7 +429,8 @@ def test_what_stays_of_rounds_that_were_deleted_is_records():
     (finding,) = [one for one in find({"measurements": measured, "run": {"keep": True}}) if one.id == "kept"]
     assert (
         finding.sentence
-        == "0 services and 450 container records of deleted services stayed on the cluster as requested (keep)."
+        == "0 services and 450 container records of deleted services stayed on the cluster because warren_load_keep "
+        "is set."
     )
 
 
@@ -439,7 +444,7 @@ def test_what_a_fault_did_to_workers():
         "containers did not run again."
     ]
     (sentence,) = sentences({"loss": {**lost, "replaced": 111}})
-    assert sentence.endswith("did not run again, and 111 were placed again on workers that went down as well.")
+    assert sentence.endswith("did not run again, and 111 were rescheduled to workers that went down as well.")
     one = {**lost, "targets": ["worker-1"], "down": 1, "ready_end": 4, "missing": 0, "placed_on_lost": 39}
     assert sentences({"loss": {**one, "restored": {"value": 45.7, "unit": "s"}}}) == [
         "worker-1 was marked down 38.9 s after the fault, and all its replicas ran elsewhere after 45.7 s.",
@@ -447,7 +452,7 @@ def test_what_a_fault_did_to_workers():
     ]
     two = {**one, "targets": ["worker-1", "worker-2"], "down": 2, "placed_on_lost": 0}
     assert sentences({"loss": {**two, "restored": {"value": 95.7, "unit": "s"}}}) == [
-        "worker-1 and worker-2 were hit, and 2 marked down, each within 38.9 s of its fault, and all "
+        "worker-1 and worker-2 were hit, and Warren marked 2 workers down, each within 38.9 s of its fault, and all "
         "their replicas ran elsewhere after 95.7 s, counted from the first fault."
     ]
     assert (
@@ -491,7 +496,7 @@ def test_a_leadership_that_moves_by_itself(leaders, was, words):
 
 def test_what_is_wrong_with_an_outage():
     assert sentences({"failover": {"was": "manager-1", "wrong_target": 1}}) == [
-        "The leadership had just moved when manager-1 was hit: no leader was lost."
+        "The leadership had just moved when manager-1 was hit, so the fault missed the leader."
     ]
     later = {"value": 3.5, "unit": "s"}
     assert sentences({"failover": {"was": "manager-1", "wrong_target": 0, "later_outage": later}}) == [

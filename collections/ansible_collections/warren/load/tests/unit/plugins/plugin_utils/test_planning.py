@@ -162,7 +162,7 @@ def test_rising_rates_are_announced_as_not_judged():
     assert "calls of ListServices at 0 to 40/s (ramp)" in dict(plan_facts(rising, plan))["Measures"]
     assert durations(rising)["latency"] == (50.0, 50.0)
     assert not {entry["id"] for entry in plan["samples"]} & {"p50", "p99"}
-    assert any("the limits are for one rate" in note for note in plan["notes"])
+    assert any("the limits assume a constant rate" in note for note in plan["notes"])
 
 
 def test_notes():
@@ -185,7 +185,7 @@ def test_facts():
     facts = dict(plan_facts(options(), make_plan(options())))
     assert facts["Cluster"] == "sandbox: 1 manager (simulator), 2 hollow workers"
     assert facts["Creates"] == "50 services x 3 = 150 containers, one after another"
-    assert facts["API latency p99"] == "1000 calls, enough for an upper bound (368); 3000 give a tight one"
+    assert facts["API latency p99"] == "1000 calls, enough for an upper bound (368); 3000 give a tight bound"
     assert facts["Scheduler"] == "150 containers, all of them counted"
     assert "latency 50 s" in facts["Duration"]
     assert facts["Covers"] == "50 s of calls: 10 scheduler ticks, 5 reconciler cycles, 3 metrics cycles (assumed)"

@@ -153,7 +153,7 @@ def test_every_view_of_a_cpu_profile(view):
         ({"view": "peek", "function": "["}, "regular expression"),
         (
             {"view": "list", "function": "nobody"},
-            "in functions that match 'nobody': view top lists the function names.",
+            "in functions that match 'nobody': to list the function names, use the view top.",
         ),
         ({"base": CPU}, "give two of the same kind."),
         ({"sample_type": "mutex"}, "The profile holds no mutex: it has alloc_objects"),

@@ -314,7 +314,7 @@ def test_previous_is_the_one_before_the_latest_even_if_older_ones_were_copied_la
 def test_a_run_that_is_not_there_is_one_sentence_that_lists_what_is(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)  # two folders up nothing is called etc
     with pytest.raises(
-        ResultsError, match=r"no results of the run 'x' in .*: the folder has no runs yet; name one of them"
+        ResultsError, match=r"no results of the run 'x' in .*: the folder has no runs yet; give a run id"
     ):
         find_run(str(tmp_path / "none"), "x")
     for number in range(7):

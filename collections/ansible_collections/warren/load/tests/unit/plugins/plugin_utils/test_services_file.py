@@ -70,7 +70,7 @@ def test_values_are_taken_as_they_are_written():
         ("kind: Service\nspec: {replicas: 2}", "line 2: this service has no spec.image"),
         ("kind: Secret", "has no list of services"),
         ("- env:\n  - {name: A}\n  - {name: A}", "env.A appears twice, in lines 2 and 3"),
-        ("- env:\n  - {name: A, valueFrom: b}", "the variable in line 2 has name, valueFrom"),
+        ("- env:\n  - {name: A, valueFrom: b}", "the variable in line 2 has the keys name, valueFrom"),
         ("- image: a.b/c:1\n  Image: a.b/c:2", "line 2: image appears twice, first in line 1"),
         ("- {command: sleep 1h}", "command is a string: give a list of words"),
         ("- &a [*a]", "undefined or recursive"),
@@ -143,7 +143,7 @@ def test_kinds_without_a_service_and_overridden_settings_are_named():
     text = "- {replicas: 1, weight: 3}\n- {replicas: 2}"
     assert unused(text, "mine.yml", 4, ["image"]) == []
     idle, overridden = unused(text, "mine.yml", 1, ["replicas"])
-    assert idle.endswith("1 of 2 kinds get none of the 1 services (line 2): run with -e services=4 or more.")
+    assert idle.endswith("1 of 2 kinds of service get none of the 1 services (line 2): run with -e services=4 or more.")
     assert overridden.endswith("warren_load_replicas has no effect.")
 
 

@@ -57,7 +57,7 @@ def test_merged_keys_keep_their_lines_and_lose_to_own_keys():
         ("a: !!python/name:os.getcwd", "line 1: the tag "),
         ("a: {{ b }}", "line 1: a key must be text, and {{ ... }} is not templated"),
         ("a: &a 1\nb: &a [*a]", "line 2: the alias *a is undefined or recursive"),
-        ("a: {<<: 1}", "line 1: << merges mappings"),
+        ("a: {<<: 1}", "line 1: `<<` can merge only mappings"),
         ("ä: ö\nb: \x01", "line 2: "),
         ("a: 'b\nc: d\n", "starts in line 1"),
         (
@@ -165,7 +165,9 @@ def test_objectives_without_effect_are_named(changes):
     )
     scale, scenario, disabled = objectives_file.unused(rows, merge(BUILT_IN, rows), "small", "load")
     assert scale.startswith("mine.yml, line 1: Objective 'manager-memory' has limits for scale large, which have no")
-    assert scenario.startswith("mine.yml, line 2: Objective 'write-outage' has no effect: it is judged in leader-loss")
+    assert scenario.startswith(
+        "mine.yml, line 2: Objective 'write-outage' has no effect: it is judged only in leader-loss"
+    )
     assert disabled.startswith("mine.yml, line 3: Objective 'list-average' is disabled")
 
 
