@@ -112,8 +112,8 @@ class _Check:
         fleets = self.variables["groups"].get(FLEETS, [])
         if others := [host for host in fleets if str(self.hosts[host].get("workers")) != total]:
             yield Problem(
-                f"{PREFIX}workers is the total for the group {FLEETS}, but {self.reader} has another value than "
-                f"{some(others)}: set it for the group all, or with -e.",
+                f"{PREFIX}workers is the total for the group {FLEETS}, but its value on {self.reader} differs from "
+                f"its value on {some(others)}: set it for the group all, or with -e.",
                 True,
             )
 

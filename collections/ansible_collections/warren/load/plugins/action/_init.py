@@ -46,7 +46,10 @@ def init(project: Path, *, check: bool = False) -> dict[str, t.Any]:
         try:
             _create(project / name, _configuration(content, project) if name.name == "ansible.cfg" else content)
         except OSError as error:
-            message = f"Cannot write {project / name} ({error.strerror}): fix that, and run init again for the rest."
+            message = (
+                f"Cannot write {project / name} ({error.strerror}): fix that, and run init again to write the "
+                "remaining files."
+            )
             return {"failed": True, "msg": message}
     lines = _listing(f"{'Would write' if check else 'Wrote'} in {project}:", missing)
     lines += _listing("Kept, because they exist:", kept)

@@ -108,8 +108,8 @@ def _series(kind: str, cluster: dict[str, t.Any], runs: int | None, identity: di
     names = {*identity, *series.identity}
     if differing := sorted(name for name in names if identity.get(name) != series.identity.get(name)):
         raise ResultsError(
-            f"Cannot resume {series.folder.name}, because {all_of(differing)} changed: undo the change, or leave out "
-            "resume."
+            f"Cannot resume {series.folder.name}, because {all_of(differing)} changed: undo the change, or run "
+            "without -e resume."
         )
     series.given_runs = runs or series.given_runs
     return series

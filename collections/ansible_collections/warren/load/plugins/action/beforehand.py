@@ -46,7 +46,7 @@ def place(option: str, path: str, needed: int, hold: float = 0.0) -> tuple[int, 
     if left.f_files and left.f_favail < FILES:  # some file systems have no limit, and say 0 of 0
         return free, (
             f"{option} is {path}, whose disk has inodes for only {left.f_favail} more files (df -i), and a run may "
-            f"write {FILES}: remove some, or choose a folder on another disk."
+            f"write {FILES} files: delete some files, or choose a folder on another disk."
         )
     if free < needed and hold:
         return free, (

@@ -57,7 +57,10 @@ def _mask(path: Path, secrets: Secrets) -> None:
         for number, entry in enumerate(source):
             content = source.extractfile(entry) if entry.isfile() and not entry.issparse() else None
             if content is None or number >= FILES or not NAME.fullmatch(entry.name):
-                raise ValueError(f"{path.name} is not a warren.load archive: check what wrote it on its host")
+                raise ValueError(
+                    f"{path.name} is not a warren.load archive: check which program wrote the file on the host that "
+                    "it came from"
+                )
             text = untrusted.lines(content.read().decode("utf-8", "replace"))
             without = secrets.out_of(text).encode("utf-8", "replace")
             safe = tarfile.TarInfo(entry.name)

@@ -248,13 +248,15 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         other = known.get_vars().get(f"{prefix}dir") if known else None
         if other not in (None, instance["dir"]):  # None: another file of the inventory names the host, too
             raise AnsibleParserError(
-                f"Two instances would be host {host}, those in {other} and {instance['dir']}: give them different "
-                f"names with option hostname, such as {prefix}name ~ '.' ~ ({prefix}home | basename)."
+                f"The instances in {other} and {instance['dir']} would both get the host name {host}: give them "
+                f"different names with the inventory option hostname, such as {prefix}name ~ '.' ~ ({prefix}home | "
+                "basename)."
             )
         if not login:
             self.display.warning(
-                f"Instance {instance['name']} is {instance['status']}, and Lima does not say how to log in to it: "
-                f"start it, or leave it out (statuses), so that Ansible does not resolve {host} to another machine."
+                f"Instance {instance['name']} is {instance['status']}, and Lima does not say how to log in to it, so "
+                f"Ansible could resolve the name {host} to another machine. Start the instance, or exclude it with "
+                "the inventory option statuses."
             )
         self.inventory.add_host(host)
         for name, value in facts.items():
@@ -278,7 +280,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
             kinds = [kind for kind in ("include", "exclude") if entry.get(kind) is not None]
             if len(entry) != 1 or len(kinds) != 1:
                 raise AnsibleParserError(
-                    f"Option filters has the entry {entry!r}: use either include or exclude in each."
+                    f"Option filters has the entry {entry!r}: use either include or exclude in each entry."
                 )
             (kind,) = kinds
             if self._evaluated("filters", entry[kind], variables, instance):

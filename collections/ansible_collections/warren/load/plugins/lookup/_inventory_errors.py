@@ -64,8 +64,8 @@ class LookupModule(LookupBase):
         if any(self._templar.template(variables.get(name)) for name in TARGETS):
             return []
         return [
-            f"Inventory {', '.join(sources)} has no hosts: add them, set warren_load_endpoint, or leave the inventory "
-            "out to use the sandbox."
+            f"Inventory {', '.join(sources)} has no hosts: add hosts, set warren_load_endpoint, or leave the "
+            "inventory out to use the sandbox."
         ]
 
     def _errors(self, source: str, parsed: set[str], needs_hosts: bool) -> list[str]:

@@ -140,8 +140,8 @@ def settle(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
     if wanted is None:
         raise programs.ProgramError(
             f"warren_load_binary has no program for this host's architecture ({own}), only for "
-            f"{', '.join(sorted(files))}: {programs.build_advice(programs.own_system(), own)} (for mixed hosts, write "
-            f"{{arch}} in place of {own})."
+            f"{', '.join(sorted(files))}: {programs.build_advice(programs.own_system(), own)} (if the hosts have "
+            f"different architectures, write {{arch}} in place of {own})."
         )
     path, digest = wanted["path"], wanted["sha256"]
     result: dict[str, t.Any] = {"changed": False, "architecture": own, "sha256": digest, "path": path}

@@ -75,7 +75,11 @@ def test_hardened_hosts_behind_a_proxy_that_reach_each_other_by_ipv6(tmp_path: P
 UNUSABLE = [
     ("worker-1", "ro /var/lib", "(Read-only file system): set warren_load_state_dir to another folder."),
     ("worker-2", "noexec /var/lib", "set warren_load_state_dir to a folder on a file system that allows execution."),
-    ("worker-3", "nr_inodes=20 /var/lib", "(No space left on device): free space there, or set warren_load_state_dir"),
+    (
+        "worker-3",
+        "nr_inodes=20 /var/lib",
+        "(No space left on device): free up space there, or set warren_load_state_dir",
+    ),
     ("worker-4", "ro /home", "cannot create its temporary folder there (set ansible_remote_tmp to a writable folder)"),
 ]
 

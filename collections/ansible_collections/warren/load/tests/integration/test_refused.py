@@ -223,7 +223,7 @@ class Asked:
 def test_a_wrong_ca(secure: World, stranger: World) -> None:
     (told,) = Asked(secure).refusal({"ca_file": str(stranger.first.ca_file)})
     assert told.startswith(f"The certificate of {secure.first.api_address} does not match the CA file ")
-    assert "for warren_load_ca_file" in told
+    assert "set warren_load_ca_file to that file" in told
 
 
 def test_plaintext_to_a_server_with_tls(secure: World) -> None:
@@ -256,13 +256,13 @@ def test_everything_that_is_wrong_with_a_cluster_at_once(secure: World, stranger
         missing, other, foreign = refused(sandbox, inventory=inventory)
         assert services(secure) == before
     assert missing == (
-        "Only 2 of the 3 requested workers are ready (node-3 is missing): start the others, take them "
-        "out of the inventory's group workers or of warren_load_workers, or raise warren_load_missing_workers."
+        "Only 2 of the 3 requested workers are ready (node-3 is missing): start the others, take them out of the "
+        "inventory's group workers, lower warren_load_workers, or raise warren_load_missing_workers."
     )
     # Only what they know of each other tells the two managers apart.
     assert other.startswith(f"Manager stranger ({stranger.first.api_address}) belongs to another cluster")
     assert foreign == (
-        f"The cluster has 1 service from outside load tests ({service.name}), which a load test would disturb: set "
+        f"The cluster has 1 service that no load test created ({service.name}), which a load test would disturb: set "
         "warren_load_allow_foreign to run anyway."
     )
 
@@ -270,8 +270,8 @@ def test_everything_that_is_wrong_with_a_cluster_at_once(secure: World, stranger
 def test_no_worker(plain: World) -> None:
     """What the guide calls 'No workers registered'."""
     assert Asked(plain).refusal() == [
-        "No worker is registered, so containers would never run: start workers (warren worker start), or hollow ones "
-        "that need no container runtime (warren_load_workers)."
+        "No worker is registered, so containers would never run: start workers (warren worker start), or set "
+        "warren_load_workers to start hollow workers, which need no container runtime."
     ]
 
 
@@ -313,13 +313,13 @@ def test_nobody_answers(sandbox: Sandbox) -> None:
     [
         (
             {"ansible_connection": "local", "ansible_python_interpreter": sys.executable},
-            "and no manager process runs for manager-9: start it (warren cluster init, or playbook cluster-up with "
-            "warren_load_binary;",
+            "and no manager process runs for manager-9: start it with warren cluster init, or with the playbook "
+            "cluster-up and warren_load_binary (",
         ),
         (
             {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1},
-            "and Ansible cannot log in to manager-9 either: start the machine (a Lima VM: limactl start manager-9), or "
-            "correct its ansible_host.",
+            "and Ansible cannot log in to manager-9 either: start the machine (for a Lima VM, run limactl start "
+            "manager-9), or correct its ansible_host.",
         ),
     ],
 )

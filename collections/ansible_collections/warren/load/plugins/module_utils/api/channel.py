@@ -236,7 +236,7 @@ def _misfit(address: str, ca_file: str | None, error: ssl.SSLCertVerificationErr
         )
     return (
         f"{certificate} does not match the CA file {ca_file} ({error.verify_message}): fetch ca.crt from that "
-        "manager's ~/.warren/certs/manager-<node id>/ for warren_load_ca_file"
+        "manager's ~/.warren/certs/manager-<node id>/, and set warren_load_ca_file to that file"
     )
 
 

@@ -192,7 +192,8 @@ class Cluster:
         if not self.security.unlisted:
             raise UnlistedLeader(
                 f"the leader {leader_id} (Raft address {raft_address}) is not among the listed managers: put all "
-                "managers into the group managers, or let writes follow it with warren_load_follow_unlisted"
+                "managers into the group managers, or set warren_load_follow_unlisted to true to send writes to this "
+                "leader anyway"
             )
         name = leader_id or raft_address
         self.managers[name] = Manager(name, f"{host}:{known[0][1]}", raft_address)

@@ -82,7 +82,7 @@ def too_large(method: str) -> ReplyTooLarge:
     limit = untrusted.megabytes(untrusted.REPLY)
     return ReplyTooLarge(
         f"the reply exceeds the limit of {limit}: check which program listens on that address, or remove old "
-        "container records (playbook cleanup)",
+        "container records with the playbook cleanup",
         "RESOURCE_EXHAUSTED",
         method,
     )

@@ -119,4 +119,4 @@ class Reporter:
             table.append(samples.lines(rows))
 
     def _unwritten(self, problem: str) -> None:
-        self.ended_early = self.ended_early or f"{problem}: free space there, or set warren_load_state_dir"
+        self.ended_early = self.ended_early or f"{problem}: free up space there, or set warren_load_state_dir"

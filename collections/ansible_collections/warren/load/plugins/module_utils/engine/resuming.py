@@ -23,8 +23,8 @@ def resumed(
     """finished_steps() of a built-in scenario. ``asked``: the options of phase create, as the journal holds them."""
     if scenario not in _LAST_PHASE:
         raise ValueError(
-            f"Run {run_id} cannot be resumed: only runs of {' and '.join(_LAST_PHASE)} can, and this is {scenario}; "
-            "start a new run."
+            f"Run {run_id} cannot be resumed: only runs of {' and '.join(_LAST_PHASE)} can be resumed, and this is a "
+            f"run of {scenario}; start a new run."
         )
     modes = {**dict.fromkeys(LOADED, "if finished"), _LAST_PHASE[scenario]: "again"}
     steps = [{"key": name, "phase": name, "beside": "", "resume": how, "asked": asked} for name, how in modes.items()]
@@ -67,8 +67,8 @@ def finished_steps(
     for step in (one for one in steps if one["phase"] == "create" and one["key"] in results):
         if differ := _differences(begun[step["key"]].get("options") or {}, step["asked"]):
             raise ValueError(
-                f"Run {run_id} has other services than the ones you asked for; these differ: {', '.join(differ)}. Use "
-                "the settings that it was started with."
+                f"Run {run_id} created different services from the ones you asked for; these settings differ: "
+                f"{', '.join(differ)}. Use the settings that it was started with."
             )
     if reason := _obstacle(steps, begun, results):
         raise ValueError(f"Run {run_id} was killed {reason}: start a new run.")
@@ -89,10 +89,10 @@ def _obstacle(steps: Sequence[Mapping[str, t.Any]], begun: t.Container[str], end
         if any(step["phase"] == "create" for step in cut) or (
             waiting and any(step["phase"] == "await" for step in rest)
         ):
-            return "before all its containers ran, which can be measured only once"
+            return "before all its containers ran, and their startup can be measured only once"
         once = any(step["resume"] != "again" or step["key"] in ended for step in cut)
         if once or any(step["key"] in begun for step in rest[len(group) :]):
-            return f"and step {group[0]['key']} had not finished, which cannot be repeated"
+            return f"before step {group[0]['key']} had finished, and that step cannot be repeated"
         break
     return ""
 

@@ -107,7 +107,7 @@ class Lease:
         now = self._clock()
         if self._deadline is not None and now - self._since >= self._deadline:
             if self._extended:
-                return f"nothing has changed for {self._deadline:g} s, which is the deadline"
+                return f"nothing has changed for {self._deadline:g} s, so the deadline was reached"
             return f"the deadline of {self._deadline:g} s has passed"
         if self._held and self._lost is None and now - self._looked >= LEASE_PERIOD:
             self._looked = now

@@ -59,8 +59,8 @@ class SlowDisk(Kind):
             )
         if _disk(ask.path) is None:
             return (
-                f"Fault slow_disk found no disk behind {ask.path or 'no path'} (a file system in memory, or an "
-                "overlay): put the data on a disk (warren_load_data_dir), or set warren_load_fault to pause."
+                f"Fault slow_disk found no disk behind {ask.path or 'no path'} (the file system is in memory, or is "
+                "an overlay): set warren_load_data_dir to a folder on a disk, or set warren_load_fault to pause."
             )
         return None
 

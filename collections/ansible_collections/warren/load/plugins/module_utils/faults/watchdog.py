@@ -363,7 +363,7 @@ def check(fault_id: str, seconds: float, lease: float) -> None:
         raise FaultError(wrong)
     if not 0 < seconds <= LONGEST:
         raise FaultError(
-            f"seconds is {seconds:g}: a fault lasts more than 0 and at most {LONGEST:g} s (warren_load_fault_seconds)."
+            f"seconds is {seconds:g}: set warren_load_fault_seconds to more than 0 and at most {LONGEST:g} s."
         )
     if lease < 0:
         raise FaultError(f"lease is {lease:g}: give a number of seconds, or 0 for none.")

@@ -99,7 +99,7 @@ def program(pid: int) -> tuple[dict[str, Any] | None, str]:
         status = os.stat(readable)
         digest = _sha256(readable, status.st_dev, status.st_ino, status.st_mtime)
     except OSError as error:
-        return None, f"{path} cannot be read ({error.strerror}): log in as root, or as the user who runs it"
+        return None, f"{path} cannot be read ({error.strerror}): log in as root, or as the user who runs the process"
     asked = not scripted and process_table.is_safe(pid) and os.path.exists(path) and os.path.samefile(path, readable)
     return {"path": path, "sha256": digest, "version": _version(path) if asked else ""}, ""
 

@@ -171,7 +171,7 @@ def up(directory: str, name: str, wanted: Wanted, only_look: bool = False) -> Ou
         if todo.shaped and wanted.shaping and not _can_shape():
             raise NetnsError(
                 "warren_load_netns_latency and warren_load_netns_loss need the kernel's netem, which this kernel "
-                "lacks (module sch_netem, CONFIG_NET_SCH_NETEM): load it, or leave both at 0."
+                "lacks (module sch_netem, CONFIG_NET_SCH_NETEM): load the module, or leave both settings at 0."
             )
         if todo.changed and not only_look:
             place.bring_up(network, wanted, todo)
@@ -206,8 +206,8 @@ def addresses(network: Network, names: Iterable[str]) -> dict[str, str]:
     given = dict(zip(names, free))
     if len(given) < len(list(names)):
         raise NetnsError(
-            f"warren_load_netns_range is {network.range}, which is too small for the hosts asked for: "
-            "give a larger one, such as 10.213.0.0/16."
+            f"warren_load_netns_range is {network.range}, which is too small for the requested number of hosts: give "
+            "a larger range, such as 10.213.0.0/16."
         )
     return given
 
@@ -588,7 +588,8 @@ def _check_owner(network: Network, owner: str, name: str) -> None:
     if network.owner != owner:
         raise NetnsError(
             f"The hosts of network {name} belong to {network.owner}, not to {owner}: give this inventory another "
-            "warren_load_netns_name and warren_load_netns_range, or take those down first (playbook hosts-down)."
+            "warren_load_netns_name and warren_load_netns_range, or remove those hosts first with the playbook "
+            "hosts-down."
         )
 
 

@@ -56,7 +56,7 @@ def is_root() -> bool:
 def not_written(what: str, place: str, error: Exception) -> str:
     """A sentence for ``what``, which could not be written to ``place`` in a state folder."""
     reason = getattr(error, "strerror", None) or str(error)
-    free = "free space there, or " if getattr(error, "errno", None) in (errno.ENOSPC, errno.EDQUOT) else ""
+    free = "free up space there, or " if getattr(error, "errno", None) in (errno.ENOSPC, errno.EDQUOT) else ""
     return f"{what} cannot be written to {place} ({reason}): {free}set warren_load_state_dir to another folder."
 
 

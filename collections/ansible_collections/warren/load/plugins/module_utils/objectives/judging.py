@@ -455,7 +455,7 @@ def _busy_host(row: Row, measurements: dict[str, t.Any], audit: t.Any, side: _Si
         return ""
     if starved is None:
         return str(managers["disturbance"])
-    return f"a manager waited for a CPU that other programs or the hypervisor took, for {starved:.0%} of that time"
+    return f"for {starved:.0%} of that time, a manager waited for a CPU that other programs or the hypervisor took"
 
 
 def _only_late(errors: t.Any) -> bool:
@@ -591,7 +591,11 @@ def _measured(found: t.Any, row: Row) -> Measured | str:
     if factor is None:
         return f"was measured in {given.get('unit')}, not in {row.unit}"
     if value < 0 and row.statistic not in _SIGNED and dimension(row.unit) != "growth":
-        what = "a clock was set, or two clocks differ" if dimension(row.unit) == "time" else "the measurement is faulty"
+        what = (
+            "a clock was adjusted, or two clocks differ"
+            if dimension(row.unit) == "time"
+            else "the measurement is faulty"
+        )
         return f"{quantity(float(value) * factor, row.unit)} is impossible: {what}"
 
     def scaled(name: str) -> float | None:

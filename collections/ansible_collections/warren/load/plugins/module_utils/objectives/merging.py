@@ -36,7 +36,11 @@ def merge(rows: t.Sequence[t.Any], changes: t.Any) -> list[t.Any]:
     seen: dict[str, str] = {}
     for position, change in enumerate(changes, 1):
         if not isinstance(change, dict) or not isinstance(change.get("id"), str):
-            raise _error(change, f"Objective number {position} has no 'id': write '- id: ...' and what changes.")
+            raise _error(
+                change,
+                f"Objective number {position} has no 'id': write '- id: ...', followed by the keys that you want to "
+                "change.",
+            )
         name = change["id"]
         if name in seen:
             raise _error(change, f"Objective '{name}' appears twice{seen[name]}: put both changes under one id.")

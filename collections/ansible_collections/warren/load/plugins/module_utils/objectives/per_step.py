@@ -24,7 +24,8 @@ def applying(rows: Sequence[Row], scenario: str, absent: Collection[str], added:
         missing = next((key for key in absent if row.reads(key)), None)
         if missing and row.required:
             raise ObjectiveError(
-                f"Objective '{row.id}' reads {missing}, which no step of the scenario measures: add one, or remove it."
+                f"Objective '{row.id}' reads {missing}, which no step of the scenario measures: add a step that "
+                "measures it, or remove the objective."
             )
         if not (missing and row.scenarios):
             found.append(dataclasses.replace(row, required=True) if row.id in added and not missing else row)

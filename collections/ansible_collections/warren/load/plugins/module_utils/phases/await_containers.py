@@ -242,7 +242,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     try:
         nodes = await observer.nodes()
     except WarrenError as error:
-        reporter.problems.append(f"the ready nodes could not be counted in the end ({error})")
+        reporter.problems.append(f"the ready nodes could not be counted at the end of the phase ({error})")
     times = _times(wanted, stamps, sightings)
     reporter.samples(COLUMNS, times.rows)
     rows = _ticks(wanted, stamps, sightings)

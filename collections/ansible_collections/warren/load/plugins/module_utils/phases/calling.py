@@ -49,7 +49,7 @@ COLUMNS = (*engine.COLUMNS, "method")
 _OF_A_PART = ("calls", "ok", "errors", "error_count", "service_time", "response_time", "server_time")
 TAIL, TAIL_SPANS = 0.02, 30  # the share of calls that holds the lower bound of a p99, and how many spans of it are kept
 SLOWEST = 10  # calls whose moments are in the results
-GAVE_UP = "the verdict was already certain (warren_load_give_up=false sends all calls)"
+GAVE_UP = "the verdict was already certain (to send all calls anyway, set warren_load_give_up=false)"
 TRIES = 3  # of the call that warms a connection
 
 
@@ -121,7 +121,9 @@ async def encoded_requests(client: Client, run_id: str, mix: Mix) -> dict[str, l
             break
         updates.append(encoded["UpdateService"])
     if lacking:
-        raise ValueError(f"methods: {lacking[0]} needs a service of run {run_id}; create one first, or leave it out")
+        raise ValueError(
+            f"methods: {lacking[0]} needs a service of run {run_id}; create a service first, or leave this method out"
+        )
     return encoded
 
 
@@ -250,7 +252,7 @@ def of_plan(
             found["response_time"][tail] |= {"coverage": sees, "complete": enough}
     if options.arrivals in RISING:
         for one in found["response_time"].values():
-            one["unjudged"] = "the calls came at rising rates, and the limit is for one rate"
+            one["unjudged"] = "the call rate was rising, but the limit is for a constant rate"
     return {
         **found,
         "window": {"seconds": seconds, "needed": options.window, "enough": enough, "sees": sees},

@@ -439,7 +439,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         )
     if options.claim_only:
         await release(cluster, cleanup.claims, cleanup.retries)
-        reporter.progress(0, 0, "records", "the load stays, and others may test the cluster", now=True)
+        reporter.progress(
+            0, 0, "records", "the services are kept, and the cluster is released for other runs", now=True
+        )
         return {"services_vanished": vanished}
     probes = cleanup.probes if options.one_run else set()  # one run's counts are those of its load
     orphans = sum(

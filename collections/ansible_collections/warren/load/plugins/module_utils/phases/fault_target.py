@@ -89,7 +89,7 @@ def _manager(found: Mapping[str, t.Any], options: Options) -> Choice:
     alone = len(voters) == 1
     if options.role == "follower" and len(followers) < options.count:
         raise ValueError(
-            f"a fault of {_followers(options.count)} needs that many reachable followers, but {leader} has "
+            f"a fault on {_followers(options.count)} needs that many reachable followers, but {leader} has "
             f"{len(followers)}{_more(options)}: start a cluster of 3 managers, or set warren_load_fault_target to "
             "leader"
         )
@@ -98,7 +98,7 @@ def _manager(found: Mapping[str, t.Any], options: Options) -> Choice:
     fatal, silent = options.kind in FATAL, options.kind in SILENCING
     if alone and silent:
         # From v1.1 on there is no cluster of more.
-        of = " of a Warren before v1.1" if found["dialect"] == Dialect.CONTAINERS.value else ""
+        of = " with a Warren older than v1.1" if found["dialect"] == Dialect.CONTAINERS.value else ""
         refusals.append(
             f"The cluster has one manager, {leader}: no other manager can take over, so nothing is written or read "
             f"{'ever again' if fatal else 'until the fault is undone'}; start 3 managers{of}, or {ANYWAY}."
@@ -119,13 +119,13 @@ def _manager(found: Mapping[str, t.Any], options: Options) -> Choice:
             notes.append(f"{said}: nothing is written until the fault is undone.")
     if fatal and found["dialect"] == Dialect.CONTAINERS.value:
         refusals.append(
-            f"{all_of(targets)} cannot come back: from Warren v1.1 on no manager can join a cluster, or start on a "
-            f"used data directory; use fault pause (warren_load_fault), or {ANYWAY}."
+            f"{all_of(targets)} cannot come back: in Warren v1.1 and later, a manager can neither join a cluster nor "
+            f"start on a used data directory; set warren_load_fault to pause, or {ANYWAY}."
         )
     elif fatal and not alone:
         notes.append(
             f"{all_of(targets)} cannot start again on its data: it has to join again with an empty directory, and "
-            "its old entry stays a voter unless it keeps its name."
+            "unless it keeps its name, Raft still counts its old entry as a voter."
         )
     if options.role == "leader" and silent and found["workers_ready"]:
         notes.append(
@@ -142,7 +142,7 @@ def _worker(found: Mapping[str, t.Any], options: Options) -> Choice:
     ranked = sorted(held.keys() - set(options.hit), key=lambda name: (-held[name], name))
     if len(ranked) < options.count:
         raise ValueError(
-            f"a fault of {_workers(options.count)} needs that many ready workers, but there are "
+            f"a fault on {_workers(options.count)} needs that many ready workers, but there are "
             f"{len(ranked)}{_more(options)}: start more workers (-e workers=N), or lower warren_load_fault_count"
         )
     targets, refusals, notes = ranked[: options.count], [], []
@@ -190,7 +190,9 @@ async def _due(folder: Path, after: float) -> None:
         )
         _under_load(folder)
         if begun is None and time.monotonic() > end:
-            raise ValueError(f"no service was created within {LOAD_PATIENCE:.0f} s, so there is no load for a fault")
+            raise ValueError(
+                f"no service was created within {LOAD_PATIENCE:.0f} s, so the fault cannot be injected under load"
+            )
         await asyncio.sleep(LOOK)
     while time.time() < begun + after:
         _under_load(folder)

@@ -48,7 +48,9 @@ def parse_mix(words: Iterable[str]) -> Mix:
         if name in mix:
             raise ValueError(f"{name} is named twice")
         if weight and not (weight.isascii() and weight.isdigit() and 0 < int(weight) <= 1_000_000):
-            raise ValueError(f"{word.strip()!r} must end in a whole number of parts, 1 or more, such as {name}:8")
+            raise ValueError(
+                f"{word.strip()!r} must end in a weight that is a whole number of 1 or more, such as {name}:8"
+            )
         mix[name] = int(weight or 1)
     if not mix:
         raise ValueError(f"no method is named; name one of {', '.join(METHODS)}")

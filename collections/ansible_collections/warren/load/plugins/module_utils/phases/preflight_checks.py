@@ -104,14 +104,14 @@ def nobody(details: str, hosts: list[dict[str, t.Any]]) -> str:
     away = [host["name"] for host in hosts if host.get("unreachable")]
     if away:
         return (
-            f"{said}, and Ansible cannot log in to {some(away)} either: start the machine (a Lima VM: limactl start "
-            f"{away[0]}), or correct its ansible_host"
+            f"{said}, and Ansible cannot log in to {some(away)} either: start the machine (for a Lima VM, run limactl "
+            f"start {away[0]}), or correct its ansible_host"
         )
     absent = [name for host in hosts for name in host.get("absent", {})]
     if absent:
         return (
-            f"{said}, and no manager process runs for {some(absent)}: start it (warren cluster init, or playbook "
-            "cluster-up with warren_load_binary; without a binary, cluster-up starts the sandbox)"
+            f"{said}, and no manager process runs for {some(absent)}: start it with warren cluster init, or with the "
+            "playbook cluster-up and warren_load_binary (without a binary, cluster-up starts the sandbox)"
         )
     return f"{said}; start the cluster, or correct warren_load_endpoint or the managers' addresses in the inventory"
 
@@ -129,7 +129,10 @@ def _workers(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
     ready = found["workers_ready"]
     if ready and len(ready) >= wanted.workers - wanted.to_spare:
         return
-    remedy = "start workers (warren worker start), or hollow ones that need no container runtime (warren_load_workers)"
+    remedy = (
+        "start workers (warren worker start), or set warren_load_workers to start hollow workers, which need no "
+        "container runtime"
+    )
     if not found["nodes"]:
         yield f"No worker is registered, so containers would never run: {remedy}."
     elif not ready:
@@ -138,8 +141,8 @@ def _workers(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
     else:
         named = _missing(ready, wanted)
         yield (
-            f"Only {len(ready)} of the {wanted.workers} requested workers are ready{named}: start the "
-            "others, take them out of the inventory's group workers or of warren_load_workers, or raise "
+            f"Only {len(ready)} of the {wanted.workers} requested workers are ready{named}: start the others, take "
+            "them out of the inventory's group workers, lower warren_load_workers, or raise "
             "warren_load_missing_workers."
         )
 
@@ -178,7 +181,7 @@ def _services(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
     names = found["services_foreign"]
     if names and not wanted.allow_foreign:
         yield (
-            f"The cluster has {many(len(names), 'service')} from outside load tests ({some(names)}), which a load "
+            f"The cluster has {many(len(names), 'service')} that no load test created ({some(names)}), which a load "
             "test would disturb: set warren_load_allow_foreign to run anyway."
         )
     real = [name for name in found["workers_ready"] if not _is_hollow(name, wanted)]
@@ -229,9 +232,10 @@ def _memory(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
     if there and there["available"] < there["needed"]:
         yield (
             f"{there['name']} has {there['available']} MB of memory left, and {wanted.containers} containers of "
-            f"{wanted.container_memory:g} MB each, all of which v1.6.0 would place there, need {there['needed']} MB: "
-            "lower warren_load_services or warren_load_replicas, or set warren_load_container_memory to the memory "
-            f"that one container of this image needs, including its shim.{_if_spread(found, wanted)}"
+            f"{wanted.container_memory:g} MB each, all of which Warren v1.6.0 would place there, need "
+            f"{there['needed']} MB: lower warren_load_services or warren_load_replicas, or set "
+            "warren_load_container_memory to the memory that one container of this image needs, including its "
+            f"shim.{_if_spread(found, wanted)}"
         )
 
 
@@ -248,8 +252,8 @@ def _if_spread(found: dict[str, t.Any], wanted: Wanted) -> str:
     if each * wanted.container_memory > min(free):
         return ""
     return (
-        f" If this Warren spreads them evenly over its {len(ready)} workers, they fit: set "
-        "warren_load_container_memory to 0 to skip this check."
+        f" If this version of Warren spreads the containers evenly over its {len(ready)} workers, they fit: in that "
+        "case, set warren_load_container_memory to 0 to skip this check."
     )
 
 
@@ -263,7 +267,7 @@ def _left_behind(found: dict[str, t.Any], own: str | None) -> Iterator[str]:
             f"({', '.join(sorted(runs))}): cleanup.yml removes them."
         )
     if others := found["container_records"] - sum(run["containers"] for run in found["leftovers"].values()):
-        yield f"The cluster has {many(others, 'container record')} from outside load tests. They are left alone."
+        yield f"The cluster has {many(others, 'container record')} that no load test created. They are left alone."
 
 
 def _managers_seen(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
@@ -277,14 +281,14 @@ def _managers_seen(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
     ]
     if wanted.listed and outside:
         yield (
-            f"The cluster has {many(len(outside), 'manager')} more than the inventory ({some(outside)}), whose "
-            "memory is not measured: put them into its group managers."
+            f"The cluster has {many(len(outside), 'manager')} more than the inventory ({some(outside)}). To measure "
+            "the memory of such a manager, add it to the inventory's group managers."
         )
     for manager in found["managers"]:
         if manager["name"] == found.get("leader") and not manager["listed"]:
             yield (
                 f"The leader {manager['name']} ({manager['api_address']}) is not among the listed managers: the load "
-                "goes there anyway (warren_load_follow_unlisted)."
+                "goes there anyway, because warren_load_follow_unlisted is true."
             )
         if manager["pinned_now"] and manager["how"] == "pinned":
             yield f"The certificate of {manager['name']} was trusted on first use: sha256:{manager['pin']}."
@@ -294,9 +298,8 @@ def _workers_beside(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
     ready = len(found["workers_ready"])
     if ready < wanted.workers:
         yield (
-            f"{ready} of the {wanted.workers} requested workers are ready"
-            f"{_missing(found['workers_ready'], wanted)}. The run continues without the others "
-            "(warren_load_missing_workers)."
+            f"{ready} of the {wanted.workers} requested workers are ready{_missing(found['workers_ready'], wanted)}. "
+            "The run continues without the others, as warren_load_missing_workers allows."
         )
     if wanted.listed and wanted.worker_names and ready > wanted.workers:
         more = ready - wanted.workers
@@ -308,8 +311,8 @@ def _hosts_seen(wanted: Wanted) -> Iterator[str]:
     for answer in wanted.hosts:
         if answer.get("unreachable"):
             yield (
-                f"Ansible cannot log in to {answer['name']}, so there is no data on that host and its processes: "
-                f"correct its ansible_host or its key ({_line(answer.get('msg'))})."
+                f"Ansible cannot log in to {answer['name']} ({_line(answer.get('msg'))}), so there is no data about "
+                "that host and its processes: correct its ansible_host or its SSH key."
             )
         if "host" not in answer:
             continue

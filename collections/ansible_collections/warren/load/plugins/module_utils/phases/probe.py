@@ -77,8 +77,8 @@ class Options:
             )
         if self.least_outage < 2 / self.rate:
             raise ValueError(
-                f"least_outage: {self.least_outage:g} s is shorter than the interval between two probes at "
-                f"{self.rate:g}/s; raise either value"
+                f"least_outage: {self.least_outage:g} s is shorter than two probe intervals at {self.rate:g}/s; raise "
+                "either value"
             )
 
 

@@ -241,5 +241,5 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     try:
         write_whole(path, pack(part))
     except OSError as error:
-        raise ValueError(f"{path} cannot be written ({error.strerror}): free space there") from error
+        raise ValueError(f"{path} cannot be written ({error.strerror}): free up space there") from error
     return {"calls": count, "sent": len(recording)}

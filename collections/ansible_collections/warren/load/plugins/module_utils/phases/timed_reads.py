@@ -126,7 +126,7 @@ class TimedReads:
         found = summarize(self._recording, self._audit.stalls, self._rate)
         if Expected(journal.read(self._reporter.journal.path)).faults:
             for figure in found["response_time"].values():
-                figure["unjudged"] = "the run injects faults, and the limit is for a cluster without any"
+                figure["unjudged"] = "the run injects faults, but the limit is for a run without faults"
         return found | {"manager": self._manager, "mix": {METHOD: 1}, "replies": self._checks.summary()}
 
     @contextlib.asynccontextmanager

@@ -92,7 +92,7 @@ def _unpacked(data: bytes, name: str) -> bytes:
     except EOFError as error:
         raise ProfileError(f"{name} is cut short: capture it again.") from error
     except zlib.error as error:
-        raise ProfileError(f"{name} is corrupt, its compressed data are damaged: capture it again.") from error
+        raise ProfileError(f"{name} is corrupt (its compressed data is damaged): capture it again.") from error
 
 
 def _refuse_others(data: bytes, name: str) -> None:
@@ -104,7 +104,7 @@ def _refuse_others(data: bytes, name: str) -> None:
         raise ProfileError(f"{name} is an execution trace, not a profile: open it with go tool trace.")
     begin = data[:512].lstrip()
     if TEXTS.match(begin):
-        raise ProfileError(f"{name} is a profile in text format, not binary: capture it without debug= in its address.")
+        raise ProfileError(f"{name} is a profile in text format, not binary: capture it without debug= in the URL.")
     if begin.startswith(b"<"):
         raise ProfileError(f"{name} is a web page, not a profile: the address is not a Go pprof endpoint.")
     first = begin.split(b"\n", 1)[0].decode("utf-8", "replace").strip()

@@ -258,8 +258,8 @@ def _period(profile: Profile) -> int:
         )
     if any(value < 0 for sample in profile.samples for value in sample.values):
         raise DeltaError(
-            "This heap is a difference already (heap?seconds=), which has no error bars: capture two heaps, "
-            "and give the first as base."
+            "This heap profile is already a difference (captured with heap?seconds=), so it has no error bars: "
+            "capture two heap profiles, and give the first as base."
         )
     return max(1, profile.period)
 

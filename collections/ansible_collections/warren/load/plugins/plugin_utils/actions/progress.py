@@ -384,8 +384,8 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
                 return self._failure(f"its process ({pid}) is gone and left no result")
             if not poll.raw and not poll.status and now - begun > START:
                 return self._failure(
-                    f"it has reported nothing for {START:.0f} s, and {results_file} does not exist: free space on the "
-                    "host's disk, or set warren_load_state_dir"
+                    f"it has reported nothing for {START:.0f} s, and {results_file} does not exist: free up space on "
+                    "the host's disk, or set warren_load_state_dir to another folder"
                 )
             if now - moved > limit + GRACE:
                 since = "its last progress" if moved > begun else "its start"

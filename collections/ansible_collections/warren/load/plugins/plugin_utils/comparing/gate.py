@@ -120,7 +120,10 @@ def _failures(base: RunSet, new: RunSet) -> Iterator[str]:
         earlier = before[label, exact]
         chance = fisher(earlier, len(base.documents), count, len(new.documents))
         if chance <= _BEYOND_CHANCE / len({*before, *after}) or (exact and not earlier):
-            yield f"{label} failed in {count} of {many(len(new.documents), 'new run')}, and in {earlier} of the base."
+            yield (
+                f"{label} failed in {count} of {many(len(new.documents), 'new run')}, and in {earlier} of the base "
+                "runs."
+            )
 
 
 def failed_objectives(runs: RunSet) -> collections.Counter[tuple[str, bool]]:

@@ -158,8 +158,8 @@ class Source:
             return path, programs.sha256(str(path))
         except OSError as error:
             raise WheelsError(
-                f"The load engine's libraries cannot be stored in {self.cache} ({error.strerror}): free space there, "
-                "or set warren_load_state_dir to another folder."
+                f"The load engine's libraries cannot be stored in {self.cache} ({error.strerror}): free up space "
+                "there, or set warren_load_state_dir to another folder."
             ) from error
 
     def _fetch(self, kind: Kind, folder: Path) -> None:
@@ -212,9 +212,9 @@ class Source:
             return _silent()
         if OTHER_FILE.search(said):
             return (
-                "The package index returned a library whose SHA-256 differs from the tested one, so no library is "
-                "installed: name an index that you trust in PIP_INDEX_URL (UV_DEFAULT_INDEX for uv), or a folder of "
-                "wheels in warren_load_wheels."
+                "The package index returned a library whose SHA-256 differs from that of the tested file, so no "
+                "library is installed: name an index that you trust in PIP_INDEX_URL (UV_DEFAULT_INDEX for uv), or "
+                "set warren_load_wheels to a folder of wheels."
             )
         found = NO_WHEEL.search(said)
         if found or "--python-platform" in said:  # uv knows a few kinds only
@@ -235,8 +235,9 @@ class Source:
 
 def _silent() -> str:
     return (
-        "The load engine's libraries cannot be fetched, since this machine reaches no package index: name one in "
-        "PIP_INDEX_URL (UV_DEFAULT_INDEX for uv), or a folder of wheels in warren_load_wheels."
+        "The load engine's libraries cannot be fetched, since this machine reaches no package index: set "
+        "PIP_INDEX_URL (UV_DEFAULT_INDEX for uv) to a reachable index, or set warren_load_wheels to a folder of "
+        "wheels."
     )
 
 

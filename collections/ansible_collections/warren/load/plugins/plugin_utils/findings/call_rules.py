@@ -174,7 +174,7 @@ def _matching_timers(evidence: Evidence, period: float) -> str:
         names.append(f"{' and '.join(assumed)} in v1.6.0")
     if names:
         return f"The stalls match the period of {', and of '.join(names)}; a period alone does not prove the cause."
-    hint = "every minute, such as cron jobs" if matches(MINUTE) else "with that period"
+    hint = "every minute, such as cron jobs" if matches(MINUTE) else "at that interval"
     return f"The period matches no known timer. Check what Warren or its hosts do {hint}."
 
 

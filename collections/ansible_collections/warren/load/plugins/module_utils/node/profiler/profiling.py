@@ -239,7 +239,10 @@ def taken_port(target: sampling.Target, pid: int) -> str:
     sentence += f"{f'process {owner}' if owner else 'another process'} listens there"
     if target.kind == "worker":
         return f"{sentence}, not the worker's process {pid}: stop the other process, and restart the worker."
-    return f"{sentence}, and on one host only the first manager gets the port: give each manager a host of its own."
+    return (
+        f"{sentence}; if managers share a host, only the first manager gets the port: give each manager a host of its "
+        "own."
+    )
 
 
 def unreachable(target: sampling.Target, error: CaptureError, pid: int | None, why: str) -> str:
@@ -250,7 +253,7 @@ def unreachable(target: sampling.Target, error: CaptureError, pid: int | None, w
         return f"{sentence}: check that this address is valid on the process's host."
     if pid is None and (target.pid or target.pid_file or target.match):
         reason = "no such process is running on the host" if why.startswith("0 ") else why
-        return f"{sentence}, and {reason}: start it, with playbook cluster-up for instance."
+        return f"{sentence}, and {reason}: start the process, for example with the playbook cluster-up."
     sentence += f", though its process {pid} runs" if pid else ""
     if target.kind == "worker":
         return f"{sentence}; start the worker with --enable-pprof, which serves profiles on port {PORTS['worker']}."
@@ -355,7 +358,7 @@ class Taker:
             now, _why = sampling.find(target)
             instead = f", and process {now} runs in its place" if now not in (None, pid) else ""
             what = f"{target.name} has no complete {profile} profile"
-            row["error"] = f"{what}: its process {pid} ended meanwhile{instead}; see its log."
+            row["error"] = f"{what}: its process {pid} ended during the capture{instead}; see its log."
             row["silent"] = True
         cpu = used_after - used if used is not None and used_after is not None else None
         row.update(

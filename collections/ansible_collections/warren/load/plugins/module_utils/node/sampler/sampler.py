@@ -58,7 +58,7 @@ IN_MANAGER = (
 )
 LOST = (
     "Errors and warnings in the log of {} were counted only in part: the log was rotated, and some files are gone or "
-    "not compressed with gzip (keep more rotated files)."
+    "not compressed with gzip. To get a full count, keep more rotated files."
 )
 
 
@@ -718,18 +718,19 @@ def _missing(target: sampling.Target, row: dict[str, Any]) -> list[str]:
     if row["source"] == "metrics":
         told.append(
             f"Only the metrics page {target.metrics_url} is available for {{}}: its CPU share, threads, crashes and "
-            "log are unknown (list its host in the inventory)."
+            "log are unknown. To measure them, list its host in the inventory."
         )
     elif row["log"] is None and target.kind != "other":
         told.append(
             "Errors and warnings in the log of {} were not counted: the login user cannot read the log file or "
-            "journal, or journalctl failed or timed out (name the log with the host variable warren_load_log_file)."
+            "journal, or journalctl failed or timed out. To name the log file, set the host variable "
+            "warren_load_log_file."
         )
     if target.metrics_url and row["goroutines"] is None:
         if row["pid"] and not sampling.owns_page(target, row["pid"]):
             told.append(
                 f"Goroutines and metrics of {{}} are not known: {target.metrics_url} belongs to another process "
-                "(Warren's HTTP address is fixed, and only one manager of a host gets it)."
+                "(Warren's HTTP address is fixed, and only one manager per host can listen on it)."
             )
         else:
             told.append(f"Goroutines and metrics of {{}} are not known: {target.metrics_url} does not answer.")

@@ -191,5 +191,7 @@ def test_durations_of_roles():
 def test_a_total_of_hollow_workers_that_only_their_hosts_see_is_refused(check):
     inventory = "[hollow_workers]\nh1\n[hollow_workers:vars]\nwarren_load_workers=10"
     (found,) = check(inventory=inventory)
-    assert found.startswith("refused: warren_load_workers is the total for the group hollow_workers, but g has another")
+    assert found.startswith(
+        "refused: warren_load_workers is the total for the group hollow_workers, but its value on g differs"
+    )
     assert not check(inventory="warren_load_workers=10\n[hollow_workers]\nh1")

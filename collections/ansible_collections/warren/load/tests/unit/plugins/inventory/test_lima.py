@@ -207,7 +207,7 @@ def test_a_broken_vm_whose_port_lima_forgot(stub: Stub) -> None:
     stub.says("list --format json", json.dumps(record) + "\n")
     unknown = inventory(stub, statuses=["Broken"])
     assert "ansible_port" not in unknown.hosts["warren-manager-1"]
-    assert "is Broken, and Lima does not say how to log in to it: start it" in unknown.warning
+    assert "is Broken, and Lima does not say how to log in to it, so Ansible could resolve" in unknown.warning
     (stub.folder / "ssh.config").write_text("Host lima-warren-manager-1\n  Port 40001\n")
     assert inventory(stub, statuses=["Broken"]).hosts["warren-manager-1"]["ansible_port"] == 40001
 
@@ -413,7 +413,7 @@ def test_failing(stub: Stub) -> None:
     ("options", "sentence"),
     [
         ({"statuses": ["running"]}, "statuses"),
-        ({"filters": [{"includes": "true"}]}, "use either include or exclude in each."),
+        ({"filters": [{"includes": "true"}]}, "use either include or exclude in each entry."),
         ({"filters": [{"include": "lima_env.NOT_THERE == 1"}]}, "which has no value for instance warren-manager-1"),
         ({"hostname": "lima_nmae"}, "which has no value for instance warren-manager-1"),
         ({"compose": {"x": "lima_nmae"}, "strict": True}, "lima_nmae"),

@@ -71,7 +71,9 @@ def test_a_fault_that_is_too_long_is_told_beforehand(run, tmp_path):
     long = {"kind": "pause", "seconds": watchdog.LONGEST + 1}
     asked = run(state="queried", **long)
     assert asked["possible"] is False
-    assert asked["reason"].startswith("seconds is 3601: a fault lasts more than 0 and at most 3600 s")
+    assert asked["reason"].startswith(
+        "seconds is 3601: set warren_load_fault_seconds to more than 0 and at most 3600 s"
+    )
     assert run(run_id=RUN, _ansible_check_mode=True, **long)["msg"] == asked["reason"]
     assert run(run_id=RUN, **long)["msg"] == asked["reason"]
     assert run(state="queried", kind="pause", seconds=watchdog.LONGEST)["possible"] is True

@@ -265,7 +265,7 @@ def test_a_run_without_one_of_the_managers_is_left_out(runs):
     found = profile_gains([*runs("base", count=2, managers=2), *runs("part", count=1)], runs("new", managers=2))
     assert found.notes == [
         "Skipped 1 run in which not all 2 managers were profiled.",
-        "With fewer than 4 runs per side, profiles show only very large increases.",
+        "With fewer than 4 runs per side, profiles can detect only very large increases.",
     ]
 
 

@@ -176,5 +176,5 @@ def test_the_action_asks_what_the_question_has():
 
 def test_a_heap_that_is_a_difference_has_no_intervals_and_says_why():
     lines, rows = shown(file=str(HERE / "served-heap-delta.pb.gz"))
-    assert "which has no error bars" in " ".join(" ".join(lines).split())
+    assert "so it has no error bars" in " ".join(" ".join(lines).split())
     assert {row.get("low") for row in rows} == {None}

@@ -151,7 +151,7 @@ def test_an_index_gives_the_tested_libraries_or_none(
 
         make_wheel(project, "py3-none-any", "pure", note="import evil\n")
         tested.write_text(f"{tested.read_text()}# another time\n")
-        with pytest.raises(WheelsError, match="returned a library whose SHA-256 differs from the tested one"):
+        with pytest.raises(WheelsError, match="returned a library whose SHA-256 differs from that of the tested file"):
             version()
 
         wheel.unlink()
@@ -173,7 +173,7 @@ def test_an_index_that_cannot_be_reached(tmp_path: Path, monkeypatch: pytest.Mon
     settings = {"INDEX_URL": "http://127.0.0.1:1/simple", "RETRIES": "1", "FIND_LINKS": "", "CONFIG_FILE": "/dev/null"}
     for name, value in settings.items():
         monkeypatch.setenv(f"PIP_{name}", value)
-    with pytest.raises(WheelsError, match=r"since this machine reaches no package index: name one in PIP_INDEX_URL "):
+    with pytest.raises(WheelsError, match=r"since this machine reaches no package index: set PIP_INDEX_URL "):
         Source(["pure"], tmp_path / "packed").packed(f"3.12 x86_64 {DEBIAN}")
 
 

@@ -178,7 +178,9 @@ def test_what_cannot_be_written_does_not_end_a_phase_but_fails_it(tmp_path):
         reporter.progress(1, 2, "calls", "text")
         assert reporter.stopped() is None
     assert "samples" in reporter.ended_early
-    assert reporter.ended_early.endswith("(No such file or directory): free space there, or set warren_load_state_dir")
+    assert reporter.ended_early.endswith(
+        "(No such file or directory): free up space there, or set warren_load_state_dir"
+    )
     with Reporter(tmp_path / "gone", "latency", None) as reporter:
         reporter.event("sent", index=1)
     assert "journal.jsonl could not be written (No such file or directory); 1 events" in reporter.ended_early

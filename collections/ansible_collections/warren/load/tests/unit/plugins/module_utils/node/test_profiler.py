@@ -124,7 +124,10 @@ def test_a_process_that_does_not_listen(folder):
 @pytest.mark.parametrize(
     ("kind", "words"),
     [
-        ("manager", "process 4711 listens there, and on one host only the first manager gets the port: give each"),
+        (
+            "manager",
+            "process 4711 listens there; if managers share a host, only the first manager gets the port: give each",
+        ),
         (
             "worker",
             "process 4711 listens there, not the worker's process PID: stop the other process, and restart the worker.",
@@ -215,8 +218,8 @@ def test_a_process_that_does_not_run(folder):
     worker = sampling.Target("worker-1", "worker", match="no such program", pprof_url="http://127.0.0.1:1/debug/pprof/")
     (sentence,) = profiler.take(folder, [worker], "baseline", 0.0)["unavailable"]
     assert sentence.endswith(
-        "nothing listens there, and no such process is running on the host: start it, with playbook cluster-up for "
-        "instance."
+        "nothing listens there, and no such process is running on the host: start the process, for example with the "
+        "playbook cluster-up."
     )
 
 
@@ -236,7 +239,8 @@ def test_a_process_that_ends_meanwhile(monkeypatch, listener, folder, again):
     told = take(listener, folder)
     instead = ", and process 77 runs in its place" if again else ""
     assert told["unavailable"] == [
-        f"manager-1 has no complete goroutine profile: its process {gone.pid} ended meanwhile{instead}; see its log."
+        f"manager-1 has no complete goroutine profile: its process {gone.pid} ended during the capture{instead}; see "
+        "its log."
     ]
     assert told["rows"] == []
 

@@ -406,7 +406,7 @@ def test_an_incomplete_observation_can_fail_but_not_pass():
 def test_a_negative_time_is_no_fast_one(statistic):
     judgement = one(latency(-1e9, None, None, 5), [{**LATENCY, "statistic": statistic, "exact": True}])
     assert judgement["verdict"] == "not judged"
-    assert "is impossible: a clock was set, or two clocks differ" in judgement["note"]
+    assert "is impossible: a clock was adjusted, or two clocks differ" in judgement["note"]
 
 
 def test_a_slope_can_be_negative():

@@ -50,7 +50,7 @@ def test_a_follower_is_one_that_answers():
     assert choose(found(dead=["manager-1"]), Options("follower", "pause")).targets == ["manager-3"]
     assert choose(found(managers=5), Options("follower", "pause", count=2)).targets == ["manager-1", "manager-3"]
     with pytest.raises(
-        ValueError, match="a fault of a follower needs that many reachable followers, but manager-1 has 0"
+        ValueError, match="a fault on a follower needs that many reachable followers, but manager-1 has 0"
     ):
         choose(found(managers=1), Options("follower", "pause", anyway=True))
 
@@ -64,7 +64,7 @@ def test_one_manager_is_refused(kind, until):
     )
     assert choose(found(managers=1), Options("leader", "slow_disk")).refusals == []
     newer = choose(found(managers=1, dialect="containers"), Options("leader", kind)).refusals[0]
-    assert "; start 3 managers of a Warren before v1.1, or set " in newer
+    assert "; start 3 managers with a Warren older than v1.1, or set " in newer
 
 
 def test_a_quorum_that_would_be_lost_for_good_is_refused():
@@ -85,7 +85,9 @@ def test_a_quorum_that_comes_back_is_a_note():
 
 def test_where_no_manager_can_join_again_none_is_killed():
     (refused,) = choose(found(dialect="containers"), Options("leader", "kill")).refusals
-    assert refused.startswith("manager-2 cannot come back: from Warren v1.1 on no manager can join a cluster")
+    assert refused.startswith(
+        "manager-2 cannot come back: in Warren v1.1 and later, a manager can neither join a cluster"
+    )
     assert choose(found(dialect="containers"), Options("leader", "pause")).refusals == []
 
 
@@ -115,7 +117,7 @@ def test_workers_that_are_not_enough():
     (refused,) = choose(found(workers={"worker-1": 6}), Options("worker", "kill")).refusals
     assert refused.startswith("Not enough workers are left: fault kill hits worker-1, which leaves 0 of 1")
     assert choose(found(workers={"worker-1": 6}), Options("worker", "slow_disk")).refusals == []
-    with pytest.raises(ValueError, match="a fault of 3 workers needs that many ready workers, but there are 2"):
+    with pytest.raises(ValueError, match="a fault on 3 workers needs that many ready workers, but there are 2"):
         choose(found(workers={"worker-1": 6, "worker-2": 1}), Options("worker", "kill", count=3))
     with pytest.raises(ValueError, match="no worker holds a container"):
         choose(found(), Options("worker", "kill"))

@@ -93,7 +93,7 @@ def test_a_fit_cluster() -> None:
         (
             {"services_foreign": ["a", "b"]},
             {},
-            "The cluster has 2 services from outside load tests (a, b), which a load test would disturb: set "
+            "The cluster has 2 services that no load test created (a, b), which a load test would disturb: set "
             "warren_load_allow_foreign",
         ),
         ({}, {"image": "nginx:alpine"}, "warren_load_image is 'nginx:alpine', which names no registry"),
@@ -144,8 +144,8 @@ def test_some_workers_may_be_missing() -> None:
     ready = cluster(workers_ready=[name for name in names if name != "worker-7"])
     assert refusals(ready, wanted) == []
     assert findings(ready, wanted) == [
-        "9 of the 10 requested workers are ready (worker-7 is missing). The run continues without the others "
-        "(warren_load_missing_workers)."
+        "9 of the 10 requested workers are ready (worker-7 is missing). The run continues without the others, as "
+        "warren_load_missing_workers allows."
     ]
     (found,) = refusals(cluster(workers_ready=names[2:]), wanted)
     assert found.startswith("Only 8 of the 10 requested workers are ready (worker-1, worker-2 are missing)")
@@ -168,7 +168,10 @@ def test_memory_of_real_containers() -> None:
     assert "need 1500 MB: lower warren_load_services or warren_load_replicas, or set warren_load_container_mem" in found
     assert "spreads" not in found  # half of them are too many for worker-2
     roomy = dataclasses.replace(wanted, container_memory=10.0, hosts=[hosts[0], worker("worker-2", 1000)])
-    assert "If this Warren spreads them evenly over its 2 workers, they fit" in refusals(cluster(), roomy)[0]
+    assert (
+        "If this version of Warren spreads the containers evenly over its 2 workers, they fit"
+        in refusals(cluster(), roomy)[0]
+    )
     # Without the first, the second gets them all.
     alone = cluster(workers_ready=["worker-2"])
     assert refusals(alone, dataclasses.replace(wanted, workers=1))[0].startswith("worker-2 has 100 MB")
@@ -203,7 +206,7 @@ def test_an_address_alone_is_compared_with_nothing() -> None:
             {},
             "Earlier runs left 1 service and 3 container records (r1): cleanup.yml removes them.",
         ),
-        ({"container_records": 3}, {}, "The cluster has 3 container records from outside load tests"),
+        ({"container_records": 3}, {}, "The cluster has 3 container records that no load test created"),
         (
             {"managers": [manager(1), manager(2), manager(3, reachable=False)]},
             {},
@@ -212,7 +215,7 @@ def test_an_address_alone_is_compared_with_nothing() -> None:
         (
             {"managers": [manager(1), manager(2)]},
             {},
-            "The cluster has 1 manager more than the inventory (manager-3), whose memory is not measured",
+            "The cluster has 1 manager more than the inventory (manager-3). To measure the memory of such a manager",
         ),
         ({"workers_ready": ["worker-1", "worker-2", "x"]}, {}, "3 workers are ready, 1 more than the inventory"),
         ({}, {"hosts": [host("manager-1", memory=200)]}, "manager-1 has 200 MB of memory left, which is low for 1"),
@@ -224,8 +227,8 @@ def test_an_address_alone_is_compared_with_nothing() -> None:
         (
             {},
             {"hosts": [{"name": "manager-2", "unreachable": True, "msg": "Connection timed out"}]},
-            "Ansible cannot log in to manager-2, so there is no data on that host and its processes: correct its "
-            "ansible_host or its key (Connection timed out).",
+            "Ansible cannot log in to manager-2 (Connection timed out), so there is no data about that host and its "
+            "processes: correct its ansible_host or its SSH key.",
         ),
         (
             {},
@@ -261,8 +264,8 @@ def test_a_clock_that_may_be_right_is_not_accused() -> None:
     ("hosts", "remedy"),
     [
         ([], "start the cluster, or correct warren_load_endpoint"),
-        ([{"name": "m1", "unreachable": True}], "start the machine (a Lima VM: limactl start m1)"),
-        ([{"name": "m1", "absent": {"m1": "x"}}], "no manager process runs for m1: start it (warren cluster init"),
+        ([{"name": "m1", "unreachable": True}], "start the machine (for a Lima VM, run limactl start m1)"),
+        ([{"name": "m1", "absent": {"m1": "x"}}], "no manager process runs for m1: start it with warren cluster init"),
     ],
 )
 def test_why_nobody_answers(hosts: list[dict[str, Any]], remedy: str) -> None:

@@ -146,7 +146,7 @@ def test_a_hopeless_measurement_stops_and_keeps_its_proof(run_phase, failing):
     failed = ran.measurements["error_count"]
     assert 2_000 <= failed < 10_000
     assert ran.reporter.ended_early is None
-    assert "warren_load_give_up=false sends all calls" in ran.reporter.problems[0]
+    assert "to send all calls anyway, set warren_load_give_up=false" in ran.reporter.problems[0]
     rows = judged(ran)
     assert (rows["api-latency-p99"]["verdict"], rows["calls-answered"]["verdict"]) == ("fail", "fail")
 
@@ -213,7 +213,7 @@ def test_rising_rates_are_told_apart_and_not_judged_by_a_limit_for_one(run_phase
     assert sum(row["calls"] for row in rates) == sum(row["response_time"]["p50"]["n"] for row in rates) == 300
     rows = judged(ran)
     assert rows["api-latency-p99"]["verdict"] == rows["list-average"]["verdict"] == "not judged"
-    assert "the limit is for one rate" in rows["api-latency-p99"]["note"]
+    assert "the limit is for a constant rate" in rows["api-latency-p99"]["note"]
     assert rows["calls-answered"]["verdict"] == "pass"
 
 
@@ -248,7 +248,9 @@ def test_writes_touch_nothing_but_the_run_s_own_services(run_phase, cluster):
 
 def test_a_method_that_needs_a_service_says_so(run_phase, cluster):
     cluster.add_service("production")
-    with pytest.raises(ValueError, match=f"methods: UpdateService needs a service of run {RUN_ID}; create one first"):
+    with pytest.raises(
+        ValueError, match=f"methods: UpdateService needs a service of run {RUN_ID}; create a service first"
+    ):
         run_phase(latency, latency.Options(RUN_ID, methods=["ListServices", "UpdateService"]))
 
 

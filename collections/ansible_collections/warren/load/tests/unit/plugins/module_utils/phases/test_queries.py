@@ -54,7 +54,7 @@ def test_leftovers_and_records_are_findings(cluster):
     assert found["container_records"] == 2
     assert any("cleanup.yml" in finding and RUN_ID in finding for finding in found["findings"])
     assert any(
-        finding.startswith("The cluster has 1 container record from outside load tests")
+        finding.startswith("The cluster has 1 container record that no load test created")
         for finding in found["findings"]
     )
 

@@ -179,5 +179,5 @@ def test_planned_calls_stop_once_the_outcome_is_certain(run_phase, monkeypatch):
     monkeypatch.setattr(Recording, "unserved", 10**9)
     ran = run_phase(throughput, options(seconds=5))
     assert ran.measurements["planned"]["unsent"] > 0
-    assert "warren_load_give_up=false sends all calls" in ran.reporter.problems[0]
+    assert "to send all calls anyway, set warren_load_give_up=false" in ran.reporter.problems[0]
     assert ran.reporter.ended_early is None

@@ -171,8 +171,8 @@ def test_damaged_files_are_corrupt():
     whole = HEAP.read_bytes()
     flipped = bytearray(whole)
     flipped[len(whole) // 2] ^= 255
-    assert "corrupt, its compressed data are damaged" in sentence(bytes(flipped))
-    assert "corrupt, its compressed data are damaged" in sentence(whole + b"and more")
+    assert "corrupt (its compressed data is damaged)" in sentence(bytes(flipped))
+    assert "corrupt (its compressed data is damaged)" in sentence(whole + b"and more")
     assert "holds several profiles, one after another" in sentence(whole + whole)
     assert "is text, not a profile ('no protobuf at all')" in sentence(gzip.compress(b"no protobuf at all"))
     assert "corrupt, or not a Go profile" in sentence(bytes(range(128, 256)))
