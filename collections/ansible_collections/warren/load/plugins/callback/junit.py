@@ -13,19 +13,19 @@ short_description: Write a JUnit report of a load test
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Writes one test case for every objective and every phase of a load test, for every task that failed outside of
-    them, and for every host that could not be reached.
+  - Writes one test case for every objective and every phase of a load test. Any other task that failed, and every
+    unreachable host, also gets a test case.
   - A missed objective is reported as a JUnit failure. Anything that could not be measured or done is reported as an
     error. An objective that was not judged or is inconclusive is reported as skipped. Case names are the same in every
     run.
-  - The file is rewritten after every change, so even an interrupted run has a report. The report contains an error
-    until the playbook ends. That error stays if a load test ends without a verdict, because C(--limit), C(--tags) or
-    C(--start-at-task) skipped the load.
+  - The file is rewritten after every change, so even an interrupted run has a report. Until the playbook ends, the
+    report contains a placeholder error, so that an unfinished run cannot look like a pass. That error stays if a load
+    test ends without a verdict because C(--limit), C(--tags) or C(--start-at-task) skipped the load.
   - A load test writes C(junit.xml) in the top-level results folder (C(warren_load_results_dir)) from the first task on,
-    so there is always a report. It also writes C(junit.xml) in the run's own folder, once M(warren.load.plan) or
+    so there is always a report. It also writes C(junit.xml) in the run's own folder, as soon as M(warren.load.plan) or
     M(warren.load.report) has returned that folder's path.
-  - Secrets are masked. That covers variables of any host with secret-like names, such as C(ansible_password), and
-    anything that looks like a password, a token or a private key.
+  - Secrets are masked. Masking covers every host variable whose name suggests a secret, such as C(ansible_password),
+    and anything that looks like a password, a token or a private key.
   - In check mode nothing is written.
 requirements:
   - enabling it, C(callbacks_enabled = warren.load.junit) in C(ansible.cfg)
@@ -44,7 +44,7 @@ options:
         key: path
   case_properties:
     description:
-      - Whether each case of an objective carries its value, limit and level as properties.
+      - Whether the test case of each objective includes the objective's value, limit and level as JUnit properties.
       - Without these properties, the report conforms to the strict schema (C(junit-10.xsd)) of the Jenkins xunit
         plugin.
     type: bool

@@ -13,10 +13,12 @@ short_description: Show only changes, failures and messages
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Keeps the screen free for the plan, progress lines and summary of a load test, which action plugins print.
-  - On a terminal, each running step has one line that updates in place. With E(NO_COLOR), E(CI), C(TERM=dumb), under
-    ansible-runner or in a pipe, steps print a plain line every 15 s instead.
-  - Needs no other setting. The callback hides skipped tasks and the warning about a discovered Python interpreter.
+  - Hides Ansible's routine output, so that the plan, progress lines and summary of a load test stand out. Action
+    plugins print those.
+  - On a terminal, each running step has one line that updates in place. Steps print a plain line every 15 s instead if
+    E(NO_COLOR), E(CI) or C(TERM=dumb) is set, if ansible-runner runs the playbook, or if the output is a pipe.
+  - Once enabled, the callback needs no further configuration. The callback hides skipped tasks and the warning about a
+    discovered Python interpreter.
   - With C(-v), or with E(ANSIBLE_STDOUT_CALLBACK=default), everything is shown as Ansible usually does.
 extends_documentation_fragment:
   - default_callback

@@ -24,7 +24,7 @@ options:
     vars:
       - name: ansible_netns_host
   directory:
-    description: The folder with the records of the networks and their hosts.
+    description: The folder that stores the state of the networks and their hosts.
     type: path
     default: /var/lib/warren-load-netns
     vars:
@@ -42,7 +42,7 @@ options:
     vars:
       - name: ansible_local_become_success_timeout
   become_strip_preamble:
-    description: Whether to strip the output that become prints before the command's own.
+    description: Whether to strip the output that become prints before the output of the command.
     type: bool
     default: true
     vars:

@@ -16,17 +16,18 @@ options:
         sets the RPC's share of the calls. The default weight is 1. The order of the calls is random, based on O(seed).
       - The reads are V(GetClusterInfo), V(GetService), V(ListContainers), V(ListNodes), V(ListSecrets),
         V(ListServices) and V(ListVolumes).
-      - The writes are V(UpdateService), which sets a service of the run to its current number of replicas, and
-        V(DeleteSecret) with an id that does not exist. Each is one Raft commit and changes nothing.
+      - The writes are V(UpdateService) and V(DeleteSecret). V(UpdateService) sets the replica count of one of the run's
+        services to its current value, and V(DeleteSecret) names a secret that does not exist. Each write costs one Raft
+        commit and changes nothing.
     type: list
     elements: str
     default: [ListServices]
   arrivals:
     description:
       - V(poisson) sends calls at random times, like independent users. V(constant) spaces them evenly.
-      - V(ramp) raises the rate steadily, and V(steps) in five steps. Both start near 0 and end at the planned rate.
-        C(latency.rates) has the latency at each rate. No objective judges that latency, because the limits assume a
-        constant rate.
+      - V(ramp) raises the rate steadily, and V(steps) raises it in five steps. Both start near 0 and end at the planned
+        rate. C(latency.rates) has the latency at each rate. No objective judges that latency, because the limits assume
+        a constant rate.
       - V(uniform) is a deprecated name for V(constant).
     type: str
     choices: [poisson, constant, ramp, steps, uniform]
@@ -38,7 +39,7 @@ options:
     type: int
   window:
     description:
-      - The minimum length of the measurement in seconds, long enough for four cycles of the server's periodic work.
+      - How many seconds a measurement must last to cover four cycles of the server's periodic work.
       - The p99 of a shorter measurement can fail an objective, but not pass it.
     type: float
     default: 60.0
@@ -48,8 +49,8 @@ options:
     default: 1.0
   calibration:
     description:
-      - Seconds of calls to a dummy server on the generator, before the measurement. Their times show this host's own
-        overhead.
+      - For how many seconds to call a dummy server on the generator before the measurement. The latency of those calls
+        shows the generator's own overhead.
       - V(0) skips the calibration.
     type: float
     default: 0.0
@@ -85,7 +86,7 @@ options:
   watch_containers:
     description:
       - Whether to poll the run's container records during the measurement, at most every 5 s.
-      - Changes are written to the journal, and C(records) in the returned C(audit) has the cost of polling.
+      - Changes are written to the journal. The cost of polling is returned in C(audit.records).
     type: bool
     default: false
 """

@@ -19,8 +19,8 @@ options:
     description:
       - The run's folder on the host that runs the module.
       - The module keeps C(status.json) there, appends to C(journal.jsonl), and writes its samples.
-      - If the file C(lease) exists there, the module stops when that file has not been touched for 90 s. It also stops
-        if the file names a local process that has exited.
+      - If the file C(lease) exists there, the module stops when that file has not been touched for 90 s. The module
+        also stops if the file C(lease) names a local process that has exited.
     type: path
     required: true
   deadline:
@@ -30,16 +30,17 @@ options:
   step:
     description:
       - The name of this step in the journal, and of its file of samples. By default the name of the phase.
-      - Give each task that uses the same module its own name, or each task overwrites the samples of the previous one.
+      - If several tasks use the same module, give each a different step name. Otherwise each task overwrites the
+        samples of the previous one.
     type: str
   run_dir:
     description:
       - The folder for the journal and the samples. Defaults to O(work_dir).
-      - Phases that run at the same time each need their own O(work_dir), and share this folder.
+      - Phases that run at the same time must each have their own O(work_dir), but they share this folder.
     type: path
 attributes:
   check_mode:
-    description: Can run in check mode and changes nothing there.
+    description: Supports check mode, in which it changes nothing.
     support: full
   diff_mode:
     description: Returns no diff.

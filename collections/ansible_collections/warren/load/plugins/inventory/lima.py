@@ -48,7 +48,8 @@ options:
     elements: str
     default: []
   timeout:
-    description: Timeout of C(limactl list) in seconds. Each VM with a hung host agent delays it by 3 seconds.
+    description: >-
+      Timeout of C(limactl list) in seconds. Each VM whose Lima host agent hangs delays that command by 3 seconds.
     type: float
     default: 30
     env:
@@ -56,8 +57,8 @@ options:
   statuses:
     description:
       - Only instances with one of these statuses are included.
-      - V(Stopped) instances have no connection variables. A V(Broken) instance has them if its VM is still running,
-        which is the case if only Lima's host agent died.
+      - V(Stopped) instances have no connection variables. A V(Broken) instance has connection variables if its VM is
+        still running. That happens when only Lima's host agent has died.
     type: list
     elements: str
     choices: [Running, Stopped, Broken, Installing, Uninitialized]
@@ -71,7 +72,8 @@ options:
   filters:
     description:
       - Further filters for the instances that match O(statuses) and O(names). The first entry whose expression is true
-        decides. If none is true, the instance is included, so end a list of C(include) entries with C(exclude=true).
+        decides whether the instance is included. If no expression is true, the instance is included. To include only
+        the instances that match your C(include) entries, end the list with C(exclude=true).
     type: list
     elements: dict
     default: []
@@ -85,40 +87,42 @@ options:
   hostname:
     description:
       - An expression for the hosts' names, such as V(lima_name ~ '.lima'). By default the instance's name.
-      - This option is needed if two of O(lima_homes) have an instance of the same name.
+      - This option is needed if two directories in O(lima_homes) have an instance of the same name.
     type: str
   hostvars_prefix:
     description: The prefix of the host variables that describe an instance. Ansible's own variables have no prefix.
     type: str
     default: lima_
   group:
-    description: The name of a group that gets all hosts. If it is empty, no such group is created.
+    description: The name of a group to which all hosts are added. If this option is empty, no such group is created.
     type: str
     default: lima
   role_groups:
     description:
       - Whether hosts with a role in Warren's cluster are put into groups V(managers), V(workers) and V(generators).
-      - The role is read from C(env) (C(WARREN_LOAD_ROLE) or C(WARREN_ROLE)) or C(param) (C(role)) in the instance's
-        C(lima.yaml). Otherwise it is taken from a name such as V(warren-manager-1).
+      - The role is read from C(env.WARREN_LOAD_ROLE), C(env.WARREN_ROLE) or C(param.role) in the instance's
+        C(lima.yaml). If none of these is set, the role is taken from an instance name such as V(warren-manager-1).
     type: bool
     default: true
   connect_with:
     description:
       - V(direct) sets address, port, user and key, and ignores the user's SSH configuration.
-      - V(ssh_config) uses the file that Lima writes, without connection sharing. Choose V(ssh_config) if you need other
-        options from that file.
+      - V(ssh_config) uses the SSH configuration file that Lima writes, without connection sharing. Choose V(ssh_config)
+        if you need other options from that file.
     type: str
     choices: [direct, ssh_config]
     default: direct
   user_v2_addresses:
     description:
       - Whether to ask the daemon of network C(user-v2) for the address of each VM, which becomes C(lima_address).
-      - C(limactl list) has no addresses, so the plugin reads the DHCP leases from the daemon's socket. That interface
-        is internal to Lima and may change.
+      - C(limactl list) does not show addresses, so the plugin reads the DHCP leases from the daemon's socket. That
+        interface is internal to Lima and may change.
     type: bool
     default: false
   with_config:
-    description: Whether hosts get C(lima_env), C(lima_param) and C(lima_config), the whole C(lima.yaml).
+    description: >-
+      Whether hosts get the variables C(lima_env), C(lima_param) and C(lima_config). C(lima_config) contains the
+      instance's whole C(lima.yaml).
     type: bool
     default: false
 """

@@ -34,7 +34,7 @@ options:
       - name: WARREN_LOAD_NETNS_NAME
   directory:
     description:
-      - The folder with the records of the networks and their hosts.
+      - The folder that stores the state of the networks and their hosts.
       - Every host gets this value as the variable C(warren_load_netns_directory).
     type: path
     default: /var/lib/warren-load-netns

@@ -26,10 +26,10 @@ options:
     type: dict
     default: {}
   image:
-    description: The machine image that was found for C(warren_load_machine_image).
+    description: The id and name of the machine image that was found for the setting C(warren_load_machine_image).
     type: str
   ssh_from:
-    description: The source address for SSH, if the settings name none.
+    description: The address from which SSH connections are allowed if C(warren_load_ssh_from) is not set.
     type: list
     elements: str
   refused:
@@ -61,9 +61,9 @@ EXAMPLES = r"""
 RETURN = r"""
 _raw:
   description: >-
-    A dictionary whose keys include C(name), C(place), C(owner), C(counts), C(types), C(tags), and C(errors), a message
-    for each invalid setting or missing library. With O(machines) it also has C(there) (one row for each existing host),
-    C(plan) and C(table), and with O(refused) C(sentence).
+    A dictionary whose keys include C(name), C(place), C(owner), C(counts), C(types), C(tags) and C(errors). C(errors)
+    has a message for each invalid setting or missing library. If O(machines) is given, the dictionary also has C(plan),
+    C(table) and C(there), which lists the existing hosts. If O(refused) is given, the dictionary has C(sentence).
   type: list
   elements: dict
 """

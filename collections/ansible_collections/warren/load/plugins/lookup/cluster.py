@@ -29,7 +29,7 @@ RETURN = r"""
 _raw:
   description: >-
     A dictionary whose keys include C(managers), C(dialect), C(tls), C(connection) (options for the modules), C(dir),
-    C(hollow_workers), C(python), and C(errors), a message for each invalid setting.
+    C(hollow_workers), C(python) and C(errors). C(errors) has a message for each invalid setting.
   type: list
   elements: dict
 """

@@ -11,7 +11,7 @@ author:
   - warren.load contributors (@warren-load)
 description:
   - Reads the C(warren_load_*) variables, and returns which hosts C(hosts_up) creates and with which provider. Also
-    returns the mark that ties the hosts to this inventory.
+    returns the ownership mark, a label that identifies the hosts as belonging to this inventory.
   - Changes nothing and contacts no host.
 options:
   _terms:
@@ -29,7 +29,8 @@ RETURN = r"""
 _raw:
   description: >-
     One dictionary with C(provider), C(managers) and C(workers) (names such as C(manager-1)), C(mark) (the owner of the
-    hosts), C(latency) and C(loss) of their network, C(confirm), and C(errors), a message for each invalid setting.
+    hosts), C(latency), C(loss), C(confirm) and C(errors). C(latency) and C(loss) describe the hosts' network. C(errors)
+    has a message for each invalid setting.
   type: list
   elements: dict
 """

@@ -16,7 +16,8 @@ description:
   - Compares the creates in the run's journal with the services that the leader lists. Run this module before the
     cleanup.
   - An acknowledged create must exist exactly once, and a refused one must not exist. Anything else is a violation.
-    Creates with an unknown outcome are counted separately, and so are their duplicates, which a retry may have caused.
+    Creates with an unknown outcome are counted separately. Duplicates of such creates are also counted separately,
+    because a retry may have caused them.
   - The module first waits until unanswered writes can no longer take effect. It then makes one write and reads from the
     leader that acknowledged it, so that the list is up to date.
 extends_documentation_fragment:
@@ -45,12 +46,14 @@ RETURN = r"""
 measurements:
   description:
     - The result of the audit.
-    - C(broken) is the number of violations. It is the sum of C(lost) (acknowledged, but its id is missing), C(doubled)
-      (exists more than once), C(resurrected) (refused, but exists) and C(unasked) (exists, but was never sent).
-      C(examples) names the first services of each kind.
-    - C(ambiguous) counts creates with an unknown outcome, split into C(ambiguous_present) and C(ambiguous_absent);
-      neither is a violation. C(resent_doubled) counts duplicates that may come from a retry after an unknown outcome,
-      so they cannot be blamed on Warren.
+    - C(broken) is the number of violations. It is the sum of C(lost), C(doubled), C(resurrected) and C(unasked).
+      C(lost) counts acknowledged services whose id the leader does not list, and C(doubled) counts services that exist
+      more than once. C(resurrected) counts services that exist although their create was refused. C(unasked) counts
+      services that exist although no create was sent. C(examples) names the first few services with each kind of
+      violation.
+    - C(ambiguous) counts creates with an unknown outcome, which are not violations. C(ambiguous_present) counts those
+      whose service exists, and C(ambiguous_absent) the others. C(resent_doubled) counts duplicates that may come from a
+      retry after an unknown outcome, so they cannot be blamed on Warren.
     - If the journal has damaged lines, C(unreadable) counts them. C(broken) is then a dictionary, with the count in
       C(value) and with C(complete=false).
   returned: always
@@ -72,7 +75,8 @@ measurements:
     examples: {}
 audit:
   description: >-
-    Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
+    Always empty, because this module does not measure the generator's own delay. For that measurement, see
+    M(warren.load.latency).
   returned: always
   type: dict
   sample: {}
@@ -88,7 +92,7 @@ problems:
   elements: str
   sample: ["1 service was acknowledged and is gone (lost writes): wl-20261123-120102-4f1a-0007."]
 retries:
-  description: Number of retried calls, by error message.
+  description: The number of calls that were retried, for each error message.
   returned: always
   type: dict
   sample: {}

@@ -16,16 +16,16 @@ description:
   - Polls the leader for the container records of the run until all are running or the deadline has passed.
   - Scheduling latency is the time from the creation of a service to the creation of its container records. Both
     timestamps come from the leader, so the latency does not depend on the generator's clock.
-  - The time from create to running starts when the create was sent, and ends with the first poll that sees the
-    container running. M(warren.load.create) already polls while it creates the services, and this module reads those
-    earlier polls from the journal.
+  - The create-to-running time of a container starts when the create call is sent, and ends with the first poll that
+    sees the container running. M(warren.load.create) already polls while it creates the services, and this module reads
+    those earlier polls from the journal.
   - C(create_to_running_resolution) is the median resolution of those times in seconds, and
-    C(create_to_running_resolution_max) the worst. Nothing polls while Ansible starts this module, so the resolution is
-    worse for containers that start then.
+    C(create_to_running_resolution_max) is the coarsest resolution. No polls are made while Ansible starts this module,
+    so the resolution is coarser for containers that start during that gap.
   - Each poll reads every container record of the cluster, so polls are spaced to take at most 5 % of the time. The cost
     of polling is reported.
-  - A container that never appears counts in both latencies with the time waited for it. The percentiles are then lower
-    bounds.
+  - If a container never appears, the time that the module waited for it is used as both its scheduling latency and its
+    create-to-running time. The percentiles are then lower bounds.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -59,8 +59,8 @@ options:
     default: 1
   probes:
     description:
-      - With any value but V(0), two probe services are created once all containers run. The second is created right
-        after the first is placed, to measure the longest wait for the scheduler. See
+      - Unless this option is V(0), two probe services are created as soon as all containers are running. The second is
+        created right after the first is placed, to measure the longest wait for the scheduler. See
         O(warren.load.latency#module:probes).
     type: int
     default: 0
@@ -90,12 +90,12 @@ measurements:
   description:
     - C(records) counts the run's container records, including replaced ones. C(unscheduled) and C(not_running) count
       expected containers that were not placed or did not run, and C(missing) gives the reasons, if known.
-    - C(ticks) is a time series of how many containers were requested, placed on a node, and seen running. Its C(t) is
-      in seconds after the first create.
+    - C(ticks) is a time series of how many containers were requested, placed on a node, and seen running. In that
+      series, C(t) is the time in seconds since the first create.
     - C(scheduler) lists the passes (ticks) of Warren's scheduler, inferred from the creation times of the container
       records.
-    - C(poll_time) is the total time of all polls in seconds, C(poll_share) the same as a percentage of the phase, and
-      C(poll_cpu_estimate) their estimated cost to the managers in CPU seconds.
+    - C(poll_time) is the total time of all polls in seconds, and C(poll_share) is that time as a percentage of the
+      phase. C(poll_cpu_estimate) estimates how many CPU seconds the polls cost the managers.
     - C(ended) is the Unix time at which the wait ended.
     - C(probes) has the results of the probe services, as in M(warren.load.latency).
   returned: always
@@ -134,18 +134,20 @@ measurements:
     poll_bytes: 291000
     poll_cpu_estimate: 0.01
 job:
-  description: The value to pass as O(job) to the next task. If this value is returned, no other value is.
+  description: >-
+    The value to pass as O(job) to the next task. If the module returns this value, it returns no other results.
   returned: with O(ask_after), if no container runs yet
   type: str
   sample: /root/.ansible_async/j123.456
 audit:
   description: >-
-    Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
+    Always empty, because this module does not measure the generator's own delay. For that measurement, see
+    M(warren.load.latency).
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: The reason why the phase ended early, or the file that it could not write.
+  description: A message that says why the phase ended early, or which file the phase could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed
@@ -156,7 +158,7 @@ problems:
   elements: str
   sample: []
 retries:
-  description: Number of retried calls, by error message.
+  description: The number of calls that were retried, for each error message.
   returned: always
   type: dict
   sample: {}

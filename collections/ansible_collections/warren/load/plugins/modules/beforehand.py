@@ -22,7 +22,7 @@ extends_documentation_fragment:
   - warren.load.attributes.controller
 options:
   results_dir:
-    description: The top-level results folder. It need not exist yet.
+    description: The top-level results folder. The path need not exist yet.
     type: path
     required: true
   state_dir:
@@ -57,7 +57,7 @@ options:
     type: float
     default: 60.0
   processes:
-    description: How many processes will be watched.
+    description: How many processes the samplers will monitor.
     type: int
     default: 1
   profiled:
@@ -90,7 +90,7 @@ needed:
   type: int
   sample: 24
 free:
-  description: Free space on the disk of the results, in MB.
+  description: Free space on the disk that holds the results folder, in MB.
   returned: success
   type: int
   sample: 75248

@@ -15,13 +15,14 @@ author: warren.load contributors (@warren-load)
 description:
   - Deletes the services of one run or of all runs, then purges the container records that Warren leaves behind.
   - Warren has no call that deletes a container record. To purge a record, the module reports the container as failed
-    and waits for Warren's reconciler. It then reports the container as complete and waits again.
+    and waits for Warren's reconciler. The module then reports the container as complete and waits for the reconciler
+    again.
   - When it cleans up a single run, the module first waits for one pass of the reconciler, to see whether Warren removes
-    the records itself. Warren v1.6.0 does not. Its reconciler runs every 10 s, so purging a few hundred records takes
-    20 s to 32 s.
+    the records itself. Warren v1.6.0 does not remove them. Warren's reconciler runs every 10 s, so purging a few
+    hundred records takes 20 s to 32 s.
   - The module touches only services and records whose name contains a run id.
   - The cleanup continues as long as it makes progress, and ends when nothing has changed for O(deadline) seconds.
-    During an outage it retries, and fails after 30 s in which no manager accepts connections.
+    During an outage the module retries. It fails if no manager accepts connections for 30 s.
   - At the end, the module counts the services and records that remain.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -30,7 +31,7 @@ extends_documentation_fragment:
   - warren.load.run
 attributes:
   check_mode:
-    description: Counts what is there and changes nothing.
+    description: In check mode it only counts the services and container records that it would remove.
     support: full
 options:
   run_id:
@@ -47,13 +48,13 @@ options:
     elements: str
     default: []
   claim_only:
-    description: Whether to release only the run's claim on the cluster, and keep its services.
+    description: Whether to keep the run's services, and only release the run's claim on the cluster.
     type: bool
     default: false
   losses_judged:
     description:
-      - Whether another module, such as M(warren.load.audit_writes), reports services that Warren lost or somebody else
-        deleted. If V(false), such services make this task fail.
+      - Set this option if another module, such as M(warren.load.audit_writes), reports the services that Warren lost or
+        somebody else deleted. If V(false), such missing services make this task fail.
     type: bool
     default: false
   outstanding:
@@ -70,7 +71,7 @@ options:
       during the purge, because their reports would undo the purge.
     type: path
   tell_containers:
-    description: Whether to return RV(containers), to find leftover containers on the hosts.
+    description: Whether to return RV(containers), which later tasks use to find leftover containers on the hosts.
     type: bool
     default: false
 """
@@ -89,11 +90,11 @@ measurements:
   description:
     - What was removed and what is left. C(containers_removed_by_warren) counts records that Warren removed or stopped
       by itself, and C(containers_purged) those that the module purged.
-    - C(containers_left_behind) counts those that remained after their service was deleted and the reconciler had run
-      once; it is null with O(runs), O(all_runs) or check mode. C(orphans_found) counts container records whose service
-      was already gone.
-    - C(probes_removed) counts the probe services and their records that were removed. With O(runs) or O(all_runs) it is
-      0, and the other counts include the probes.
+    - C(containers_left_behind) counts the records that remained after their service was deleted and the reconciler had
+      run once. This count is null with O(runs) or O(all_runs), and in check mode. C(orphans_found) counts container
+      records whose service was already gone.
+    - C(probes_removed) counts the probe services and their records that were removed. With O(runs) or O(all_runs),
+      C(probes_removed) is 0 and the probe services are included in the other counts.
     - C(services_vanished) counts services of the run that Warren lost or somebody else deleted. C(forced) counts
       records that had to be reported as failed more than once, because their worker kept reporting them as running.
       C(stuck) counts records that remain because their node is gone. C(first_delete) and C(last_gone) are Unix times.
@@ -121,11 +122,12 @@ measurements:
 containers:
   description:
     - The run's containers, for finding leftovers on the hosts.
-    - Each service has the C(ids) of its containers, and the times at which its create was C(sent) and it was
-      C(deleted). Its C(running) is a time series of how many of its containers ran.
+    - For each service, C(ids) lists its containers, C(sent) is when its create was sent, and C(deleted) is when it was
+      deleted. A service's C(running) is a time series of how many of its containers were running.
     - C(running) at the top level has the containers that Warren reported as running at C(time), before any service was
       deleted.
-    - C(records) says when each container record appeared (C(came)), when it C(ended), and when it last C(ran).
+    - In C(records), C(came) says when each container record appeared, C(ended) when the container had ended, and C(ran)
+      when it was last seen running.
     - Times are Unix times, or null if unknown. C(unreadable) counts the damaged lines of the run's journal.
   returned: with O(tell_containers)
   type: dict
@@ -142,12 +144,13 @@ containers:
     records: {came: {0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e: 1795430405.2}, ended: {}, ran: {}}
 audit:
   description: >-
-    Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
+    Always empty, because this module does not measure the generator's own delay. For that measurement, see
+    M(warren.load.latency).
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: The reason why the phase ended early, or the file that it could not write.
+  description: A message that says why the phase ended early, or which file the phase could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed
@@ -158,7 +161,7 @@ problems:
   elements: str
   sample: []
 retries:
-  description: Number of retried calls, by error message.
+  description: The number of calls that were retried, for each error message.
   returned: always
   type: dict
   sample: {}

@@ -51,8 +51,8 @@ options:
     default: false
   watch_claims:
     description:
-      - Whether to wait 90 s for a renewal before ignoring an expired claim of another controller. A claim can look
-        expired just because a clock was changed.
+      - Whether to wait 90 s before ignoring an expired claim of another controller, in case that controller renews the
+        claim. A claim can look expired just because a clock was changed.
       - If V(false), a claim is ignored as soon as its expiry time has passed.
     type: bool
     default: false
@@ -74,7 +74,9 @@ leader:
   type: str
   sample: manager-1
 unlisted_leader:
-  description: A message if the leader is not in O(managers) and is therefore not contacted. Empty otherwise.
+  description: >-
+    A message that is set if the leader is not in O(managers) and is therefore not contacted. Otherwise the value is
+    empty.
   returned: success
   type: str
   sample: ""
@@ -164,7 +166,7 @@ leftovers:
   type: dict
   sample: {20261122-101010-00aa: {services: 50, containers: 150}}
 retries:
-  description: Number of retried calls, by error message.
+  description: The number of calls that were retried, for each error message.
   returned: success
   type: dict
   sample: {}
@@ -177,9 +179,9 @@ claims:
   description:
     - The runs that have claimed the cluster, the oldest first.
     - C(since) and C(renewed) are the Unix times of the claim and of its last renewal, by the leader's clock.
-    - C(seconds) is how long the run can take at most.
-    - C(goes_on) is whether the run may still be in progress. It is false if the claim has expired, or if its owner ran
-      on this controller and has exited. See O(watch_claims).
+    - C(seconds) is the maximum duration of the run.
+    - C(goes_on) says whether the run may still be in progress. It is false if the claim has expired, or if its owner
+      ran on this controller and has exited. See O(watch_claims).
   returned: success
   type: list
   elements: dict
@@ -195,7 +197,8 @@ claims:
       renewed: 1795430482.3
       goes_on: true
 time:
-  description: The Unix time by the leader's clock. It can be a few seconds old. V(0) if no node is registered.
+  description: >-
+    The Unix time by the leader's clock. The value can be a few seconds old, and is V(0) if no node is registered.
   returned: success
   type: float
   sample: 1795430462.1
@@ -212,8 +215,8 @@ container_ids:
   sample: {20261122-101010-00aa: [0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e], "": []}
 ended:
   description:
-    - Age in seconds of the containers that ended or never started, by id. The list has only containers of existing
-      services, and only the latest 50.
+    - Age in seconds of the containers that ended or never started, by id. Only the latest 50 such containers are
+      listed, and only if their service still exists.
   returned: success
   type: dict
   sample: {0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e: 4.2}

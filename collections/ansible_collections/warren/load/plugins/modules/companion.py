@@ -15,7 +15,8 @@ author:
   - warren.load contributors (@warren-load)
 description:
   - Adds a host to the inventory in memory, so that several tasks can run on one machine at the same time.
-  - The new host logs in as the task's host does, and has the same C(warren_load_*) settings and state folder.
+  - The new host has the same connection settings as the task's host, and has the same C(warren_load_*) settings and
+    state folder.
   - Use C(no_log), since the result holds the copied variables, passwords included.
 extends_documentation_fragment:
   - warren.load.attributes

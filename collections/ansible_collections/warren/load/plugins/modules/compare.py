@@ -17,7 +17,7 @@ description:
     environment that make the runs incomparable. The same comparison is written as Markdown to the folder of O(new).
   - With one run on each side, any change may be chance, so there is no verdict unless you give O(threshold).
   - With several runs on a side, the module tests each measurement for a significant change and returns a verdict. It
-    writes text, Markdown, HTML and JUnit reports to a subfolder of the last run in O(new).
+    writes text, Markdown, HTML and JUnit reports to a subfolder in the results of the last run in O(new).
   - The task succeeds whatever the verdict is, so check RV(green).
   - Runs on the controller and needs no cluster.
 extends_documentation_fragment:
@@ -42,13 +42,13 @@ options:
     default: latest
   threshold:
     description: >-
-      Percentage by which a measurement must be worse to fail the comparison. The default is 5. If you give it with
-      only one run on each side, the comparison fails with the verdict V(not enough runs).
+      Percentage by which a measurement must be worse to fail the comparison. The default is 5. If you set this option
+      and each side has only one run, the comparison fails with the verdict V(not enough runs).
     type: raw
   results_dir:
     description: >-
-      The top-level results folder. By default C(results) next to the playbooks in a checkout, otherwise in the current
-      directory.
+      The top-level results folder. In a checkout, the default is the folder C(results) next to the playbooks. Elsewhere
+      it is C(results) in the current directory.
     type: path
 """
 
@@ -70,7 +70,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 comparable:
-  description: Whether the runs differ in nothing but the tested program.
+  description: Whether the runs have the same settings and environment. The tested program may differ.
   returned: always
   type: bool
   sample: true
@@ -108,7 +108,8 @@ summary:
   sample: "API latency p50 +49 %: beyond the threshold of 5 %."
 changes:
   description: >-
-    One entry for each measurement, with its verdict, its change in percent with an interval, and the value of each run.
+    One entry for each measurement, with its verdict, its change in percent, the confidence interval of that change, and
+    the value of each run.
   returned: for sets of runs
   type: list
   elements: dict

@@ -23,7 +23,9 @@ options:
     description: The folder on this host in which runs keep their journals.
     type: path
   doing:
-    description: Whether to report containerd's progress in starting Warren's containers, instead of removing any.
+    description: >-
+      Whether to report how far containerd has got with starting Warren's containers. If V(true), no containers are
+      removed.
     type: bool
     default: false
   pull:
@@ -54,7 +56,7 @@ options:
     default: 0
 attributes:
   check_mode:
-    description: Counts what is there, and removes nothing.
+    description: In check mode it counts the containers but removes none.
     support: full
 """
 
@@ -74,24 +76,26 @@ runs:
   type: dict
   sample: {20261122-101010-00aa: [0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e]}
 doing:
-  description: Counts that show how far containerd is with starting the containers, or why it does not answer.
+  description: >-
+    Counts that show containerd's progress in starting the containers. If containerd does not answer, the reason is
+    given instead.
   returned: with O(doing)
   type: str
   sample: 1 download, 150 being unpacked
 running:
   description: >-
-    How many of O(ids) were still running after the wait for Warren. If containerd does not answer, how many have a
-    running shim.
+    How many containers in O(ids) were still running after the module had waited for Warren to remove them. If
+    containerd does not answer, this is the number of those containers that have a running shim.
   returned: with O(ids)
   type: int
   sample: 8
 stopped:
-  description: How many of O(ids) had ended, and still had a task, a shim or a snapshot.
+  description: How many containers in O(ids) had exited but still had a task, a shim or a snapshot.
   returned: with O(ids)
   type: int
   sample: 3
 left:
-  description: How many of O(ids) remain after the task.
+  description: How many containers in O(ids) remain after the task.
   returned: with O(ids)
   type: int
   sample: 0
@@ -107,8 +111,8 @@ orphans_left:
   sample: 1
 unreadable:
   description: >-
-    Records that could not be parsed, as rows with C(source), C(process) (empty for the whole host), C(count), and the
-    first such record as an C(example).
+    Input that could not be parsed. Each row has the keys C(source), C(process), C(count) and C(example). C(process) is
+    empty if the row concerns the whole host. C(example) is the first record that could not be parsed.
   returned: with O(ids), if containerd answers
   type: list
   elements: dict

@@ -18,8 +18,8 @@ description:
     the service is looked up by name before the create is repeated.
   - Each create is written to the journal before it is sent, and again when it is acknowledged.
   - During the creates, the module also measures the latency of ListServices on the leader. It sends 25 calls per
-    second, or fewer on a large cluster. If the creates take less than a second and a call took over 50 ms, the calls
-    continue for a full second, so that one stall does not decide their median.
+    second, or fewer on a large cluster. If the creates finish in less than a second and a ListServices call took over
+    50 ms, the ListServices calls continue for a full second. This keeps a single stall from determining their median.
   - The module polls the containers about once a second. M(warren.load.await_containers) later uses those polls and
     continues polling.
 extends_documentation_fragment:
@@ -54,8 +54,8 @@ options:
     default: 1
   rate:
     description:
-      - Creates per second, evenly spaced. A create that is due while O(concurrency) are in flight is sent late, and its
-        response time counts from when it was due.
+      - Creates per second, evenly spaced. If O(concurrency) creates are already in flight when the next one is due,
+        that create is sent late. Its response time is still measured from when it was due.
       - With V(0), each create is sent as soon as O(concurrency) allows.
     type: float
     default: 0.0
@@ -71,8 +71,8 @@ options:
     default: 30.0
   linger:
     description:
-      - Maximum seconds to keep polling after the last create, until all containers run. It applies only if some
-        containers are already running by then.
+      - After the last create, the module keeps polling until all containers run, for at most this many seconds. It does
+        so only if some containers are already running by then.
       - Set this option if M(warren.load.await_containers) comes next, to avoid a gap in the polls while Ansible starts
         that module.
     type: float
@@ -94,16 +94,16 @@ RETURN = r"""
 measurements:
   description:
     - C(rate) is the number of created services, divided by the time from the first send to the last acknowledgement. If
-      O(rate) is set, that time includes one more send interval, and C(rate) has the key C(capped) if the cluster kept
-      up.
-    - C(server_rate) is the rate without the time in which the generator was C(stalled).
+      O(rate) is set, one interval between creates is added to that time. If the cluster kept up with O(rate), the
+      measurement has the key C(capped), because the cluster might have been able to go faster.
+    - C(stalled) is the time in which the generator was stalled, and C(server_rate) is the rate with that time excluded.
     - C(service_time) is the latency of the successful creates. C(response_time) and C(send_lag) are measured only if
       O(rate) is set.
-    - C(causes) counts failed creates, and those with an unknown outcome, by error message.
+    - C(causes) counts, for each error message, the creates that failed or had an unknown outcome.
     - C(first_sent) and C(last_acknowledged) are the Unix times of the first send and the last acknowledgement, or null
       if there was none.
-    - C(reads) has the latency of the ListServices calls, or null if none could be sent. Its C(response_time) counts
-      from the planned time of each call.
+    - C(reads) has the latency of the ListServices calls, or null if none could be sent. C(reads.response_time) is
+      measured from the planned time of each call.
     - C(workload) is a digest of O(kinds), and C(polls) counts the polls of the containers.
   returned: always
   type: dict
@@ -127,12 +127,13 @@ measurements:
     polls: 0
 audit:
   description: >-
-    Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
+    Always empty, because this module does not measure the generator's own delay. For that measurement, see
+    M(warren.load.latency).
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: The reason why the phase ended early, or the file that it could not write.
+  description: A message that says why the phase ended early, or which file the phase could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed
@@ -143,7 +144,7 @@ problems:
   elements: str
   sample: []
 retries:
-  description: Number of retried calls, by error message.
+  description: The number of calls that were retried, for each error message.
   returned: always
   type: dict
   sample: {}

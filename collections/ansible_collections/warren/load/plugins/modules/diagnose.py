@@ -41,7 +41,7 @@ options:
     type: dict
     default: {}
   cluster:
-    description: What M(warren.load.cluster_info) returned, or its failure.
+    description: The result of M(warren.load.cluster_info), even if that task failed.
     type: dict
     default: {}
   real_workers:

@@ -11,7 +11,8 @@ version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Inspects a host's Warren processes with their logs and HTTP endpoints, Warren's fixed ports, memory and disk.
+  - Inspects a host's Warren processes, including their logs and HTTP endpoints. Also checks Warren's fixed ports, and
+    the host's memory and disk.
   - With O(fetch_to), copies logs, metrics, goroutines and disk state to the controller as one archive. Secrets are
     masked, and the archive names no processes other than those in O(processes).
 extends_documentation_fragment:
@@ -23,7 +24,7 @@ options:
     elements: dict
     required: true
   path:
-    description: A path on the disk whose free space is reported.
+    description: The module reports the free space of the disk that contains this path.
     type: path
     required: true
   fetch_to:

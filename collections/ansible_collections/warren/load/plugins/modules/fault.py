@@ -14,8 +14,8 @@ description:
   - O(state=armed) starts a watchdog process on the host, which injects the fault. The watchdog reverts the fault on
     request, after O(seconds), or after O(lease) seconds without a renewal. Reverting needs neither Ansible nor a
     connection to the controller.
-  - Before the fault is injected, the data needed to revert it is saved in a file that only the task's user can read. So
-    O(state=undone) works even if the watchdog was killed. Reverting is idempotent.
+  - Before the fault is injected, the data needed to revert it is saved in a file that only the task's user can read.
+    O(state=undone) therefore works even if the watchdog was killed. Reverting is idempotent.
   - A process is identified by its pid and start time, so another process that reuses the pid is never touched.
   - A host has one fault at a time, unless O(together) is set.
 extends_documentation_fragment:
@@ -25,9 +25,9 @@ options:
   state:
     description:
       - V(armed) injects the fault.
-      - V(renewed) extends the faults of O(run_id) to O(lease) seconds from now.
-      - V(undone) reverts the faults of O(run_id), or only the one named by O(id). If neither option is set, all faults
-        are reverted.
+      - V(renewed) renews the lease on the faults of O(run_id), so that it expires O(lease) seconds from now.
+      - V(undone) reverts the faults of O(run_id), or only the one named by O(id). If neither O(run_id) nor O(id) is
+        set, all faults are reverted.
       - V(queried) lists the recorded faults. With O(kind), it also checks whether this host supports that fault.
     type: str
     choices: [armed, renewed, undone, queried]
@@ -44,7 +44,7 @@ options:
       - The kind of fault. Required for V(armed).
       - V(kill) sends a process SIGKILL. Reverting the fault does not restart the process.
       - V(pause) stops a process with SIGSTOP.
-      - V(cut) drops everything that the host sends from or to the ports of O(addresses).
+      - V(cut) drops every outgoing packet whose source or destination port is one of the ports in O(addresses).
       - V(packet_loss) drops a share of the packets that the host sends. It needs netem in the kernel.
       - V(slow_disk) throttles the disk I/O of a process. It needs cgroups v2.
       - V(clock_step) shifts the host's clock.
@@ -80,8 +80,9 @@ options:
     default: 0
   addresses:
     description:
-      - For V(cut), addresses as C(host:port). Packets that this host sends from or to their ports are dropped.
-      - For a manager, list all managers, because their ports may differ.
+      - For V(cut), addresses as C(host:port). An outgoing packet is dropped if its source or destination port is one of
+        these ports.
+      - To cut off a manager, list the addresses of all managers, because their ports may differ.
     type: list
     elements: str
     default: []
@@ -104,16 +105,19 @@ options:
     type: int
     default: 0
   path:
-    description: For V(slow_disk), a path on the disk.
+    description: For V(slow_disk), any path on the disk to throttle.
     type: path
     default: ""
   bytes_per_second:
-    description: For V(slow_disk), the limit in bytes per second, for reads and for writes each. V(0) sets no limit.
+    description: >-
+      For V(slow_disk), the limit in bytes per second. The limit applies to reads and writes separately. V(0) sets no
+      limit.
     type: int
     default: 0
   iops:
     description: >-
-      For V(slow_disk), the limit in operations per second, for reads and for writes each. V(0) sets no limit.
+      For V(slow_disk), the limit in operations per second. The limit applies to reads and writes separately. V(0) sets
+      no limit.
     type: int
     default: 0
   shares_kernel:
@@ -160,8 +164,9 @@ faults:
   description:
     - The faults that were armed, renewed, reverted or found. C(state) is C(armed), C(active), C(undone) or C(failed).
     - C(began) and C(ended) are Unix times of the host, and C(ended) is not affected by clock changes.
-    - C(undone_by) says why the fault was reverted. It is C(told) (on request), C(deadline), C(lease), C(cleanup) (its
-      watchdog was killed) or C(restart) (of the host). C(outcome) describes the target's state after the revert.
+    - C(undone_by) says why the fault was reverted. The value is C(told) if a task requested the revert, C(deadline) if
+      O(seconds) had passed, and C(lease) if the lease had expired. It is C(cleanup) if the fault's watchdog was killed,
+      and C(restart) if the host restarted. C(outcome) describes the target's state after the revert.
   returned: always
   type: list
   elements: dict

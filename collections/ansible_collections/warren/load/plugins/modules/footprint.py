@@ -40,9 +40,10 @@ RETURN = r"""
 rows:
   description:
     - One row for each running process, with C(name), C(kind), C(pid) and C(start).
-    - Sizes in bytes are C(rss), C(private) (not backed by a file), C(heap) (live after a garbage collection),
-      C(database) (used pages of C(warren.db)), C(database_file), C(raft_log), C(raft_log_file) and C(log).
-    - Counts are C(heap_objects), C(goroutines), C(open_files) and C(threads).
+    - C(rss), C(private), C(heap), C(database), C(database_file), C(raft_log), C(raft_log_file) and C(log) are sizes in
+      bytes. C(private) is the memory that is not backed by a file, and C(heap) is the live heap after a garbage
+      collection. C(database) is the size of the used pages of C(warren.db).
+    - C(heap_objects), C(goroutines), C(open_files) and C(threads) are counts.
     - For workers, C(containers) counts the running containers in Warren's containerd namespace, and C(containers_known)
       counts all containers there.
     - Unknown values are null.
@@ -59,8 +60,8 @@ unavailable:
   sample: []
 unreadable:
   description: >-
-    Records that could not be parsed, as rows with C(source), C(process) (empty for the whole host), C(count), and the
-    first such record as an C(example).
+    Input that could not be parsed. Each row has the keys C(source), C(process), C(count) and C(example). C(process) is
+    empty if the row concerns the whole host. C(example) is the first record that could not be parsed.
   returned: success
   type: list
   elements: dict

@@ -30,8 +30,8 @@ attributes:
 options:
   results_dir:
     description: >-
-      The top-level results folder, or the results folder of one A/B comparison. By default C(results) next to the
-      playbooks in a checkout, otherwise in the current directory.
+      The top-level results folder, or the results folder of one A/B comparison. In a checkout, the default is the
+      folder C(results) next to the playbooks. Elsewhere it is C(results) in the current directory.
     type: path
 """
 
@@ -66,7 +66,8 @@ changes:
     - C(run) is the best estimate of the first run after the change. Because of noise, the change may have come at any
       run from C(earliest) to C(latest).
     - C(before) and C(after) are the medians of the measurement before and after the change.
-    - C(worse) is always false for C(send-lag-p50), which measures the load generator.
+    - C(worse) is always false for C(send-lag-p50), because that measurement describes the load generator and not
+      Warren.
   returned: success
   type: list
   elements: dict

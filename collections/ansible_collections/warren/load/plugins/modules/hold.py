@@ -80,16 +80,17 @@ EXAMPLES = r"""
 RETURN = r"""
 measurements:
   description:
-    - C(running_least) is the lowest share of running containers at any check, and C(short_looks) counts the checks at
-      which a service lacked a container.
-    - A service that churn created is not checked until its containers run. If they take more than 60 s, the service
-      counts as C(slow).
-    - A service that churn deleted is ignored during its purge (120 s at most) and for 60 s more. After that, all its
-      containers count as missing until it is replaced.
-    - C(churn) is null without churn. Its C(records_left) counts container records of deleted services that Warren did
-      not remove itself, and C(late) the cycles that took longer than the interval.
-    - C(ticks) is a time series of at most 120 rows. Each row has the fewest services, the fewest running containers and
-      the most records in its period. C(started) and C(ended) are Unix times.
+    - C(running_least) is the lowest percentage of the expected containers that were running at any check, and
+      C(short_looks) counts the checks at which a service lacked a container.
+    - A service that churn created is not checked until its containers run. If those containers take more than 60 s to
+      start, the service is counted in C(slow).
+    - A service that churn deleted is ignored during its purge (120 s at most) and for 60 s more. After that, all
+      containers of the service count as missing until its replacement is created.
+    - C(churn) is null if churn is disabled. C(churn.records_left) counts the container records that Warren did not
+      remove after their service was deleted. C(churn.late) counts the cycles that took longer than the interval.
+    - C(ticks) is a time series of at most 120 rows. Each row covers a period, and has the minimum number of services,
+      the minimum number of running containers and the maximum number of records in that period. C(started) and C(ended)
+      are Unix times.
   returned: always
   type: dict
   sample:
@@ -106,12 +107,13 @@ measurements:
     churn: {percent: 10, interval: 60, purge: true, cycles: 14, late: 0, deleted: 70, created: 70, failed: 0, slow: 0}
 audit:
   description: >-
-    Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
+    Always empty, because this module does not measure the generator's own delay. For that measurement, see
+    M(warren.load.latency).
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: The reason why the phase ended early, or the file that it could not write.
+  description: A message that says why the phase ended early, or which file the phase could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed
@@ -122,7 +124,7 @@ problems:
   elements: str
   sample: []
 retries:
-  description: Number of retried calls, by error message.
+  description: The number of calls that were retried, for each error message.
   returned: always
   type: dict
   sample: {}

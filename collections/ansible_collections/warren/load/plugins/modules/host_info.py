@@ -12,7 +12,7 @@ author:
   - warren.load contributors (@warren-load)
 description:
   - Returns the operating system, CPU, memory, disk, limits and clock of a host. For each given process it returns the
-    open file limit, and the program with its checksum.
+    open file limit, the executable and the executable's checksum.
   - Supports Linux and macOS. A value that the system does not provide is null and explained in RV(unavailable). A
     missing value does not fail the task.
 extends_documentation_fragment:
@@ -29,7 +29,7 @@ options:
     choices: [generator, manager, worker]
     default: generator
   path:
-    description: A path on the disk whose free space is reported. It need not exist yet.
+    description: The module reports the free space of the disk that contains this path. The path need not exist yet.
     type: path
     required: true
   processes:
@@ -51,7 +51,7 @@ options:
         description: The pid of the process.
         type: int
       pid_file:
-        description: The pid file of M(warren.load.process), used when O(processes[].pid) is not given.
+        description: The pid file that M(warren.load.process) wrote. It is used when O(processes[].pid) is not given.
         type: path
       match:
         description: >-
@@ -85,8 +85,8 @@ host:
   description:
     - Facts about the host. Memory and disk are in MB (1 MB = 1 MiB).
     - C(machine) identifies the physical or virtual machine. Hosts on the same machine have the same value.
-    - C(clock_offset) is how many seconds the host's clock is ahead of the controller's, with the bounds C(low) and
-      C(high).
+    - C(clock_offset) is how many seconds the host's clock is ahead of the controller's. Its keys C(low) and C(high) are
+      the bounds of that estimate.
   returned: always
   type: dict
   sample:

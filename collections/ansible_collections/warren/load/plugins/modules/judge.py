@@ -16,17 +16,19 @@ description:
   - Gives every objective a level and a verdict, and gives the run an overall verdict.
   - The levels are V(target), V(acceptable), V(missed) and V(critical). The verdicts are V(pass), V(fail),
     V(inconclusive), V(invalid) and V(not judged).
-  - The level says where the measured value falls. A value that is worse than acceptable but not yet critical is
-    V(missed).
+  - The level says where the measured value lies relative to the objective's limits. A value that is worse than
+    acceptable but not yet critical is V(missed).
   - The verdict compares the confidence interval of the value with the limit at which the level O(fail_at) begins. The
     objective passes if the whole interval is within that limit, fails if the whole interval is beyond it, and is
     V(inconclusive) otherwise.
   - An objective is V(invalid) if subtracting the generator's own possible delay would change its verdict, or if less
-    load was sent than planned. A slow server fails however busy the generator was.
+    load was sent than planned. If the server alone is too slow, the objective fails, no matter how busy the generator
+    was.
   - An objective is also V(invalid) if a time or rate misses its limit only because a manager waited for a CPU that
-    other programs used. The key C(starved) of a measurement is the share of its value that this wait can explain. Calls
-    that Warren refused always count as failures.
-  - An objective about work that a phase did not finish is V(invalid) if the phase has the measurement C(cpu_shortage).
+    other programs used. The key C(starved) of a measurement is the share of the measured value that could be due to
+    this wait for a CPU. Calls that Warren refused always count as failures.
+  - If managers or hollow workers were short of CPU during a phase, the phase has the measurement C(cpu_shortage). An
+    objective about work that such a phase did not finish is V(invalid).
   - The module measures nothing and sends nothing. A failed objective does not fail the task; check RV(green).
 extends_documentation_fragment:
   - warren.load.attributes
@@ -48,9 +50,11 @@ options:
     description:
       - The generator's check of its own delay, as M(warren.load.latency) returns it. For several generators, give a
         dictionary with one entry for each.
-      - With V(offered=false), less load was sent than planned, so no objective on those calls can pass.
-      - With V(valid=false), the generator was too slow, so an objective that it timed cannot fail. The exception is an
-        objective whose C(best) value, which excludes the generator's delay, also misses the limit.
+      - V(offered=false) means that less load was sent than planned, so no objective that is based on those calls can
+        pass.
+      - V(valid=false) means that the generator was too slow, so an objective that is based on the generator's timings
+        cannot fail. The exception is an objective whose C(best) value, which excludes the generator's delay, also
+        misses the limit.
       - C(managers.disturbed) is the share of time in which a manager waited for a CPU that other programs used.
     type: dict
     default: {}
@@ -63,8 +67,9 @@ options:
     required: true
   changes:
     description:
-      - Overrides for O(objectives), matched by C(id). An override needs only the keys that change. Limits are merged
-        one by one, and a limit without a scale applies to every scale for which the override has none.
+      - Overrides for O(objectives), matched by C(id). An override needs only the keys that change. Each limit in an
+        override replaces only the matching limit of the objective. A limit that names no scale applies to every scale
+        for which the override gives no specific limit.
       - C(disabled=true) switches an objective off, and it is reported as not judged. A new C(id) adds an objective. The
         run is not green if an added objective cannot be judged.
     type: raw
@@ -74,27 +79,28 @@ options:
     choices: [small, medium, large, massive, custom]
     default: custom
   scenario:
-    description: The scenario of the run. An objective with C(scenarios) is judged only in those.
+    description: The scenario of the run. An objective with C(scenarios) is judged only in the scenarios that it lists.
     type: str
     choices: [load, api-throughput, scheduler-burst, leader-loss, worker-loss, soak, leak-detection]
     default: load
   steps:
     description: >-
-      The steps in C(measurements.steps), from role C(load). An objective is judged once for each step that it reads.
+      The steps in C(measurements.steps), from role C(load). An objective is judged separately for each step whose
+      measurements it uses.
     type: list
     elements: dict
     default: []
   absent:
     description: >-
-      Keys of O(measurements) that no step provides. An objective that has C(scenarios) and reads one of these keys is
-      skipped.
+      Keys of O(measurements) that no step provides. An objective is skipped if it uses one of these keys and is
+      restricted to certain C(scenarios).
     type: list
     elements: str
     default: []
   fail_at:
     description:
-      - The mildest level at which an objective fails. An objective without a critical limit always fails when it is
-        missed.
+      - An objective fails at this level and at any worse level. An objective without a critical limit always fails when
+        it is missed.
     type: str
     choices: [acceptable, missed, critical]
     default: missed
@@ -183,12 +189,13 @@ verdict:
   description:
     - The overall verdict.
     - It is V(pass) only if at least one objective passed and every other one passed or was not judged.
-    - It is V(not judged) if an objective that is C(required) or C(promised) has no evidence.
+    - It is V(not judged) if a required objective has no evidence. An objective is required if its key C(required) is
+      true, or if its expression C(promised) is true for this run.
   returned: when O(measurements) is given
   type: str
   sample: pass
 green:
-  description: Whether the run may end with exit code 0.
+  description: Whether the results are good enough for the playbook to exit with code 0.
   returned: when O(measurements) is given
   type: bool
   sample: true

@@ -15,11 +15,11 @@ author: warren.load contributors (@warren-load)
 description:
   - Sends calls on a schedule that is fixed in advance, without waiting for replies (open loop). A server stall
     therefore shows in every call that was due during the stall.
-  - Send lag is the time from when a call was due until it was sent. Service time runs from then until the reply.
-    Response time is the sum of both.
+  - Send lag is the time from when a call was due until it was sent. Service time is the time from sending the call
+    until its reply. Response time is the sum of both.
   - Send lag includes the generator's own delay, reconnecting, and waiting for the server to accept more concurrent
     calls. Replies are timed without being decoded.
-  - Failed calls are counted by error message. In the response times they count as at least O(timeout).
+  - Failed calls are counted by error message. The response time of a failed call is recorded as at least O(timeout).
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -40,8 +40,8 @@ options:
     default: 16.7
   concurrency:
     description:
-      - V(0) sends calls on schedule. Any other value is the number of callers in a closed loop, each of which waits for
-        a reply before its next call. O(rate) and O(arrivals) are then ignored.
+      - With V(0), calls are sent on a fixed schedule (open loop). Any other value is the number of callers in a closed
+        loop, each of which waits for a reply before its next call. O(rate) and O(arrivals) are then ignored.
       - A closed loop hides stalls, so it reports no response times for objectives to judge. Use a closed loop to find a
         server's highest rate.
     type: int
@@ -71,22 +71,23 @@ measurements:
   description:
     - Times are in ms, with 95 % intervals that allow for correlation between consecutive calls. C(effective) is the
       effective sample size.
-    - C(methods) has the same figures for each method, and C(method) names all methods.
-    - Calls that failed, or were not sent because the server was silent, count in C(response_time) as at least
-      O(timeout). C(server_time) is a lower bound on the response time, without the generator's delay.
+    - C(methods) has the same figures for each method, and C(method) has the names of all methods that were called.
+    - If a call failed, or was not sent because the server had stopped answering, its C(response_time) is recorded as at
+      least O(timeout). C(server_time) is a lower bound on the response time, without the generator's delay.
     - C(window) says how many cycles of the server's timers the calls covered.
-    - C(stalls) describes periodic stalls, with their period in seconds, duration, slowdown factor and first occurrence
-      in seconds after C(started).
+    - C(stalls) describes periodic stalls. It has their period in seconds, their duration, and how many times slower
+      calls were during a stall. It also has the time of the first stall, in seconds after C(started).
     - C(calibration) has the times of calls to a dummy server on the generator, and the share of that time in which the
       generator was stalled. C(warm_up) has the warm-up calls, which are excluded from the other figures.
-    - If the rate rose, C(rates) has the figures for each method and each fifth of the time.
-    - C(probes) has the results of the probe services, or null if there were none. In C(probes.scheduling_latency), a
-      probe that was never placed counts with the time waited for it. C(probes.create_rate) is the rate that sequential
-      creates would reach if each took as long as a probe's. C(probes.scheduler_period) is estimated from the placement
-      timestamps, and its value is null if they show no period.
+    - If the rate rose, C(rates) has the figures for each method in each of five equal periods of the measurement.
+    - C(probes) has the results of the probe services, or null if there were none. If a probe service was never placed,
+      C(probes.scheduling_latency) uses the time that the run waited for it as its latency. C(probes.create_rate) is the
+      rate that sequential creates would reach if each took as long as the create of a probe service.
+      C(probes.scheduler_period) is estimated from the placement timestamps, and its value is null if those timestamps
+      show no regular period.
     - C(replies) says how many replies were checked and how many were wrong, with examples. A call with a wrong reply
       counts as failed.
-    - C(answers) records when calls were answered. It is used to compute the cost per call.
+    - C(answers) records when calls were answered. The report uses that record to compute the server's cost per call.
     - With several generators, C(generators) has the calls, response times, audit and clock offset of each.
   returned: always
   type: dict
@@ -152,7 +153,7 @@ audit:
   type: dict
   sample: {generator: {valid: true, reasons: [], send_lag_p99_ms: 0.4, run_delay_ms_per_s: 3.1}}
 stopped:
-  description: The reason why the phase ended early, or the file that it could not write.
+  description: A message that says why the phase ended early, or which file the phase could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed
@@ -163,7 +164,7 @@ problems:
   elements: str
   sample: []
 retries:
-  description: Number of retried calls, by error message.
+  description: The number of calls that were retried, for each error message.
   returned: always
   type: dict
   sample: {}

@@ -65,8 +65,8 @@ options:
     type: str
   state_dir:
     description: >-
-      The folder that tracks VMs while they are created. By default C($XDG_STATE_HOME/warren-load) or
-      C(~/.local/state/warren-load).
+      The folder in which the module records which VMs it is still creating. By default C($XDG_STATE_HOME/warren-load)
+      or C(~/.local/state/warren-load).
     type: str
   start_timeout:
     description: Timeout for the start of one VM, in seconds.
@@ -78,8 +78,8 @@ options:
     default: 30
   clone_from:
     description: >-
-      With at least this many new VMs, one VM is booted, stopped and cloned, which is faster. V(0) disables cloning.
-      Cloning needs Lima 1.2 or later.
+      If at least this many VMs are to be created, the module boots and stops one VM and then clones it. Cloning is
+      faster than setting up each VM. V(0) disables cloning. Cloning needs Lima 1.2 or later.
     type: int
     default: 0
   golden:
@@ -87,11 +87,13 @@ options:
     type: str
     default: warren-golden
   emulation:
-    description: Whether to allow VMs without KVM, or with another architecture than this machine's.
+    description: >-
+      Whether to allow emulated VMs, which run without KVM or have a different architecture from this machine.
     type: bool
     default: false
   disk_each:
-    description: The expected disk use of one VM, for the free space check.
+    description: >-
+      How much disk space one VM is expected to use. The value is used to check that there is enough free space.
     type: str
     default: 3GiB
 """

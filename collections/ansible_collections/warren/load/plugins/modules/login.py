@@ -48,7 +48,8 @@ home:
   type: str
   sample: /root
 former_clusters:
-  description: The clusters that still use a folder in C(/var/tmp/warren-load), the former default.
+  description: >-
+    The clusters that still keep their files in C(/var/tmp/warren-load), which used to be the default state folder.
   returned: always
   type: list
   elements: str

@@ -38,11 +38,13 @@ options:
     choices: [present, absent, queried]
     default: present
   name:
-    description: Name of the hosts' network. The machine's interface has this name with the prefix C(wl-).
+    description: >-
+      Name of the hosts' network. The network interface on the machine that runs the module is named C(wl-) followed by
+      this name.
     type: str
     default: warren
   directory:
-    description: The folder that stores the records of the networks and the hosts' private folders.
+    description: The folder that contains the state files of the networks and the private folders of the hosts.
     type: path
     default: /var/lib/warren-load-netns
   owner:

@@ -23,11 +23,13 @@ extends_documentation_fragment:
   - warren.load.attributes.controller
 attributes:
   check_mode:
-    description: Can run in check mode, and removes nothing then.
+    description: Supports check mode, in which it removes nothing.
     support: full
 options:
   results_dir:
-    description: The top-level results folder. By default C(results) beside the playbooks, as for the run itself.
+    description: >-
+      The top-level results folder. The default is the same as for the run itself, the folder C(results) next to the
+      playbooks.
     type: path
   tag:
     description: The tag of the plays that send the load.

@@ -13,10 +13,10 @@ short_description: Print the plan of a load test
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Prints what will be created and where, the expected duration with v1.6.0's timers, and the number of samples for
-    each percentile.
-  - Prints the full plan in check mode and with C(-v). Otherwise it prints at most 10 lines, and then any warning that
-    did not fit.
+  - Prints what will be created and where, the expected duration, and the number of samples for each percentile. The
+    duration is estimated from the timers of Warren v1.6.0.
+  - Prints the full plan in check mode and with C(-v). Otherwise it prints at most 10 lines of the plan, followed by any
+    warnings that did not fit in those lines.
   - Runs on the controller, touches no host and needs no running cluster.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -101,12 +101,12 @@ options:
     default: auto
   scenario:
     description: >-
-      The kind of run. V(load) is the standard load test. The other values match the playbooks of the same name.
+      The kind of run. V(load) is the standard load test. Each other value stands for the playbook of the same name.
     type: str
     choices: [load, api-throughput, scheduler-burst, leader-loss, worker-loss, soak, leak-detection]
     default: load
   name:
-    description: The name of the scenario, if it is not O(scenario).
+    description: The name of the scenario, if that name differs from the value of O(scenario).
     type: str
   steps:
     description: The steps of the run, in the format that role C(load) uses. Defaults to the steps of O(scenario).
@@ -143,7 +143,8 @@ options:
     choices: [poisson, constant, ramp, steps]
     default: poisson
   latency_calibration:
-    description: Seconds of calibration calls to a dummy server on the generator before the measurement.
+    description: >-
+      For how many seconds calibration calls are sent to a dummy server on the generator before the measurement.
     type: float
     default: 0.0
   probe_services:
@@ -158,7 +159,7 @@ options:
     type: float
     default: 60.0
   latency_concurrency:
-    description: Number of callers in a closed loop. V(0) sends calls on schedule.
+    description: Number of callers in a closed loop. With V(0), calls are sent on a fixed schedule (open loop).
     type: int
     default: 0
   hold:
@@ -178,7 +179,9 @@ options:
     type: bool
     default: true
   settle:
-    description: How many seconds scenario V(leak-detection) lets the cluster settle, over all rounds.
+    description: >-
+      How many seconds scenario V(leak-detection) waits for the cluster to settle. The value is the total for all
+      rounds.
     type: float
     default: 1800.0
   rounds:
@@ -191,8 +194,8 @@ options:
     default: 1.0
   real_workers:
     description:
-      - Whether the workers run real containers. The start time of those containers is estimated from the latest runs on
-        O(cluster) in O(results_dir). Without earlier runs, a default is assumed.
+      - Whether the workers run real containers. The time that those containers take to start is estimated from the
+        latest runs on O(cluster) in O(results_dir). Without earlier runs, a default is assumed.
     type: bool
     default: false
   image_at_hand:
@@ -268,7 +271,9 @@ lines:
   elements: str
   sample: ["Plan of run 20261123-120102-4f1a, scale small"]
 plan:
-  description: The plan as data. Durations are the shortest and longest that v1.6.0's timers allow, in seconds.
+  description: >-
+    The plan as data. Each duration is given in seconds, as the minimum and maximum that the timers of Warren v1.6.0
+    allow.
   returned: always
   type: dict
   sample:
@@ -281,7 +286,7 @@ plan:
     facts:
       - {label: Image, text: "registry.k8s.io/pause:3.9"}
 results_path:
-  description: The folder of this run's results. It need not exist yet.
+  description: The folder of this run's results. The path need not exist yet.
   returned: always
   type: str
   sample: /home/me/warren/results/20261123-120102-4f1a

@@ -19,8 +19,8 @@ description:
     message includes a remedy.
   - Non-fatal problems are reported as findings.
   - With O(run_id), the module claims the cluster for that run, and fails if another run has claimed it. The claim is a
-    service without replicas that names the run's owner. Every client of the cluster can see the claim, and
-    M(warren.load.cleanup) removes it.
+    Warren service that has no replicas and records who started the run. Every client of the cluster can see the claim,
+    and M(warren.load.cleanup) removes it.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.connection
@@ -54,7 +54,7 @@ options:
     default: []
   methods:
     description: >-
-      RPCs that the leader must have. Each is tested with a request that names no service, and so changes nothing.
+      RPCs that the leader must support. Each is tested with a request that names no service, and so changes nothing.
     type: list
     elements: str
     choices: [UpdateService, UpdateServiceImage]
@@ -74,7 +74,8 @@ options:
     default: 0
   hollow_prefix:
     description: >-
-      The name prefix of hollow workers, which is followed by a number. These workers are excluded from the image check.
+      The prefix of the hollow workers' names. Each name consists of this prefix and a number. These workers are
+      excluded from the image check.
     type: str
     default: ""
   listed:
@@ -92,7 +93,8 @@ options:
     type: int
     default: 0
   container_memory:
-    description: Memory of one real container with its shim, in MB. V(0) skips the memory check.
+    description: >-
+      Memory that one real container needs, including its containerd shim process, in MB. V(0) skips the memory check.
     type: float
     default: 0.0
   outstanding:
@@ -200,7 +202,7 @@ container_records:
   type: int
   sample: 150
 retries:
-  description: Number of retried calls, by error message.
+  description: The number of calls that were retried, for each error message.
   returned: success
   type: dict
   sample: {}
@@ -212,8 +214,8 @@ claims:
   sample: []
 time:
   description: >-
-    The Unix time by the leader's clock. It can be a few seconds old. V(0) if no node is registered. Also returned if
-    another run has claimed the cluster.
+    The Unix time by the leader's clock. The value can be a few seconds old, and is V(0) if no node is registered. The
+    time is returned even if the task fails because another run has claimed the cluster.
   returned: success
   type: float
   sample: 1795430462.1

@@ -14,9 +14,9 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Sends every manager O(rate) writes, reads and leader lookups per second, on schedule and without waiting for
-    replies. The write deletes a secret that does not exist, which is one Raft commit and changes nothing.
-  - A write outage is a period in which no manager acknowledges a write. A read outage is a period in which one manager
-    answers no read. The measurement C(resolution) gives the precision of both kinds of outage.
+    replies. Each write deletes a secret that does not exist. Such a write costs one Raft commit and changes nothing.
+  - A write outage is a period in which no manager acknowledges a write. A read outage is a period in which a particular
+    manager answers no reads. The measurement C(resolution) gives the precision of both kinds of outage.
   - A connection that does not answer is reopened ten times a second.
   - Ends after O(seconds), or as soon as there is a file C(probe-end) in O(work_dir).
   - To run this module concurrently with another, give it its own O(work_dir).
@@ -31,7 +31,8 @@ options:
     type: float
     required: true
   rate:
-    description: Probes per second of each kind to each manager, at least 10.
+    description: >-
+      How many probes of each kind (write, read and leader lookup) each manager receives per second. The minimum is 10.
     type: float
     default: 20.0
   timeout:
@@ -67,10 +68,10 @@ RETURN = r"""
 measurements:
   description:
     - Times are Unix times by the generator's clock.
-    - C(resolution) is the longest gap between two probes of one kind to one manager. Each outage has C(within), its
-      precision in seconds. That is the longest gap between probes around the outage.
-    - C(longest_outage) runs from the last answer before the outage to the first answer after it. Its lower bound is
-      shorter by twice the precision.
+    - C(resolution) is the longest gap between two probes of one kind to one manager. Each outage has the key C(within),
+      which is its precision in seconds. The precision is the longest gap between probes around the outage.
+    - C(longest_outage) runs from the last answer before the outage to the first answer after it. The lower bound of
+      C(longest_outage) is that duration minus twice the precision.
     - Periods in which the generator sent nothing are not outages. An ongoing outage has no C(end), and C(recovered) is
       false.
     - C(terms) says which manager acknowledged writes in which period. C(views) says when each manager first reported a
@@ -126,7 +127,7 @@ problems:
   elements: str
   sample: []
 retries:
-  description: Number of retried calls, by error message.
+  description: The number of calls that were retried, for each error message.
   returned: always
   type: dict
   sample: {}

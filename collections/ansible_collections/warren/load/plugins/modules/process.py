@@ -13,7 +13,7 @@ author:
 description:
   - Starts a foreground program in its own session, waits until it is ready, and leaves it running after Ansible exits.
   - A pid file identifies the process by its pid and start time.
-  - Warren cannot be restarted on a used data directory. Use O(wipe) to delete that directory.
+  - Warren cannot start with a data directory that was used before. Use O(wipe) to delete that directory.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.reaching
@@ -36,7 +36,7 @@ options:
     type: list
     elements: str
   secrets:
-    description: Words in O(argv) that no output may show, such as join tokens.
+    description: Arguments in O(argv) that must be hidden in all output, such as join tokens.
     type: list
     elements: str
     default: []
@@ -60,11 +60,12 @@ options:
     required: true
   log_file:
     description: >-
-      The file for stdout and stderr. The log of the previous start is kept as C(.1). Required for V(started).
+      The file for stdout and stderr. The log of the previous start is kept, with the suffix C(.1) added to its name.
+      Required for V(started).
     type: path
   identity:
     description: >-
-      Extra text, such as a checksum, that identifies the program. A change in this text counts like a change in
+      Extra text, such as a checksum, that identifies the program. A change in this text is treated like a change in
       O(argv).
     type: str
     default: ""
@@ -74,8 +75,8 @@ options:
     default: {}
   only_labels:
     description:
-      - With V(stopped), do nothing unless the program was started with all of these labels. This also applies to a
-        program that has already exited.
+      - With V(stopped), do nothing unless the program was started with all of these labels. The labels are checked even
+        if the program has already exited.
     type: dict
     default: {}
   on_change:
@@ -107,7 +108,8 @@ options:
   unused:
     description:
       - Directories that must not exist when the program starts, such as a Warren manager's data.
-      - The module refuses to start the program if one remains after O(wipe), and removes them after a failed start.
+      - The module refuses to start the program if one of these directories still exists after the paths in O(wipe) were
+        removed. After a failed start, the module removes these directories.
     type: list
     elements: path
     default: []
@@ -126,12 +128,14 @@ options:
   writes:
     description:
       - Other files and sockets that the program creates or writes to, such as V(/var/run/warren.sock).
-      - The module refuses to start the program if it lacks permission to write these or to listen on its ports.
+      - The module refuses to start the program if the program would lack permission to write to these paths or to
+        listen on its ports.
     type: list
     elements: path
     default: []
   port_remedies:
-    description: Extra advice for the error message, by address. The advice is shown if that address is already in use.
+    description: >-
+      A mapping from addresses to advice. If an address is already in use, its advice is added to the error message.
     type: dict
     default: {}
   unit:
@@ -154,7 +158,7 @@ options:
   ready_timeout:
     description:
       - Timeout for the program to become ready, in seconds. On timeout the program is stopped and the task fails.
-      - A program that keeps using a tenth of a core or more gets up to ten times this timeout.
+      - As long as the program uses at least 10 % of a core, the timeout is extended, up to ten times this value.
     type: float
     default: 30
   signal:
@@ -166,7 +170,7 @@ options:
     default: 10
 attributes:
   check_mode:
-    description: Tells whether it would start or stop something, and does neither.
+    description: Reports whether it would start or stop the program, but changes nothing.
     support: full
 """
 

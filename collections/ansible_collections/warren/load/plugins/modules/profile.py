@@ -16,8 +16,8 @@ description:
   - O(state=taken) captures goroutine, heap, allocation and CPU profiles now, and mutex and block profiles if the
     program has them enabled.
   - O(state=started) captures a baseline and starts a background collector.
-  - O(state=load) tells the collector that the load begins, so that it profiles the managers' CPU and the memory of all
-    processes.
+  - O(state=load) tells the collector that the load is starting. The collector then profiles the managers' CPU and the
+    memory of all processes.
   - O(state=settled) captures goroutines and heap after the load has been removed.
   - O(state=stopped) waits for the profile in progress, stops the collector, captures the final profiles and returns all
     of them.
@@ -88,14 +88,14 @@ EXAMPLES = r"""
 RETURN = r"""
 rows:
   description:
-    - One row for each profile, with C(process), C(kind), C(pid), C(moment) (C(baseline), C(load), C(during),
-      C(settled), C(after) or C(now)), C(profile), C(url), C(file), C(bytes), C(began) as a Unix time, and its duration
-      in C(seconds).
+    - One row for each profile, with C(process), C(kind), C(pid), C(moment), C(profile), C(url), C(file), C(bytes),
+      C(began) and C(seconds). C(moment) is one of C(baseline), C(load), C(during), C(settled), C(after) and C(now).
+      C(began) is a Unix time, and C(seconds) is the duration of the profile.
     - C(rss_before) and C(rss_after) are the resident memory of the process before and after the profile, in bytes.
-      C(cpu) is the CPU seconds that the process used meanwhile, and C(cost) the part due to profiling, or null if
-      unknown.
+      C(cpu) is the CPU seconds that the process used while the profile was taken. C(cost) is the part of that CPU time
+      that profiling caused, or null if unknown.
     - C(load) has the number of C(services) and running C(containers) when the profile began, from the manager's
-      metrics. A fetched profile also has C(top), its largest function.
+      metrics. A fetched profile also has C(top), the function with the highest cost in the profile.
   returned: with O(state=taken) and O(state=stopped)
   type: list
   elements: dict
@@ -108,7 +108,8 @@ rows:
       bytes: 18231
       file: manager-1-load-cpu.pb.gz
 unavailable:
-  description: One message for each profile that could not be captured, including when the collector had died.
+  description: >-
+    One message for each profile that could not be captured. There is also a message if the collector had died.
   returned: with O(state=taken) and O(state=stopped)
   type: list
   elements: str

@@ -62,7 +62,7 @@ options:
   earlier:
     description:
       - A folder with earlier heap and goroutine profiles of the same processes, to compare with. If you give a
-        top-level results folder, its latest run or capture is used. Empty disables the comparison.
+        top-level results folder, its latest run or capture is used. An empty value disables the comparison.
     type: path
     default: ""
   show:
@@ -82,10 +82,12 @@ EXAMPLES = r"""
 RETURN = r"""
 profiles:
   description:
-    - C(captures) has the rows of M(warren.load.profile), with C(host) and C(at), the seconds since the load began.
+    - C(captures) has the rows of M(warren.load.profile), each with the extra keys C(host) and C(at). C(at) is the time
+      in seconds since the load began.
     - C(overhead) is the profiling cost for each process.
     - Each of C(findings) has an C(id), a C(sentence), and its evidence in C(because).
-    - C(growth) shows where heaps grew, in KB per created and deleted service, or in KB/h for a held load.
+    - C(growth) shows where heaps grew, in KB for each service that was created and deleted. For a load that was held,
+      the unit is KB/h.
     - C(pages) lists the flame graphs. C(unavailable) has one message for each missing item.
   returned: always
   type: dict
@@ -94,8 +96,8 @@ goroutine_stacks:
   description:
     - Up to 50 stacks whose number of goroutines rose. Each has its C(process), its C(function), and the function in
       which the goroutines started (C(begun)).
-    - C(counts) is the number of goroutines at each capture, and C(per_service) the growth per created and deleted
-      service. C(grew) is true if the growth is a leak.
+    - C(counts) is the number of goroutines at each capture, and C(per_service) is the growth for each service that was
+      created and deleted. C(grew) is true if the growth is a leak.
   returned: always
   type: list
   elements: dict

@@ -15,8 +15,8 @@ author: warren.load contributors (@warren-load)
 description:
   - Prints the same numbers as C(go tool pprof) with C(-top), C(-top -cum), C(-list) and C(-peek), and can also group by
     package or stack. The module needs neither Go nor the source code, so it shows line numbers without the source text.
-  - A heap profile is a sample, so each figure has a 95 % interval and significant growth is marked. A profile that is
-    subtracted from itself shows no change.
+  - A heap profile contains only a sample of the allocations, so each figure has a 95 % confidence interval.
+    Statistically significant growth is marked. A profile that is subtracted from itself shows no change.
   - Runs on the controller, with Python's standard library alone.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -33,7 +33,7 @@ options:
   view:
     description:
       - V(top) sorts functions by their own cost, and V(cum) by their cost including callees.
-      - V(packages) groups by package, and V(stacks) by stack, which suits goroutine profiles.
+      - V(packages) groups by package. V(stacks) groups by call stack, which is useful for goroutine profiles.
       - V(list) shows the lines of O(function), and V(peek) its callers and callees.
     type: str
     choices: [top, cum, packages, list, peek, stacks]

@@ -13,7 +13,7 @@ author:
 description:
   - Copies the program for the host's architecture, unless the host already has an identical copy. Detects the program's
     features.
-  - A program that was built for another architecture, or has another checksum, is refused before it runs.
+  - The module refuses to run a program that was built for another architecture or has the wrong checksum.
   - The module can also create the cluster's folder and check for a running node. Doing that in one task saves time on
     slow hosts.
 extends_documentation_fragment:
@@ -34,7 +34,7 @@ options:
     type: bool
     default: false
   folder:
-    description: A folder to create as well, as M(warren.load.state_folder) does.
+    description: An additional folder to create, in the same way as M(warren.load.state_folder) creates one.
     type: path
   pid_file:
     description: The pid file of the node that RV(running) reports on.
@@ -85,7 +85,7 @@ architecture:
   type: str
   sample: amd64
 dialect:
-  description: The API dialect of the program. V(containers) implies TLS.
+  description: The API dialect of the program. A program with the dialect V(containers) uses TLS.
   returned: when the program is on the host
   type: str
   sample: containers
@@ -96,7 +96,7 @@ flags:
   elements: str
   sample: [--manager-only, --external-containerd]
 running:
-  description: Whether the node of O(pid_file) runs.
+  description: Whether the node that O(pid_file) identifies is running.
   returned: when O(pid_file) is given
   type: bool
   sample: false

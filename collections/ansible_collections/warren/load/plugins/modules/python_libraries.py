@@ -11,8 +11,9 @@ version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Finds a recent enough Python on the host. If that Python lacks the libraries, the controller downloads matching
-    wheels, once for each platform, and copies them to the host in one archive.
+  - Finds a Python interpreter on the host that is recent enough for the load generator. If that Python lacks the
+    libraries, the controller downloads matching wheels, once for each platform, and copies them to the host in one
+    archive.
   - The host needs no compiler, no package index, no pip and no virtual environment.
   - If the host is the controller and Ansible's own Python has the libraries, that Python is used.
 extends_documentation_fragment:

@@ -13,14 +13,15 @@ short_description: Measure how workers and containers recover from a fault
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Polls nodes and container records from before a fault until every replica runs again, or until recovery is
-    impossible because no worker is ready.
+  - Starts to poll the nodes and container records before a fault is injected. Polling continues until every replica
+    runs again, or until recovery is impossible because no worker is ready.
   - Containers on a lost worker do not count as running, whatever their records say.
   - The module ends only after the files C(load-over) and C(fault-over) exist in O(beside). It also waits until every
     worker either sends heartbeats or is marked down, which takes 50 s to 240 s after the fault.
   - C(fault-over) is a JSON file. Its key C(lost) lists the workers that will not return, and C(silent) says whether the
     targets stopped reporting.
-  - If O(beside) has a file C(hit-NAME), its timestamp is the time at which the fault was injected on the node NAME.
+  - If O(beside) has a file C(hit-NAME), the timestamp of that file is the time at which the fault was injected on the
+    node NAME.
   - To run this module concurrently with another, give it its own O(work_dir).
 extends_documentation_fragment:
   - warren.load.attributes
@@ -33,7 +34,7 @@ attributes:
     support: full
 options:
   beside:
-    description: The work folder of the phase that creates the services, with its journal.
+    description: The work folder of the phase that creates the services. That folder contains the phase's journal.
     type: path
     required: true
   interval:
@@ -75,8 +76,8 @@ measurements:
     - C(touched) counts the services that had a container on a worker that went down. C(restored_at) is when all
       containers of those services ran again.
     - C(replaced) counts the replacement containers, and C(last_replaced) is when the last one was seen.
-    - C(placed_on_lost) counts the containers that the scheduler placed on a worker after that worker was lost.
-      Containers that the first poll after the fault had already seen are not counted.
+    - C(placed_on_lost) counts the containers that the scheduler placed on a worker after that worker was lost. That
+      count excludes containers that were already present at the first poll after the fault.
     - C(changes) lists the status changes of nodes.
   returned: always
   type: dict
@@ -104,7 +105,8 @@ measurements:
     changes: [{time: 1763900095.1, node: worker-1, status: down}]
 audit:
   description: >-
-    Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
+    Always empty, because this module does not measure the generator's own delay. For that measurement, see
+    M(warren.load.latency).
   returned: always
   type: dict
   sample: {}
@@ -120,7 +122,7 @@ problems:
   elements: str
   sample: []
 retries:
-  description: Number of retried calls, by error message.
+  description: The number of calls that were retried, for each error message.
   returned: always
   type: dict
   sample: {}

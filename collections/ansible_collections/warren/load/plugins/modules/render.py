@@ -14,11 +14,11 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Reads C(results.json) of a run, writes C(report.html), C(report.txt) and C(report.md) beside it, and prints a
-    summary, or with C(-v) all of C(report.txt).
+    summary. With C(-v), it prints all of C(report.txt).
   - The verdict comes from the stored results. Nothing is measured or judged again.
   - If a run was killed before it wrote its results, the module builds them from the run's journal and samples on the
     task's host. Such results are marked as incomplete, with the verdict V(error).
-  - Writes C(junit.xml) only if there is none, because the file that the run wrote has more information, such as
+  - An existing C(junit.xml) is not overwritten, because the file that the run wrote has more information, such as
     unreachable hosts.
   - Runs on the controller and needs no cluster. If the run may have been killed, delegate the task to the generator.
 extends_documentation_fragment:
@@ -37,8 +37,8 @@ options:
     default: latest
   results_dir:
     description: >-
-      The top-level results folder. By default C(results) next to the playbooks in a checkout, otherwise in the current
-      directory.
+      The top-level results folder. In a checkout, the default is the folder C(results) next to the playbooks. Elsewhere
+      it is C(results) in the current directory.
     type: path
 """
 
@@ -63,7 +63,7 @@ verdict:
   type: str
   sample: pass
 green:
-  description: Whether the run may end with exit code 0.
+  description: Whether the results are good enough for the playbook to exit with code 0.
   returned: always
   type: bool
   sample: true

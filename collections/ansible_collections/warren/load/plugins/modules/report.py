@@ -18,9 +18,9 @@ description:
   - Fetches the samples and the journal from the generator, points the link C(latest) at the folder, and prints a
     summary. With C(-v), prints all of C(report.txt).
   - Also writes C(junit.xml), unless the callback P(warren.load.junit#callback) is enabled.
-  - Secrets are masked in all files. That covers variables with secret-like names, such as C(ansible_password), and
-    anything that looks like a join token, a private key or a password.
-  - Results larger than 1 MB are truncated. C(results.json) and a finding say what was cut.
+  - Secrets are masked in all files. Masking covers variables whose names suggest a secret, such as C(ansible_password),
+    and anything that looks like a join token, a private key or a password.
+  - Results larger than 1 MB are truncated. Both C(results.json) and a finding in the report say what was removed.
   - Runs on the controller. The generator is contacted only to fetch files.
   - A failed objective does not fail the task; check RV(green).
 extends_documentation_fragment:
@@ -57,8 +57,8 @@ options:
   environment:
     description:
       - The tested program and its hosts.
-      - V(program) has V(name), V(sha256), V(version) and whether it is the V(simulator). V(hosts) lists the hosts as
-        M(warren.load.host_info) returns them.
+      - V(program) has the keys V(name), V(sha256), V(version) and V(simulator), which says whether the program is the
+        simulator. V(hosts) lists the hosts as M(warren.load.host_info) returns them.
     type: dict
     default: {}
   marks:
@@ -69,8 +69,8 @@ options:
     default: []
   phases:
     description:
-      - How each phase ended, as a list of V(name), V(status) (V(ok), V(failed) or V(skipped)), V(duration) in seconds
-        and V(error).
+      - A list that says how each phase ended. Each entry has the keys V(name), V(status), V(duration) in seconds, and
+        V(error). The status is V(ok), V(failed) or V(skipped).
     type: list
     elements: dict
     default: []
@@ -134,12 +134,14 @@ verdict:
   type: str
   sample: pass
 green:
-  description: Whether the run may end with exit code 0. It is V(false) too if a phase failed.
+  description: >-
+    Whether the results are good enough for the playbook to exit with code 0. The value is also V(false) if a phase
+    failed.
   returned: always
   type: bool
   sample: true
 summary:
-  description: The overall verdict in a sentence, for the task that fails the run.
+  description: The overall verdict in a sentence. Use it as the message of the task that fails the run.
   returned: always
   type: str
   sample: "fail: Manager memory is 612 MB (limit < 512 MB)"

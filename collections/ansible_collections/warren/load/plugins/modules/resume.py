@@ -13,16 +13,16 @@ short_description: Resume a killed load test
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Returns the results of the phases that finished before the run was killed, so that it can continue with the next
-    one. Run this module on the generator.
-  - Fails if this or another run still holds the cluster, or if the run was killed before all its containers ran or
-    after its cleanup began.
+  - Returns the results of the phases that finished before the run was killed, so that the run can continue with the
+    next phase. Run this module on the generator.
+  - Fails if this run or another run still holds the lock on the cluster. Also fails if the run was killed before all
+    its containers ran or after its cleanup began.
   - Stops any load engine that the run left behind. The module does not check that the run's services still exist.
 extends_documentation_fragment:
   - warren.load.attributes
 attributes:
   check_mode:
-    description: Can run in check mode, and stops nothing then.
+    description: Supports check mode, in which it stops nothing.
     support: full
 options:
   run_id:

@@ -14,8 +14,8 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Waits until all replicas of the run's services are running, then updates each service with C(UpdateServiceImage).
-    Polls until every replica has been replaced by an available one with the new image.
-  - Fails if Warren does not have that RPC.
+    Polls until every replica has been replaced by an available replica that has the new image.
+  - Fails if Warren does not support C(UpdateServiceImage).
   - A replica counts as available while the leader lists both its desired state and its actual state as running.
   - Writes one row for each poll to C(STEP-samples.csv.gz).
 extends_documentation_fragment:
@@ -30,8 +30,8 @@ options:
     default: ""
   retag:
     description: >-
-      Whether to give each service's image a made-up new tag, if O(image) is not set. Use this only with hollow workers,
-      because real workers cannot pull such an image.
+      Whether to give each service's image a new, fictitious tag, if O(image) is not set. Use this only with hollow
+      workers, because real workers cannot pull such an image.
     type: bool
     default: false
   interval:
@@ -40,8 +40,8 @@ options:
     default: 0.1
   stop_timeout:
     description: >-
-      Timeout in seconds for the old containers to be reported as stopped. It starts once all services have their new
-      replicas.
+      Timeout in seconds for the old containers to be reported as stopped. The timeout starts once all services have
+      their new replicas.
     type: float
     default: 30.0
 """
@@ -59,9 +59,9 @@ EXAMPLES = r"""
 RETURN = r"""
 measurements:
   description:
-    - The same measurements as M(warren.load.scale) returns. C(updated) counts the available replicas that have been
-      replaced.
-    - C(images) lists the new images. C(same_image) is true if a service had its new image already.
+    - The same measurements as M(warren.load.scale) returns. C(updated) counts the replacement replicas that are
+      available.
+    - C(images) lists the new images. C(same_image) is true if any service already used the new image before the update.
   returned: always
   type: dict
   sample:
@@ -75,12 +75,13 @@ measurements:
     resolution: {value: 0.12, unit: s, low: null, high: null, n: 1}
 audit:
   description: >-
-    Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
+    Always empty, because this module does not measure the generator's own delay. For that measurement, see
+    M(warren.load.latency).
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: The reason why the phase ended early, or the file that it could not write.
+  description: A message that says why the phase ended early, or which file the phase could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed
@@ -91,7 +92,7 @@ problems:
   elements: str
   sample: []
 retries:
-  description: Number of retried calls, by error message.
+  description: The number of calls that were retried, for each error message.
   returned: always
   type: dict
   sample: {}

@@ -11,9 +11,9 @@ version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Allows only one load test at a time on a cluster. The lock is a file on the task's host that names its owner and
-    expires.
-  - Takes over a lock that has expired or whose owner has exited, and reports that.
+  - Allows only one load test at a time on a cluster. The lock is a file on the task's host. The file names the lock's
+    owner and has an expiry time.
+  - If a lock has expired or its owner has exited, the module takes the lock over and reports the takeover.
 extends_documentation_fragment:
   - warren.load.attributes
 options:
@@ -27,14 +27,14 @@ options:
   run_id:
     description:
       - The run that acquires or releases the lock. Required for V(present).
-      - With V(absent) and no O(run_id), the lock is removed if its run has ended. The task fails if that run is still
-        in progress.
+      - If O(state) is V(absent) and this option is not set, the lock is removed if the run that holds it has ended. The
+        task fails if that run is still in progress.
     type: str
   runs_dir:
     description:
       - The folder that contains each run's work folder.
-      - The module stops abandoned load engines of those runs when it takes over a stale lock. It does the same with
-        V(absent) and no O(run_id).
+      - The module stops abandoned load engines of those runs when it takes over a stale lock. The module also stops
+        those engines if O(state) is V(absent) and O(run_id) is not set.
     type: path
   expiry:
     description: Seconds after which the lock expires.
@@ -42,8 +42,8 @@ options:
     default: 3600
   silence:
     description: >-
-      Seconds without a sign of life after which an owner on another host counts as dead. Allow for long tasks such as
-      image pulls.
+      If the lock's owner is on another host and shows no activity for this many seconds, it is considered dead. Allow
+      for long tasks such as image pulls.
     type: float
     default: 600
   force:
@@ -68,7 +68,9 @@ attributes:
     description: Reports whether it would acquire or release the lock, and does neither.
     support: full
   action:
-    description: Has an action plugin that looks for the owner on the controller, and fails for an unreachable host.
+    description: >-
+      Has an action plugin that checks whether the lock's owner is running on the controller, and fails the task if the
+      host is unreachable.
     support: full
 """
 

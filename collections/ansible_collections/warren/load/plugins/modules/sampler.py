@@ -34,8 +34,8 @@ options:
   run_id:
     description:
       - The id of the run that the samples belong to. Required for V(started).
-      - With V(stopped), the run whose samples to return. If it is omitted, any sampler is stopped and nothing is
-        returned.
+      - With V(stopped), this option selects the run whose samples are returned. If the option is omitted, the sampler
+        is stopped whichever run it belongs to, and nothing is returned.
     type: str
   processes:
     description: The processes to watch. Required for V(started).
@@ -111,8 +111,8 @@ options:
     type: float
   shortest:
     description:
-      - Minimum seconds of steady load for a memory trend. Go collects garbage at least every 2 minutes, and over fewer
-        than two and a half such cycles, normal garbage can look like growth.
+      - How many seconds of steady load are needed to compute a memory trend. Go collects garbage at least every 2
+        minutes. If the load lasts less than two and a half such cycles, uncollected garbage can look like growth.
       - Trends of open files and goroutines need 90 s, or this value if it is lower.
     type: float
     default: 300.0
@@ -173,21 +173,23 @@ ended:
 rows:
   description:
     - One row for each process, with C(name), C(kind), C(host), C(pid) and C(source).
-    - C(rss) and C(rss_peak) are in MB (1 MB = 1 MiB), and C(rss_peak_at) is a Unix time. C(cpu) is the CPU seconds used
-      while it was watched, and C(cpu_share) and C(cpu_share_peak) are in % of a core.
+    - C(rss) and C(rss_peak) are in MB (1 MB = 1 MiB), and C(rss_peak_at) is a Unix time. C(cpu) is the CPU seconds that
+      the process used while it was sampled, and C(cpu_share) and C(cpu_share_peak) are in % of a core.
     - C(open_files), C(threads) and C(goroutines) are the last sampled values. Their peaks have the suffix C(_peak).
       C(restarts) counts restarts, and C(ended) says whether the process has exited.
-    - C(log) has the number of log lines of each kind since the sampler started, and the first such line. The kinds are
-      C(error), C(warning) and C(refused) (writes that a follower attempted).
+    - C(log) has the number of log lines of each kind since the sampler started, and the first line of each kind. The
+      kinds are C(error), C(warning) and C(refused). C(refused) lines are errors about writes that a manager attempted
+      while it was not the leader.
     - C(growth), C(open_files_growth) and C(goroutines_growth) are the growth per minute of memory, files and goroutines
       under steady load, or null if the steady load was too short.
     - Managers also have C(metrics), with the C(start), C(end) and C(max) value of each metric.
     - For managers, C(disturbed) is the time spent waiting for a CPU that other programs used, in ms per second, or null
-      if unknown. C(stolen) is the hypervisor's steal time in the same unit. C(cpu_wait) is a time series of both.
+      if unknown. C(stolen) is the hypervisor's steal time in the same unit. C(cpu_wait) is a time series of
+      C(disturbed) and C(stolen).
     - A process with O(processes[].stats_file) also has C(cpu_wait).
-    - Workers also have C(containers), or null if no container ran. It has their number (C(count), C(count_peak)), and
-      the peak memory in MB of their processes (C(memory_peak)) and of containerd's shims (C(shims_peak)). Shared pages
-      are counted once.
+    - Workers also have C(containers), which is null if no container ran. In C(containers), C(count) and C(count_peak)
+      are the number of containers and its peak. C(memory_peak) is the peak memory of the containers' processes, and
+      C(shims_peak) is that of containerd's shims, both in MB. Shared pages are counted once.
   returned: with O(state=stopped) and O(run_id)
   type: list
   elements: dict
@@ -210,7 +212,8 @@ containerd:
       that were not observed are null.
     - C(silent) lists the periods in which containerd did not answer, each with its start, end and reason.
     - C(image_at_hand) says whether the host had all images at the start.
-    - C(since) is when the sampler began to follow containerd's events. C(until) is set only if that ended early.
+    - C(since) is when the sampler began to follow containerd's events. If the sampler stopped following the events
+      early, C(until) says when.
     - C(unreadable) lists output of C(ctr) that could not be parsed, in the format of RV(unreadable).
   returned: with O(state=stopped) and O(run_id)
   type: dict
@@ -229,7 +232,9 @@ sampler:
   type: dict
   sample: {host: node-1, samples: 42, cpu_share: {value: 0.3, unit: "%", low: null, high: null, n: 42}}
 hollow:
-  description: The content of each O(processes[].stats_file), with calls and errors counted from the sampler's start.
+  description: >-
+    The content of each O(processes[].stats_file). The counts of calls and errors cover only the time since the sampler
+    started.
   returned: with O(state=stopped) and O(run_id)
   type: list
   elements: dict
@@ -242,8 +247,8 @@ unavailable:
   sample: ["Memory and CPU of manager-2 are not known: the process of /srv/manager-2/pid.json does not run."]
 unreadable:
   description: >-
-    Records that could not be parsed, as rows with C(source), C(process) (empty for the whole host), C(count), and the
-    first such record as an C(example).
+    Input that could not be parsed. Each row has the keys C(source), C(process), C(count) and C(example). C(process) is
+    empty if the row concerns the whole host. C(example) is the first record that could not be parsed.
   returned: with O(state=stopped) and O(run_id)
   type: list
   elements: dict

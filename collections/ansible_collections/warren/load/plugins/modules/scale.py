@@ -35,8 +35,8 @@ options:
     default: 0.1
   stop_timeout:
     description: >-
-      Timeout in seconds for the old containers to be reported as stopped. It starts once all services have their new
-      replicas.
+      Timeout in seconds for the old containers to be reported as stopped. The timeout starts once all services have
+      their new replicas.
     type: float
     default: 30.0
 """
@@ -56,15 +56,15 @@ measurements:
   description:
     - C(time) runs from the first request until the last service has converged. C(unconverged) counts the services that
       did not converge. C(refused) counts the requests that Warren refused, and C(causes) has the error messages.
-    - C(before), C(desired) and C(running) are the total numbers of replicas before the change, requested, and available
-      at the end.
+    - C(before) is the total number of replicas before the change, and C(desired) is the requested total. C(running) is
+      the number of replicas that were available at the end.
     - C(retired) counts the old containers that Warren marked for shutdown because of the change. C(not_stopped) counts
       the retired containers that were still reported as running after O(stop_timeout).
-    - C(fewest_available) is the lowest number of available replicas that any service had, and C(most_unavailable) the
-      most that any service lacked at once. C(downtime) is the longest time that a service had no available replica.
-      C(services_down) counts the services that had no available replica at some time.
-    - In each measurement, C(value) is what the polls saw. The bounds C(low) and C(high) allow for changes between
-      polls, which were at most C(resolution) apart.
+    - C(fewest_available) is the lowest number of available replicas that any service had, and C(most_unavailable) is
+      the highest number of replicas that any service lacked at one time. C(downtime) is the longest time that a service
+      had no available replica. C(services_down) counts the services that had no available replica at some time.
+    - In each measurement, C(value) is what the polls saw. The bounds C(low) and C(high) allow for changes that happened
+      between two polls. C(resolution) is the longest time between two polls.
   returned: always
   type: dict
   sample:
@@ -77,12 +77,13 @@ measurements:
     resolution: {value: 0.12, unit: s, low: null, high: null, n: 1}
 audit:
   description: >-
-    Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
+    Always empty, because this module does not measure the generator's own delay. For that measurement, see
+    M(warren.load.latency).
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: The reason why the phase ended early, or the file that it could not write.
+  description: A message that says why the phase ended early, or which file the phase could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed
@@ -93,7 +94,7 @@ problems:
   elements: str
   sample: []
 retries:
-  description: Number of retried calls, by error message.
+  description: The number of calls that were retried, for each error message.
   returned: always
   type: dict
   sample: {}

@@ -53,8 +53,8 @@ measurements:
     - What remains. C(records_left) counts the run's container records, including those of earlier rounds.
     - C(orphans) counts the records whose service is gone, and C(running) the records whose actual and desired state is
       running. C(states) counts all records by state.
-    - C(delete_time) has the latency of the deletes. C(reads) has the ListServices calls that were timed meanwhile, as
-      in M(warren.load.create).
+    - C(delete_time) has the latency of the deletes. C(reads) has the latency of the ListServices calls that were sent
+      during the deletes, as in M(warren.load.create).
   returned: always
   type: dict
   sample:
@@ -68,12 +68,13 @@ measurements:
     duration: 300.4
 audit:
   description: >-
-    Always empty, because this module does not measure the generator's own delay. M(warren.load.latency) does.
+    Always empty, because this module does not measure the generator's own delay. For that measurement, see
+    M(warren.load.latency).
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: The reason why the phase ended early, or the file that it could not write.
+  description: A message that says why the phase ended early, or which file the phase could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed
@@ -84,7 +85,7 @@ problems:
   elements: str
   sample: []
 retries:
-  description: Number of retried calls, by error message.
+  description: The number of calls that were retried, for each error message.
   returned: always
   type: dict
   sample: {}

@@ -10,8 +10,8 @@ short_description: Install the Warren simulator on a host
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Packs the simulated managers, the hollow workers and their dependencies from this collection into one Python archive
-    (C(python warren-simulator.pyz --help)).
+  - Packs the simulated managers, the hollow workers and the code that they need from this collection into one Python
+    archive. To see its options, run C(python warren-simulator.pyz --help).
   - The same sources always give the same bytes, so a second run changes nothing.
   - The Python that runs the archive needs grpcio, protobuf and cryptography. The role P(warren.load.generator#role)
     provides such a Python.
@@ -26,7 +26,9 @@ attributes:
     support: full
 options:
   dest:
-    description: The destination of the file. A missing folder is created as M(warren.load.state_folder) does.
+    description: >-
+      The destination of the file. If its folder is missing, the module creates it in the same way as
+      M(warren.load.state_folder).
     type: path
     required: true
   own_folder:
@@ -38,7 +40,7 @@ options:
   mode:
     description:
       - The file's permissions. By default a new file gets V(0644).
-      - Deprecated, use M(ansible.builtin.file) afterwards.
+      - This option is deprecated. Set the permissions afterwards with M(ansible.builtin.file).
     type: str
   content:
     description: Internal. The action plugin sets this option.

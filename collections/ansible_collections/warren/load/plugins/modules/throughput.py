@@ -15,11 +15,11 @@ author: warren.load contributors (@warren-load)
 description:
   - Runs the API Throughput Test of Warren's load testing guide.
   - The test starts with two closed loops, in which each caller waits for a reply before its next call. One loop makes
-    O(calls) calls on one connection, O(concurrency) at a time (the guide's C(ab -n 1000 -c 10)). The other makes
-    O(calls_each) sequential calls on each of O(clients) connections (the guide's shell loop).
-  - One or two more loops then raise the concurrency while the rate keeps rising. Each of those loops lasts 5 s, one
-    period of Warren's scheduler, because a server can briefly exceed its sustained rate. The result is the highest
-    sustained rate and its bottleneck.
+    O(calls) calls on one connection, O(concurrency) at a time, like the guide's command C(ab -n 1000 -c 10). The other
+    makes O(calls_each) sequential calls on each of O(clients) connections, like the shell loop in the guide.
+  - One or two more loops follow with a higher concurrency, as long as that increases the rate. Each of those loops
+    lasts 5 s, one period of Warren's scheduler, because a server can briefly exceed its sustained rate. The result is
+    the highest sustained rate and its bottleneck.
   - Finally the module sends calls on a fixed schedule at half the highest rate, for O(seconds) on one connection.
   - A closed loop sends less while the server stalls, so its times hide the stall (coordinated omission). The closed
     loops' times are reported, but objectives judge the response times of the scheduled calls.
@@ -45,7 +45,7 @@ options:
     type: int
     default: 10
   calls_each:
-    description: How many calls each of O(clients) makes, one after another.
+    description: How many calls each of the O(clients) connections makes, one after another.
     type: int
     default: 100
   seconds:
@@ -55,7 +55,8 @@ options:
   planned_calls:
     description:
       - How many calls are sent at half of the highest rate, however long that takes. It overrides O(seconds).
-      - Deprecated, use O(seconds). A fast server answers a fixed number of calls too soon to show its periodic stalls.
+      - Deprecated, use O(seconds). With a fixed number of calls, the measurement of a fast server ends too soon to show
+        its periodic stalls.
     type: int
   generators:
     description:
@@ -81,8 +82,8 @@ measurements:
   description:
     - C(wider) lists the loops with raised concurrency. C(highest_rate) is the highest rate that one of them sustained,
       in answered calls per second.
-    - C(limit.of) names the bottleneck, which is the C(generator), the C(server), the C(streams) that the server allows
-      on a connection, or the C(callers) if more callers might reach a higher rate.
+    - C(limit.of) names the bottleneck, and is C(generator), C(server), C(streams) or C(callers). C(streams) means the
+      server's limit on concurrent streams per connection. C(callers) means that more callers might reach a higher rate.
     - C(generator_cpu) is the generator's use of its single CPU, and C(generator_waited) the share of time that the
       generator waited for a CPU.
     - C(planned) is the result of M(warren.load.latency) for the scheduled calls, or null if no call was answered.
@@ -145,7 +146,7 @@ problems:
   elements: str
   sample: []
 retries:
-  description: Number of retried calls, by error message.
+  description: The number of calls that were retried, for each error message.
   returned: always
   type: dict
   sample: {}

@@ -3,10 +3,10 @@ argument_specs:
   main:
     short_description: Create the cloud hosts
     description:
-      - Shows the missing hosts and their cost, asks for confirmation, and creates them with their network and firewall
-        rules.
-      - The settings (see role P(warren.load.cluster#role)) and the inventory file determine their number, type,
-        location and expiry.
+      - Lists the hosts that do not exist yet and what they will cost, asks for confirmation, and creates them with
+        their network and firewall rules.
+      - The settings (see role P(warren.load.cluster#role)) and the inventory file determine the number, type, location
+        and expiry time of the hosts.
     options: {}
   list:
     short_description: Show all hosts

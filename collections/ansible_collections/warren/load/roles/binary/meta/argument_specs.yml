@@ -5,10 +5,12 @@ argument_specs:
     description:
       - Finds or downloads the program that C(warren_load_binary) names, and copies it to the host unless an identical
         one is there.
-      - Sets the fact C(binary_program), with C(path), C(sha256), C(dialect), C(flags) and C(version).
+      - Sets the fact C(binary_program), a dictionary with the keys C(path), C(sha256), C(dialect), C(flags) and
+        C(version).
     options:
       binary_folder:
-        description: The folder of the cluster in which the node will run. It is created if it is missing.
+        description: >-
+          The cluster's folder on the host. The node will run in this folder, which is created if it is missing.
         type: path
       binary_pid_file:
         description: The pid file of the node. If it is set, C(binary_found.running) says whether the node is running.

@@ -8,14 +8,15 @@ argument_specs:
     short_description: Check the settings
     description:
       - Fails if a setting is invalid, and warns if one has no effect. The other roles read the same settings.
-      - A duration is written as V(90s), V(15m), V(1h30m), V(1.5h) or V(500ms). A bare number has the unit that the setting names.
-      - Short names work only with C(-e).
+      - A duration is written as V(90s), V(15m), V(1h30m), V(1.5h) or V(500ms). A number without a unit is read in the
+        unit that the setting's description gives.
+      - Some settings also have a short name, which works only with C(-e) on the command line.
     options:
       # Cluster and program
       warren_load_cluster:
         description: >-
           Name of the cluster in messages and directories. Defaults to V(sandbox), or to a name derived from the
-          address.
+          manager's address.
         type: str
       warren_load_sandbox:
         description: >-
@@ -23,7 +24,9 @@ argument_specs:
           managers. Boolean.
         type: bool
       warren_load_endpoint:
-        description: API address, C(host:port), of one manager of a running cluster. The run neither starts nor stops anything there.
+        description: >-
+          API address, C(host:port), of one manager of a running cluster. The run does not start or stop any process of
+          that cluster.
         type: str
       warren_load_binary:
         description: >-
@@ -40,48 +43,54 @@ argument_specs:
       warren_load_worker_kind:
         description: >-
           What runs on hosts in the group C(workers). V(real) runs C(warren_load_binary), which needs containerd and
-          runc. V(hollow) registers with the name and address of the host and runs no containers. The kind can be set
-          for each host. With the simulator all workers are hollow. One of V(real), V(hollow).
+          runc. V(hollow) runs a stand-in that registers with the name and address of the host and runs no containers.
+          The kind can be set for each host. With the simulator all workers are hollow. One of V(real), V(hollow).
         type: str
         default: real
       warren_load_install_runtime:
         description: >-
-          Whether to install the distribution's C(containerd) and C(runc) packages on real workers that lack them. The default is true on hosts that C(hosts_up)
-          created, and false on all others. The packages stay after C(cluster_down). Boolean.
+          Whether to install the distribution's C(containerd) and C(runc) packages on real workers that lack them. The
+          default is true on hosts that C(hosts_up) created, and false on all others. The playbook C(cluster_down) does
+          not uninstall the packages. Boolean.
         type: raw
       warren_load_missing_workers:
         description: >-
-          Percentage of the hosts in the group C(workers) that may be unreachable or down. The run names them and continues without them. If more are missing,
-          C(cluster_up) fails and load tests are refused. Number, 0 to 100.
+          Percentage of the hosts in the group C(workers) that may be unreachable or down. The run reports those hosts
+          and continues without them. If more are missing, C(cluster_up) fails and load tests are refused. Number, 0 to
+          100.
         type: float
         default: 10
       warren_load_wipe:
         description: >-
-          Whether to delete the nodes' data and logs. C(cluster_down) deletes them after it stops the cluster, and
-          C(cluster_up) deletes those of an earlier cluster. Warren cannot start again on a used data directory.
-          Boolean. Short name C(wipe).
+          Whether to delete the nodes' data and logs. If true, C(cluster_down) deletes these files after it stops the
+          cluster, and C(cluster_up) deletes the files that an earlier cluster left. Warren cannot start with a data
+          directory that was used before. Boolean. Short name C(wipe).
         type: raw
         default: false
       warren_load_managers:
         description: >-
-          Number of managers, V(1), V(3) or V(5). In the sandbox the default is the number of managers already running,
-          or else the number that C(warren_load_scale) sets. Elsewhere the default is all managers of the inventory.
-          Integer, 1 or more.
+          Number of managers, V(1), V(3) or V(5). In the sandbox the default is the number of managers already running.
+          If none are running, C(warren_load_scale) sets the default. Elsewhere the default is all managers of the
+          inventory. Integer, 1 or more.
         type: raw
       warren_load_workers:
         description: >-
           Number of hollow workers. In the sandbox, C(warren_load_scale) sets the default. Elsewhere the default is 0.
-          The workers run on the generator, or in equal shares on the hosts of the group C(hollow_workers). Integer, 0 or more.
+          The workers run on the generator, or are divided evenly among the hosts of the group C(hollow_workers).
+          Integer, 0 or more.
         type: raw
       warren_load_provider:
-        description: Where C(hosts_up) creates hosts, V(lima), V(netns), V(aws) or V(hetzner). The inventory of the provider sets it.
+        description: >-
+          The provider with which C(hosts_up) creates hosts: V(lima), V(netns), V(aws) or V(hetzner). Each provider's
+          inventory sets this variable.
         type: str
       warren_load_netns_name:
-        description: Name of the network that hosts in network namespaces are on. The inventory file sets it.
+        description: Name of the network that connects the network namespace hosts. The inventory file sets it.
         type: str
         default: warren
       warren_load_netns_directory:
-        description: Folder for the records and files of hosts in network namespaces. The inventory file sets it.
+        description: >-
+          Folder that stores the state and the files of the network namespace hosts. The inventory file sets it.
         type: str
         default: /var/lib/warren-load-netns
       warren_load_wheels:
@@ -91,20 +100,22 @@ argument_specs:
         type: path
       # Creating hosts
       warren_load_manager_hosts:
-        description: Number of hosts for managers that C(hosts_up) creates. Integer, 1 or more. Short name C(managers).
+        description: Number of manager hosts that C(hosts_up) creates. Integer, 1 or more. Short name C(managers).
         type: raw
         default: 3
       warren_load_worker_hosts:
-        description: Number of hosts for workers that C(hosts_up) creates. Integer, 0 or more. Short name C(workers).
+        description: Number of worker hosts that C(hosts_up) creates. Integer, 0 or more. Short name C(workers).
         type: raw
         default: 2
       warren_load_netns_range:
         description: >-
-          Private network for hosts in network namespaces. The controller must not already use this range, and gets the
-          last address in it. By default 10.213.0.0/16.
+          Private network for hosts in network namespaces. The range must not already be in use on the controller. The
+          controller gets the last address in the range. By default 10.213.0.0/16.
         type: str
       warren_load_netns_latency:
-        description: Delay of everything that a host in a network namespace sends. Needs netem in the kernel. Duration in milliseconds, 0 or more.
+        description: >-
+          Delay that is added to every packet that a network namespace host sends. Needs netem in the kernel. Duration
+          in milliseconds, 0 or more.
         type: raw
         default: 0
       warren_load_netns_loss:
@@ -113,14 +124,15 @@ argument_specs:
         default: 0
       warren_load_generator_hosts:
         description: >-
-          Number of hosts for load generators that C(hosts_up) creates in a cloud or in network namespaces, where a single one is the controller.
-          Integer, 0 or more. Short name C(generators).
+          Number of load generator hosts that C(hosts_up) creates in a cloud or in network namespaces, where a single
+          one is the controller. Integer, 0 or more. Short name C(generators).
         type: raw
         default: 1
       warren_load_machine_types:
         description: >-
           Machine type of cloud hosts. Give one type for all hosts, or a dictionary with C(managers), C(workers) and
-          C(generators). By default V(c6i.large) on AWS, with V(t3.medium) for workers, and V(cx23) on Hetzner.
+          C(generators). On AWS the default is V(t3.medium) for workers and V(c6i.large) for other hosts. On Hetzner the
+          default is V(cx23).
         type: raw
       warren_load_machine_image:
         description: Machine image of cloud hosts. On AWS, give the AMI id. By default the newest Debian 12.
@@ -130,7 +142,9 @@ argument_specs:
         type: raw
         default: 20
       warren_load_machine_prices:
-        description: Hourly price of each machine type, for when the built-in estimate is missing or wrong.
+        description: >-
+          A dictionary with the hourly price of each machine type. Set it if the built-in price estimate is missing or
+          wrong.
         type: dict
       warren_load_spot:
         description: Whether to use AWS spot instances. They cost less, but AWS can reclaim them during a run. Boolean.
@@ -138,8 +152,8 @@ argument_specs:
         default: false
       warren_load_expires_after:
         description: >-
-          Time after which cloud hosts expire. On AWS they then terminate themselves. On Hetzner C(hosts_list) marks them as expired. Duration in hours, 0.25 or
-          more.
+          Time after which cloud hosts expire. On AWS they then terminate themselves. On Hetzner they keep running, and
+          C(hosts_list) marks them as expired. Duration in hours, 0.25 or more.
         type: raw
         default: 8
       warren_load_owner:
@@ -153,27 +167,29 @@ argument_specs:
         default: 300
       warren_load_zone:
         description: >-
-          Availability zone of new AWS hosts. Defaults to the zone of the existing hosts, or else the first that offers
-          the machine types.
+          Availability zone of new AWS hosts. Defaults to the zone of the existing hosts, or else to the first zone that
+          offers the requested machine types.
         type: str
       warren_load_all_regions:
-        description: Whether C(hosts_list) searches all regions of the AWS account, and not only that of the inventory. Boolean.
+        description: >-
+          Whether C(hosts_list) searches all regions of the AWS account, and not only the region that the inventory
+          names. Boolean.
         type: raw
         default: false
       warren_load_ssh_from:
         description: Addresses or networks that may reach cloud hosts by SSH. By default your public address. List, or separated by commas.
         type: raw
       warren_load_ssh_public_key:
-        description: Public SSH key for cloud hosts. By default the first one in C(~/.ssh).
+        description: Public SSH key for cloud hosts. By default the first public key in C(~/.ssh).
         type: str
       # Size of the load
       warren_load_scale:
         description: >-
-          Size of the load. V(small) creates 50 services with 1 manager and 2 workers, V(medium) 200 with 3 managers and
-          5 workers, and V(large) 1000 with 3 managers and 10 workers, each service with 3 containers. V(massive)
-          creates 1000 services of 10 containers with 3 managers and 100 workers. V(custom) uses C(warren_load_services)
-          and C(warren_load_replicas) with 3 managers and 10 workers. One of V(small), V(medium), V(large), V(massive),
-          V(custom). Short name C(scale).
+          Size of the load. V(small) creates 50 services with 1 manager and 2 workers. V(medium) creates 200 services
+          with 3 managers and 5 workers. V(large) creates 1000 services with 3 managers and 10 workers. At these three
+          scales, each service has 3 containers. V(massive) creates 1000 services of 10 containers with 3 managers and
+          100 workers. V(custom) uses C(warren_load_services) and C(warren_load_replicas) with 3 managers and 10
+          workers. One of V(small), V(medium), V(large), V(massive), V(custom). Short name C(scale).
         type: str
         default: small
       warren_load_services:
@@ -186,38 +202,42 @@ argument_specs:
           C(replicas).
         type: raw
       warren_load_scenario_file:
-        description: The scenario that playbook C(scenario) runs, as the path of a YAML file or the name of a built-in one. Short name C(scenario_file).
+        description: >-
+          The scenario that playbook C(scenario) runs, as the path of a YAML file or the name of a built-in scenario.
+          Short name C(scenario_file).
         type: str
       warren_load_services_file:
         description:
-          - A YAML file on the controller that describes your own services, as a list of service definitions (kinds)
-            that are used in rotation.
+          - A YAML file on the controller that describes your own services. The file is a list of service definitions,
+            called kinds, which the run uses in rotation.
           - Each kind may have C(image), C(replicas), C(env), C(command) and C(weight). A kind of weight V(2) gets twice
-            as many services as one of weight V(1). C(warren_load_image) and C(warren_load_replicas) are the defaults.
-            See C(examples/services.yml) in the repository. Short name C(services_file).
+            as many services as one of weight V(1). A kind without C(image) or C(replicas) uses C(warren_load_image) or
+            C(warren_load_replicas). See C(examples/services.yml) in the repository. Short name C(services_file).
         type: str
       # Containers
       warren_load_image:
-        description: Image of the services, with its registry.
+        description: Container image of the services. The name must include the registry.
         type: str
         default: registry.k8s.io/pause:3.9
       warren_load_container_memory:
         description: >-
-          Memory in MB that each container of a real worker needs, with its shim. A run is refused if a worker has too little memory for the containers that
-          Warren would place there. V(0) switches this check off. Number, 0 or more.
+          Memory in MB that each container of a real worker needs, including its containerd shim process. A run is
+          refused if a worker has too little memory for the containers that Warren would place there. V(0) switches this
+          check off. Number, 0 or more.
         type: float
         default: 8
       warren_load_image_archive:
         description: >-
-          An archive of images on the controller (C(docker save), C(podman save), C(ctr images export)). Real workers pull them by names such as
-          C(127.0.0.1:5000/nginx:alpine). For an archive with one image O(warren_load_image) can be left out.
+          An image archive on the controller, as written by C(docker save), C(podman save) or C(ctr images export). Real
+          workers pull the images under names such as C(127.0.0.1:5000/nginx:alpine). If the archive has only one image,
+          you can omit O(warren_load_image).
         type: str
       # Connection and folders
       warren_load_dialect:
         description: >-
           Version of Warren's API. V(tasks) is the API before Warren v1.1, and V(containers) the API since then. V(auto)
-          detects the version. The sandbox by default uses V(containers) with one manager at scale small, and V(tasks)
-          otherwise. One of V(auto), V(tasks), V(containers).
+          detects the version. In the sandbox, the default is V(containers) if there is one manager and the scale is
+          V(small), and V(tasks) otherwise. One of V(auto), V(tasks), V(containers).
         type: str
         default: auto
       warren_load_tls:
@@ -249,11 +269,13 @@ argument_specs:
         description: >-
           Folder for the files of clusters and runs, on the controller and on hosts. By default C(/var/lib/warren-load)
           for root, and C($XDG_STATE_HOME/warren-load) or C(~/.local/state/warren-load) for other users. No other user
-          may have write access. Each remote host uses a subfolder, since hosts may share the folder. On each host,
-          C(~/) means the home folder of the user that tasks run as.
+          may have write access. Each remote host uses its own subfolder, because several hosts may share one file
+          system. On each host, C(~/) means the home folder of the user that tasks run as.
         type: str
       warren_load_results_dir:
-        description: Folder for results. Defaults to C(results) in the root of a checkout, or else in the current directory.
+        description: >-
+          Folder for results. Defaults to C(results) in the root of the checkout. Outside a checkout, it defaults to
+          C(results) in the current directory.
         type: str
       # Objectives
       warren_load_fail_at:
@@ -264,12 +286,15 @@ argument_specs:
         default: missed
       warren_load_all_targets:
         description: >-
-          Whether Warren's other published targets count towards the verdict: spread over workers, request rate, delete latency, CPU, Raft apply and
-          reconciliation. They are reported either way. Boolean.
+          Whether the advisory objectives count towards the verdict. These are Warren's published targets for the spread
+          of containers over workers, request rate, delete latency, CPU, Raft apply and reconciliation. They are
+          reported either way. Boolean.
         type: raw
         default: false
       warren_load_objectives_file:
-        description: A file that changes, adds or switches off objectives by their id. C(docs/objectives.md) has an example.
+        description: >-
+          A file that changes, adds or switches off objectives. Each entry names an objective by its id.
+          C(docs/objectives.md) has an example.
         type: str
       # Create, await and cleanup
       warren_load_create_concurrency:
@@ -277,7 +302,9 @@ argument_specs:
         type: raw
         default: 1
       warren_load_create_rate:
-        description: Planned create calls per second. V(0) creates as fast as C(warren_load_create_concurrency) allows. Number, 0 or more.
+        description: >-
+          Planned create calls per second. With V(0), services are created as fast as C(warren_load_create_concurrency)
+          allows. Number, 0 or more.
         type: raw
         default: 0
       warren_load_create_deadline:
@@ -286,12 +313,14 @@ argument_specs:
           default allows for the time that the creates take at that rate. Duration in seconds, 1 or more.
         type: raw
       warren_load_await_deadline:
-        description: How long to wait until all containers run. By default 300 s, or 0.1 s for each container if that is more. Duration in seconds, 1 or more.
+        description: >-
+          How long to wait until all containers run. The default is 300 s or 0.1 s per container, whichever is longer.
+          Duration in seconds, 1 or more.
         type: raw
       warren_load_cleanup_deadline:
         description: >-
-          Time without progress after which cleanup stops and reports what is left. By default 120 s plus 0.2 s for each container. Duration in seconds, 1 or
-          more.
+          If the cleanup makes no progress for this long, it stops and reports what is left. By default 120 s plus 0.2 s
+          for each container. Duration in seconds, 1 or more.
         type: raw
       # Latency
       warren_load_latency_calls:
@@ -301,69 +330,76 @@ argument_specs:
         description: >-
           How long to measure latency. By default 60 s at scale V(small) and 120 s otherwise, divided by
           C(warren_load_clock_factor). 60 s cover four cycles of Warren's 15 s metrics timer, and 120 s cover four
-          cycles of its 30 s health check. A shorter measurement can miss periodic stalls, so its p99 can fail but not
-          pass. Duration in seconds, 1 or more.
+          cycles of its 30 s health check. A shorter measurement can miss periodic stalls, so its p99 can fail an
+          objective but cannot pass one. Duration in seconds, 1 or more.
         type: raw
       warren_load_latency_rate:
         description: >-
-          Planned calls per second while latency is measured. Set it instead of C(warren_load_latency_calls) or
-          C(warren_load_latency_seconds). By default it is the number of calls divided by the duration. If
-          C(warren_load_latency_arrivals) is V(ramp) or V(steps), this is the final rate. C(api_throughput) finds the
-          rate itself. Number, 0.001 or more.
+          Planned calls per second while latency is measured. You can set the rate instead of either
+          C(warren_load_latency_calls) or C(warren_load_latency_seconds). By default it is the number of calls divided
+          by the duration. If C(warren_load_latency_arrivals) is V(ramp) or V(steps), this is the final rate. The
+          playbook C(api_throughput) determines the rate itself. Number, 0.001 or more.
         type: raw
       warren_load_latency_arrivals:
         description: >-
-          How the measured calls are spaced in time. V(poisson) is random, like independent users. V(constant) has equal
-          gaps. V(ramp) raises the rate steadily and V(steps) in five equal steps, up to C(warren_load_latency_rate).
-          The report then shows the latency at each rate. That latency is not judged, because the limits assume a
-          constant rate. One of V(poisson), V(constant), V(ramp), V(steps).
+          How the measured calls are spaced in time. V(poisson) sends calls at random times, as independent users would.
+          V(constant) spaces the calls evenly. V(ramp) raises the rate steadily up to C(warren_load_latency_rate), and
+          V(steps) raises it in five equal steps. With these two values, the report shows the latency at each rate. That
+          latency is not judged, because the limits assume a constant rate. One of V(poisson), V(constant), V(ramp),
+          V(steps).
         type: raw
         default: poisson
       warren_load_latency_warm_up:
         description: >-
-          How long to send calls before the measurement starts. V(0) disables the warm-up. By default 2 s, but at most a twentieth of the measurement. Duration
-          in seconds, 0 or more.
+          How long to send calls before the measurement starts. V(0) disables the warm-up. The default is 2 s or 5 % of
+          the measurement's duration, whichever is shorter. Duration in seconds, 0 or more.
         type: raw
       warren_load_latency_methods:
         description:
           - RPCs to call, by their names in Warren v1.1 and later. Weights set the mix, as in
             V(ListServices:8,GetService:1,UpdateService:1).
           - Reads are V(GetClusterInfo), V(GetService), V(ListContainers), V(ListNodes), V(ListSecrets), V(ListServices) and V(ListVolumes).
-          - Writes are V(UpdateService), which sets the replicas of a service to their current number, and
-            V(DeleteSecret), with an id that does not exist. Each costs one Raft commit and changes nothing. List, or
-            separated by commas.
+          - Writes are V(UpdateService) and V(DeleteSecret). V(UpdateService) sets the replica count of a service to its
+            current value, and V(DeleteSecret) names a secret that does not exist. Each write costs one Raft commit and
+            changes nothing. List, or separated by commas.
         type: raw
         default: ListServices
       warren_load_latency_concurrency:
         description: >-
-          Number of callers that measure latency in a closed loop. V(0) sends calls at planned times. A closed loop hides stalls of the server, so its latency
-          is reported but not judged. Integer, 0 or more.
+          Number of callers that measure latency in a closed loop. With V(0), calls are sent at planned times instead
+          (open loop). A closed loop hides stalls of the server, so its latency is reported but not judged. Integer, 0
+          or more.
         type: raw
         default: 0
       warren_load_give_up:
-        description: Whether to stop measuring latency once a fifth of the calls have failed, because the verdict is certain then. Boolean.
+        description: >-
+          Whether to stop measuring latency once a fifth of the calls have failed. Further calls could not change the
+          verdict. Boolean.
         type: raw
         default: true
       warren_load_probe_services:
         description: >-
-          How many extra one-replica services to create at random times while latency is measured, to sample scheduler latency and the creation rate. V(0)
-          disables them. By default one for every 3 s, and 40 at most. Integer, 0 to 1000.
+          Number of probe services. These are extra services with one replica, created at random times while latency is
+          measured. They sample the scheduler latency and the creation rate. V(0) disables them. The default is one
+          probe service for every 3 s of the measurement, up to 40. Integer, 0 to 1000.
         type: raw
       warren_load_seed:
         description: >-
-          Random seed for the times of the calls. By default a new one for each run. The results record the seed.
+          Random seed for the times of the calls. By default each run gets a new seed. The results record the seed.
           Integer, 0 or more.
         type: raw
       # Permissions
       warren_load_follow_unlisted:
         description: >-
-          Whether to send the load to a leader that is not in the inventory, or not at C(warren_load_endpoint). Such a
-          leader's certificate is trusted on first use only if the run first contacts it before the load starts.
-          Boolean.
+          Whether to send the load to a leader that is not in the inventory, or not at C(warren_load_endpoint). The
+          certificate of such a leader is trusted on first use, but only if the first contact happens before the load
+          starts. Boolean.
         type: raw
         default: false
       warren_load_allow_foreign:
-        description: Whether to test a cluster that has services that no load test created. Boolean.
+        description: >-
+          Whether to allow a run on a cluster that has foreign services, which are services that no load test created.
+          Boolean.
         type: raw
         default: false
       # Profiles
@@ -381,8 +417,8 @@ argument_specs:
         default: 30
       warren_load_profile_interval:
         description: >-
-          Time between heap and goroutine profiles during a load. The first three profiles come after 4, 8 and 16 s, and
-          the interval doubles after every ten profiles. V(0) disables these profiles. Duration in seconds, 0 or more.
+          Time between heap and goroutine profiles during a load. The first three intervals are at most 4, 8 and 16 s.
+          The interval doubles after every ten profiles. V(0) disables these profiles. Duration in seconds, 0 or more.
         type: raw
         default: 30
       warren_load_memory_profile_rate:
@@ -390,8 +426,9 @@ argument_specs:
           - Heap sampling rate of the managers and workers that the playbooks start. Go samples one allocation per this
             many bytes. V(0) keeps the default of Go, 512 KB.
           - V(4096) finds much smaller leaks than the default, but costs CPU, so do not use it to measure latency.
-            V(65536) is a compromise that costs little. C(docs/figures.md) has the numbers.
-          - C(leak_detection) uses V(4096) for a sandbox that it starts. A running cluster keeps its rate. Integer, 0 or more.
+            V(65536) is a compromise that costs little. C(docs/figures.md) has the measured costs.
+          - C(leak_detection) uses V(4096) for a sandbox that it starts. The setting has no effect on a cluster that is
+            already running. Integer, 0 or more.
         type: raw
         default: 0
       # Scaling and rolling updates
@@ -403,8 +440,9 @@ argument_specs:
         default: double
       warren_load_update_image:
         description: >-
-          Image that a rolling update rolls out, with its registry. By default each service is redeployed with its
-          current image. In a sandbox with only hollow workers, that image gets a made-up tag.
+          Image that a rolling update deploys. The name must include the registry. By default each service is redeployed
+          with its current image. In a sandbox with only hollow workers, the current image is given a new, fictitious
+          tag.
         type: str
       # Soak and leak detection
       warren_load_hold:
@@ -416,7 +454,7 @@ argument_specs:
         type: raw
         default: 0
       warren_load_churn_interval:
-        description: Time from the start of one churn to the next. Duration in seconds, 1 or more.
+        description: Time from the start of one churn cycle to the start of the next. Duration in seconds, 1 or more.
         type: raw
         default: 60
       warren_load_churn_purge:
@@ -427,14 +465,14 @@ argument_specs:
         default: true
       warren_load_settle:
         description: >-
-          How long C(leak_detection) waits between deleting services and counting what is left, in total for all rounds. Duration in seconds, 1 or more. Short
-          name C(settle).
+          How long C(leak_detection) waits between deleting services and counting what is left. The value is the total
+          for all rounds. Duration in seconds, 1 or more. Short name C(settle).
         type: raw
         default: 1800
       warren_load_rounds:
         description: >-
-          How many times C(leak_detection) creates and deletes its services. A confidence interval needs two rounds.
-          More rounds find smaller leaks. Integer, 1 or more. Short name C(rounds).
+          How many times C(leak_detection) creates and deletes its services. A confidence interval needs at least two
+          rounds. More rounds find smaller leaks. Integer, 1 or more. Short name C(rounds).
         type: raw
         default: 6
       # Faults
@@ -447,36 +485,37 @@ argument_specs:
         default: kill
       warren_load_fault_target:
         description: >-
-          Target of the fault, the V(leader), a V(follower), or the V(worker) with the most containers. The node is
+          Target of the fault: the V(leader), a V(follower), or the V(worker) with the most containers. The node is
           chosen when the fault is due. By default V(leader) for C(leader_loss) and V(worker) for C(worker_loss). If you
-          pass this setting to C(cluster_up), the sandbox gets at least 3 managers. With V(worker), each of its workers
-          also gets a separate process. One of V(leader), V(follower), V(worker).
+          pass this setting to C(cluster_up), the sandbox gets at least 3 managers. If the value is V(worker), each
+          worker of that sandbox also runs in a separate process. One of V(leader), V(follower), V(worker).
         type: str
       warren_load_fault_after:
         description: Time from the first create to the fault. By default 30 s for a manager and 60 s for a worker. Duration in seconds, 0 or more.
         type: raw
       warren_load_fault_seconds:
         description: >-
-          How long a fault lasts. A killed process stays down until the end of the run. By default 20 s, and 90 s if a
-          worker is paused or cut off, because Warren takes 30 to 40 s to notice. Several targets get the fault one
-          after another, each for this long. Duration in seconds, 0.1 or more.
+          How long a fault lasts. A killed process stays down until the end of the run. The default is 20 s. If a worker
+          is paused or cut off, the default is 90 s, because Warren takes 30 to 40 s to notice that a worker is gone. If
+          there are several targets, the fault is injected on one after another, and lasts this long on each. Duration
+          in seconds, 0.1 or more.
         type: raw
         default: 20
       warren_load_fault_count:
         description: >-
-          Number of followers or workers that get the fault, one after another. Workers with the most containers come
-          first. Integer, 1 or more.
+          Number of followers or workers on which the fault is injected, one after another. Workers with the most
+          containers come first. Integer, 1 or more.
         type: raw
         default: 1
       warren_load_fault_together:
-        description: Whether a host may get a fault while another one is active there. Boolean.
+        description: Whether a fault may be injected on a host that already has an active fault. Boolean.
         type: raw
         default: false
       warren_load_fault_anyway:
         description: >-
-          Whether to inject faults that are normally refused. Those are faults that the cluster cannot recover from,
-          such as killing the only manager, and V(clock_step) and V(memory_pressure) on hosts that share one machine.
-          Boolean.
+          Whether to inject faults that are normally refused. A fault is refused if the cluster cannot recover from it,
+          as when the only manager is killed. V(clock_step) and V(memory_pressure) are also refused on hosts that share
+          one machine. Boolean.
         type: raw
         default: false
       warren_load_fault_loss:
@@ -485,8 +524,8 @@ argument_specs:
         default: 0
       warren_load_fault_interface:
         description: >-
-          Network interface for fault V(packet_loss). Defaults to the interface of the default route, or else the only
-          one.
+          Network interface for fault V(packet_loss). Defaults to the interface of the default route, or else to the
+          host's only interface.
         type: str
       warren_load_fault_offset:
         description: Time by which fault V(clock_step) changes the clock. Duration in seconds, -1000000 or more.
@@ -497,17 +536,21 @@ argument_specs:
         type: raw
         default: 0
       warren_load_fault_disk_rate:
-        description: Bytes per second that fault V(slow_disk) allows for reads, and for writes. V(0) sets no limit. Integer, 0 or more.
+        description: >-
+          Limit in bytes per second that fault V(slow_disk) sets. The limit applies to reads and writes separately. V(0)
+          sets no limit. Integer, 0 or more.
         type: raw
         default: 0
       warren_load_fault_disk_iops:
-        description: Reads per second, and writes per second, that fault V(slow_disk) allows. V(0) sets no limit. Integer, 0 or more.
+        description: >-
+          Limit in I/O operations per second that fault V(slow_disk) sets. The limit applies to reads and writes
+          separately. V(0) sets no limit. Integer, 0 or more.
         type: raw
         default: 0
       warren_load_probe_rate:
         description: >-
-          How many writes, reads and leader lookups each manager gets per second during a fault run, to measure outages.
-          Number, 10 or more.
+          Rate of the calls that measure outages in a run with a fault. Each manager receives this many writes, this
+          many reads and this many leader lookups per second. Number, 10 or more.
         type: raw
         default: 20
       # Start and end of a run
@@ -518,35 +561,41 @@ argument_specs:
       warren_load_resume:
         description: >-
           Id of a killed run to continue. The run keeps its services, and continues with the first phase that has no
-          result. Use the same playbook and settings. Resuming works only if all containers ran and the cleanup had not
-          started. Short name C(resume).
+          result. Use the same playbook and settings. A run can be resumed only if it was killed after all its
+          containers were running and before its cleanup started. Short name C(resume).
         type: str
       warren_load_confirm:
-        description: Whether to skip confirmation prompts, such as before removing hosts or stopping a cluster in use. Boolean. Short name C(confirm).
+        description: >-
+          Whether to skip confirmation prompts, such as those before hosts are removed or a cluster under test is
+          stopped. Boolean. Short name C(confirm).
         type: raw
         default: false
       warren_load_image_pull:
         description: >-
-          Who pulls the image on real workers. V(by-warren) leaves it to Warren, which pulls it for all containers in
-          parallel, so the first run on a host takes longer. V(before) pulls it once, before the measurement; if a host
-          cannot pull it, the run ends before anything is created. One of V(by-warren), V(before).
+          How the image is pulled on real workers. With V(by-warren), Warren pulls the image for all containers in
+          parallel, so the first run on a host takes longer. With V(before), the run pulls the image once, before the
+          measurement. If a host cannot pull the image then, the run ends before anything is created. One of
+          V(by-warren), V(before).
         type: str
         default: by-warren
       warren_load_left_containers:
         description: >-
-          What to do with containers of the run that Warren leaves on the hosts of workers. V(remove) removes them after cleanup. V(keep) only counts them, and
-          playbook C(cleanup) removes them later. One of V(remove), V(keep).
+          What to do with the run's containers that Warren leaves behind on worker hosts. V(remove) removes them after
+          cleanup. V(keep) only counts them, and playbook C(cleanup) removes them later. One of V(remove), V(keep).
         type: str
         default: remove
       warren_load_orphans:
         description: >-
           What playbook C(cleanup) does with containers that appear neither in Warren's records nor in a run's journal.
-          V(keep) lists them, V(remove) also removes them. One of V(keep), V(remove). Short name C(orphans).
+          V(keep) only lists these containers. V(remove) lists and removes them. One of V(keep), V(remove). Short name
+          C(orphans).
         type: str
         default: keep
       # Simulator and hollow workers
       warren_load_costs:
-        description: Speed of the simulator. V(ideal) is as fast as possible, V(measured) as slow as the real Warren. One of V(ideal), V(measured).
+        description: >-
+          Speed of the simulator. With V(ideal), the simulator answers as fast as possible. With V(measured), it is as
+          slow as the real Warren. One of V(ideal), V(measured).
         type: str
         default: ideal
       warren_load_clock_factor:
@@ -555,9 +604,10 @@ argument_specs:
         default: 1
       warren_load_repairs:
         description: >-
-          Known Warren bugs to switch off in the simulator. V(orphans) stops the containers of deleted services,
-          V(placement) spreads replicas, and V(register-crash) survives a malformed registration. V(rolling-update)
-          makes an update wait for each replacement. List, or separated by commas.
+          Known Warren bugs to switch off in the simulator. With V(orphans), the simulator stops the containers of
+          deleted services. With V(placement), it spreads replicas over the workers. With V(register-crash), it survives
+          a malformed node registration. With V(rolling-update), an update waits for each replacement container. List,
+          or separated by commas.
         type: raw
       warren_load_defects:
         description: >-
@@ -566,8 +616,8 @@ argument_specs:
         type: raw
       warren_load_heartbeats:
         description: >-
-          What hollow workers report in each heartbeat. V(full) reports all containers, as real workers do, and V(changes) only changes. One of V(full),
-          V(changes).
+          What hollow workers report in each heartbeat. V(full) reports all containers, as real workers do, and
+          V(changes) reports only what has changed. One of V(full), V(changes).
         type: str
         default: full
       # For single hosts, in the inventory
@@ -583,33 +633,35 @@ argument_specs:
         type: str
       warren_load_http_address:
         description: >-
-          Address of the metrics of this manager. Defaults to C(127.0.0.1:9090). In the sandbox it is the third of the
-          node's ten ports.
+          Address of this manager's metrics endpoint. Defaults to C(127.0.0.1:9090). In the sandbox it is the third of
+          the node's ten ports.
         type: str
       warren_load_log_file:
         description: >-
-          Log file of the manager or worker on this host, or C(journal:NAME.service) for a systemd unit. Its errors and warnings are counted. By default the
-          file that its standard output goes to.
+          Log file of the manager or worker on this host, or C(journal:NAME.service) for a systemd unit. The run counts
+          the errors and warnings in this log. Defaults to the file that receives the standard output of the process.
         type: str
       warren_load_node_address:
-        description: IP address of this host for the other Warren nodes. By default C(ansible_host).
+        description: IP address at which the other Warren nodes reach this host. By default C(ansible_host).
         type: str
       warren_load_host_id:
         description: >-
-          The id under which this host's SSH key is pinned. An id is needed because clouds reuse addresses. The
-          inventory of a cloud sets it.
+          The id under which this host's SSH key is pinned. An id is needed because clouds reuse addresses. The cloud
+          inventories set this variable.
         type: str
   status:
     short_description: Print tables of managers, leader, nodes and containers
     description:
-      - Prints tables of managers (leader, memory, version) and nodes (role, status, heartbeat age, memory, containers
-        by state). The tables include the host data from entry point C(look).
+      - Prints two tables. The table of managers shows the leader, and each manager's memory and version. The table of
+        nodes shows each node's role, status, heartbeat age, memory and containers by state. The tables include the host
+        data from entry point C(look).
     options: {}
   look:
     short_description: Inspect a host of the cluster
     description:
       - Inspects the processes, logs, ports and disk of this host, for the entry points C(status) and C(diagnose).
-      - With C(cluster_evidence_dir), also fetches logs, metrics, goroutines and disk state, with secrets masked.
+      - If C(cluster_evidence_dir) is set, it also fetches logs, metrics, goroutines and disk state, with secrets
+        masked.
     options: {}
   diagnose:
     short_description: Diagnose the problems of the cluster
@@ -620,24 +672,26 @@ argument_specs:
   claims:
     short_description: Look for runs in progress
     description:
-      - Reads the claims on the cluster. C(cluster_claimed.in_use) is set while a run is in progress.
+      - Reads the claims, with which runs mark the cluster as under test. C(cluster_claimed.in_use) is set while a run
+        is in progress.
     options: {}
   manager_lock:
     short_description: Take or release the lock on the first manager
     description:
       - Passes the keys C(state), C(run_id), C(expiry) and C(force) of the variable C(cluster_locking) to
         M(warren.load.run_lock) on the first manager.
-      - Fails if another run holds the lock, unless C(refuse) is false.
+      - Fails if another run holds the lock, unless the key C(refuse) of that variable is false.
     options: {}
   unused:
     short_description: Confirm stopping a cluster that is under test
     description:
-      - Asks before stopping a cluster on which a load test is running. Without a terminal the answer is no.
+      - Asks for confirmation before stopping a cluster on which a load test is running. If there is no terminal to ask
+        on, the answer is assumed to be no.
     options: {}
   answered:
     short_description: Report new hosts that are unreachable
     description:
-      - Names the new hosts that do not answer by SSH, and fails if the others cannot form a cluster.
+      - Lists the new hosts that are unreachable over SSH, and fails if the remaining hosts cannot form a cluster.
     options: {}
   wiped:
     short_description: Remove the sandbox's directory
@@ -652,7 +706,8 @@ argument_specs:
   foreign:
     short_description: Report a cluster that somebody else started
     description:
-      - After a cluster was stopped, names the nodes that still answer because somebody else started them.
+      - Run this entry point after stopping a cluster. It lists the nodes that still answer because somebody else
+        started them.
     options: {}
   provider:
     short_description: Check the settings for creating hosts
@@ -662,7 +717,8 @@ argument_specs:
   confirmed:
     short_description: Confirm a removal
     description:
-      - Asks before something is removed. Without a terminal the answer is no.
+      - Asks for confirmation before something is removed. If there is no terminal to ask on, the answer is assumed to
+        be no.
     options:
       cluster_question:
         description: The texts of the confirmation prompt.

@@ -7,7 +7,7 @@ argument_specs:
       - If the inventory has a group C(hollow_workers), it starts only this host's share of them.
     options:
       hollow_workers_for_run:
-        description: Set to V(yes) if the workers are started only for one run, which stops them when it ends.
+        description: Set to V(yes) if the workers are started for only one run. That run stops the workers when it ends.
         type: str
         default: ""
       hollow_workers_ready_timeout:

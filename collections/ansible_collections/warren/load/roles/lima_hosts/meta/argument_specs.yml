@@ -7,8 +7,8 @@ argument_specs:
         O(warren.load.cluster#role:main:warren_load_manager_hosts) and
         O(warren.load.cluster#role:main:warren_load_worker_hosts) set their number. Running VMs are left unchanged, and
         incomplete or broken ones are repaired.
-      - The VMs are plain VMs on network C(user-v2), without mounts. Only the SSH port is forwarded.
-      - Requires Lima 1.0 or later, and on Linux QEMU and KVM.
+      - The VMs use Lima's plain mode and the network C(user-v2), and have no mounts. Only the SSH port is forwarded.
+      - Requires Lima 1.0 or later. On Linux, QEMU and KVM are also required.
     options:
       lima_hosts_limactl:
         description: >-
@@ -31,7 +31,7 @@ argument_specs:
         description: The VM type, V(qemu) or V(vz). By default Lima chooses, which means V(vz) on macOS.
         type: str
       lima_hosts_arch:
-        description: The VMs' architecture, V(x86_64) or V(aarch64). By default this machine's.
+        description: The VMs' architecture, V(x86_64) or V(aarch64). Defaults to the architecture of this machine.
         type: str
       lima_hosts_cpus:
         description: CPUs of each VM.
@@ -54,7 +54,7 @@ argument_specs:
         type: dict
         default: {}
       lima_hosts_packages:
-        description: Debian packages that VMs install at their first boot. Clones inherit them.
+        description: Debian packages that VMs install at their first boot. Cloned VMs inherit the packages.
         type: list
         elements: str
         default: []
@@ -64,8 +64,8 @@ argument_specs:
         default: {}
       lima_hosts_clone_from:
         description: >-
-          With at least this many new VMs, the VM C(warren-golden) is booted, stopped and cloned. V(0) disables cloning.
-          Requires Lima 1.2.
+          If at least this many VMs are to be created, the role boots and stops one VM, C(warren-golden), and creates
+          the new VMs as its clones. V(0) disables cloning. Cloning requires Lima 1.2 or later.
         type: int
         default: 5
       lima_hosts_start_timeout:
@@ -77,16 +77,18 @@ argument_specs:
         type: bool
         default: false
       lima_hosts_disk_used:
-        description: Expected disk use of one VM on this machine, for the free space check.
+        description: >-
+          How much disk space one VM is expected to use on this machine. The value is used to check that there is enough
+          free space.
         type: str
         default: 3GiB
   down:
     short_description: Remove the VMs of this inventory
     description:
-      - Asks for confirmation, then removes only the VMs that C(main) created for this inventory.
+      - Asks for confirmation, then removes only the VMs that the entry point C(main) created for this inventory.
     options: {}
   list:
     short_description: List the VMs
     description:
-      - Prints a table of all VMs that C(main) created, also for other inventories.
+      - Prints a table of all VMs that the entry point C(main) created, including those of other inventories.
     options: {}

@@ -3,8 +3,9 @@ argument_specs:
   main:
     short_description: Load-test the cluster and fail if an objective is missed
     description:
-      - Runs all phases against the cluster that the settings name (role P(warren.load.cluster#role)), cleans up,
-        judges, writes results and prints them. Run it on the generator, after role P(warren.load.generator#role).
+      - Runs all phases against the cluster that the settings name (see role P(warren.load.cluster#role)). It then
+        cleans up, judges the measurements, and writes and prints the results. Run it on the generator, after role
+        P(warren.load.generator#role).
     options: {}
   beforehand:
     short_description: Check the scenario, the objectives file and the disk space
@@ -15,19 +16,19 @@ argument_specs:
     description: Validates the objectives, and locks the cluster for this run.
     options: {}
   hosts:
-    short_description: Gather facts about a host of the test
+    short_description: Gather facts about a host that takes part in the test
     description: Gathers facts about this host and its Warren processes.
     options: {}
   watch:
     short_description: Start the resource samplers
     description:
-      - Starts the samplers of the hosts in C(load_watches), by default of all hosts.
+      - Starts the samplers on the hosts in the list C(load_watches), which by default contains all hosts.
     options: {}
   measure:
     short_description: Run the phases and clean up (errors are only recorded)
     description:
-      - Runs the phases and cleans up. Errors are recorded for C(verdict) and do not fail the play. Set
-        C(load_watched_apart) if the samplers already run.
+      - Runs the phases and cleans up. Errors do not fail the play. They are recorded, and the entry point C(verdict)
+        reports them. Set C(load_watched_apart) to true if the samplers are already running.
     options: {}
   prepare:
     short_description: Prepare the load test
@@ -44,10 +45,10 @@ argument_specs:
       - Checks that the fault can be injected on this host's nodes, and whether another fault is active.
     options: {}
   companions:
-    short_description: Add a host for each step that runs beside another
+    short_description: Add an inventory host for each step that runs concurrently with another
     description: >-
-      The new hosts are inventory aliases of the generator. Run C(phases) on all of them in a play with the free
-      strategy.
+      The new hosts are inventory aliases of the generator. Run the entry point C(phases) on all of them in a play with
+      the free strategy.
     options: {}
   generator:
     short_description: Prepare a generator other than the first
@@ -63,19 +64,19 @@ argument_specs:
     options: {}
   loading:
     short_description: Run this host's steps (alias of phases)
-    description: Another name for entry point phases.
+    description: Another name for the entry point C(phases).
     options: {}
   probing:
     short_description: Run this host's steps (alias of phases)
-    description: Another name for entry point phases.
+    description: Another name for the entry point C(phases).
     options: {}
   faulting:
     short_description: Run this host's steps (alias of phases)
-    description: Another name for entry point phases.
+    description: Another name for the entry point C(phases).
     options: {}
   recovering:
     short_description: Run this host's steps (alias of phases)
-    description: Another name for entry point phases.
+    description: Another name for the entry point C(phases).
     options: {}
   audited:
     short_description: Collect the errors of all steps
@@ -99,13 +100,14 @@ argument_specs:
   conclude:
     short_description: Judge the run and write the results (errors are only recorded)
     description:
-      - Judges the run and writes the results. A missed objective does not fail the play; C(verdict) does that.
+      - Judges the run and writes the results. A missed objective does not fail the play until the entry point
+        C(verdict) runs.
     options: {}
   run:
     short_description: Run the load test (errors are only recorded)
     description:
-      - Runs the entry points C(measure), C(resources) and C(conclude). Errors are recorded for C(verdict) and do not
-        fail the play.
+      - Runs the entry points C(measure), C(resources) and C(conclude). Errors do not fail the play. They are recorded,
+        and the entry point C(verdict) reports them.
     options: {}
   verdict:
     short_description: Fail if the run missed an objective
@@ -150,13 +152,14 @@ argument_specs:
   owners:
     short_description: Look for the owners of unknown containers
     description:
-      - Reads the container records again if C(swept) found containers of unknown origin.
+      - If the entry point C(swept) found containers of unknown origin, reads the cluster's container records again to
+        find their owners.
     options: {}
   orphans:
     short_description: Report or remove orphaned containers
     description:
-      - On a worker's host, lists the containers for which entry point C(owners) found no record, removes them if asked
-        to, and checks that the host is clean.
+      - On a worker's host, lists the containers for which entry point C(owners) found no record. It removes those
+        containers if C(warren_load_orphans) is V(remove), and checks that the host is clean.
     options: {}
   leftovers:
     short_description: Remove what earlier runs left in the cluster

@@ -3,11 +3,12 @@ argument_specs:
   main:
     short_description: Start the managers
     description:
-      - Starts each manager that does not run, the first with C(cluster init), the others with C(manager join).
+      - Starts each manager that is not running. The first manager is started with Warren's command C(cluster init), and
+        the others with C(manager join).
       - The settings determine the program, ports, dialect and certificates; see role P(warren.load.cluster#role).
     options:
       manager_for_run:
-        description: Set to V(yes) if the manager is started only for one run, which stops it when it ends.
+        description: Set to V(yes) if the manager is started for only one run. That run stops the manager when it ends.
         type: str
         default: ""
   stopped:

@@ -5,13 +5,13 @@ argument_specs:
     description:
       - Creates missing hosts and repairs incomplete ones, with one call of the module C(warren.load.netns).
       - Needs Linux and root.
-      - C(warren_load_manager_hosts), C(warren_load_worker_hosts) and the C(warren_load_netns) variables configure the
+      - C(warren_load_manager_hosts), C(warren_load_worker_hosts) and the C(warren_load_netns_*) variables configure the
         hosts.
     options: {}
   down:
     short_description: Remove the hosts in network namespaces
     description:
-      - Removes all hosts of the network. It asks first, unless C(warren_load_confirm) is set.
+      - Removes all hosts of the network. It asks for confirmation first, unless C(warren_load_confirm) is set.
     options: {}
   list:
     short_description: List the hosts in network namespaces

@@ -3,15 +3,15 @@ argument_specs:
   main:
     short_description: Start a real worker
     description:
-      - Runs C(worker start) of the program in C(warren_load_binary), with the leader's address. It needs containerd and
-        root.
+      - Starts a real worker by running the program in C(warren_load_binary) with the command C(worker start) and the
+        leader's address. The worker needs containerd and root.
     options:
       worker_cpu:
-        description: Cores that the worker offers.
+        description: Cores that the worker offers to the cluster.
         type: int
         default: 4
       worker_memory:
-        description: Memory in GB that the worker offers.
+        description: Memory in GB that the worker offers to the cluster.
         type: int
         default: 8
   stopped:
