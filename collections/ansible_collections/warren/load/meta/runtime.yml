@@ -10,6 +10,7 @@ action_groups:
     # The modules of the phases, by `make format`
     - audit_writes
     - await_containers
+    - capacity
     - create
     - hold
     - latency
@@ -27,6 +28,7 @@ plugin_routing:
     # The action of the phases, by `make format`
     audit_writes: {action_plugin: warren.load._phase}
     await_containers: {action_plugin: warren.load._phase}
+    capacity: {action_plugin: warren.load._phase}
     create: {action_plugin: warren.load._phase}
     hold: {action_plugin: warren.load._phase}
     latency: {action_plugin: warren.load._phase}

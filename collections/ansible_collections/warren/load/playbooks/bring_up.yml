@@ -21,7 +21,9 @@
         rolespec_validate: false
       when:
         - not bring_up_cluster.sandbox
-        - bring_up_cluster.simulated or bring_up_cluster.hollow_hosts | length > 0 or bring_up_cluster.hollow_workers > 0
+        - >-
+          bring_up_cluster.simulated or bring_up_cluster.hollow_hosts | length > 0 or bring_up_cluster.hollow_workers > 0
+          or bring_up_cluster.capacity_dimension == 'nodes'
 
 - name: Start the managers
   hosts: "{{ groups['managers'] | default([]) }}"

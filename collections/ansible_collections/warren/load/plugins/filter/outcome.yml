@@ -14,7 +14,7 @@ DOCUMENTATION:
     scenario:
       description: The scenario, which determines the phases of the run.
       type: str
-      choices: [load, api-throughput, scheduler-burst, leader-loss, worker-loss, soak, leak-detection]
+      choices: [load, api-throughput, scheduler-burst, leader-loss, worker-loss, soak, leak-detection, capacity]
       default: load
     broken:
       description: A message for each phase that failed, by the phase's name.

@@ -81,7 +81,7 @@ options:
   scenario:
     description: The scenario of the run. An objective with C(scenarios) is judged only in the scenarios that it lists.
     type: str
-    choices: [load, api-throughput, scheduler-burst, leader-loss, worker-loss, soak, leak-detection]
+    choices: [load, api-throughput, scheduler-burst, leader-loss, worker-loss, soak, leak-detection, capacity]
     default: load
   steps:
     description: >-

@@ -103,7 +103,7 @@ options:
     description: >-
       The kind of run. V(load) is the standard load test. Each other value stands for the playbook of the same name.
     type: str
-    choices: [load, api-throughput, scheduler-burst, leader-loss, worker-loss, soak, leak-detection]
+    choices: [load, api-throughput, scheduler-burst, leader-loss, worker-loss, soak, leak-detection, capacity]
     default: load
   name:
     description: The name of the scenario, if that name differs from the value of O(scenario).

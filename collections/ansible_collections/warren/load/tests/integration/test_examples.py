@@ -23,7 +23,7 @@ from ansible_collections.warren.load.tests.support.worlds import COLLECTION
 # In the order in which their examples build on each other. One that is not listed runs after `await_containers`.
 FIRST = ("cluster_info", "host_info", "preflight", "create", "await_containers")
 LAST = ("recovery", "audit_writes", "fault_target", "settle", "cleanup", "fault", "report", "render", "compare")
-SMALLER = {"services": 4, "seconds": 2, "cpu_seconds": 1, "calls": 60}
+SMALLER = {"services": 4, "seconds": 2, "cpu_seconds": 1, "calls": 60, "max_size": 6}
 NOT_AN_ADDRESS_OF_OURS = re.compile(r"\b(?!127\.0\.0\.1\b)\d+\.\d+\.\d+\.\d+\b|:9090\b")
 
 

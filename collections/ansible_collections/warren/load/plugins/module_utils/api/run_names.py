@@ -15,6 +15,7 @@ _RUN_ID = r"[0-9]{8}-[0-9]{6}-[0-9a-f]{4}"
 _SERVICE = re.compile(rf"{PREFIX}({_RUN_ID})-([0-9]{{4,}})")
 _CLAIM = re.compile(rf"{PREFIX}({_RUN_ID})-claim")
 _PROBE = re.compile(rf"{PREFIX}({_RUN_ID})-probe-[0-9]{{4,}}")
+_NODE = re.compile(rf"x{PREFIX}({_RUN_ID})-[0-9]+")
 
 
 def new_run_id(now: datetime.datetime | None = None) -> str:
@@ -52,6 +53,17 @@ def probe_name(run_id: str, index: int) -> str:
 def probing_run(name: str) -> str | None:
     """The run that a probe service belongs to; None for any other service. Probes come and go during a measurement."""
     match = _PROBE.fullmatch(name)
+    return match.group(1) if match else None
+
+
+def node_prefix(run_id: str) -> str:
+    """The start of the id of a hollow node that a run adds. It sorts late, because Warren prefers the smallest id."""
+    return f"x{PREFIX}{run_id}-"
+
+
+def adding_run(node_id: str) -> str | None:
+    """The run that added a hollow node; None for any other node."""
+    match = _NODE.fullmatch(node_id)
     return match.group(1) if match else None
 
 

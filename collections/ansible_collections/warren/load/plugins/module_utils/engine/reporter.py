@@ -7,6 +7,9 @@
 from __future__ import annotations
 
 import contextlib
+import copy
+import math
+import time
 import typing as t
 from collections import Counter
 from pathlib import Path
@@ -54,6 +57,9 @@ class Reporter:
         self._stop = stop or Stop()
         self._status = Status(self.work_dir, phase)
         self._lease = Lease(self.work_dir, deadline)
+        self._label: str | None = None  # of a part
+        self._part_ends = math.inf
+        self._whole = self
         self.journal = Journal(self.run_dir / "journal.jsonl")
 
     def __enter__(self) -> Reporter:
@@ -64,9 +70,21 @@ class Reporter:
         if self.journal.error:
             self._unwritten(f"{self.journal.error}; {self.journal.lost} events are missing from it")
 
+    def part(self, step: str, label: str = "", seconds: float = math.inf) -> Reporter:
+        """A reporter for a phase that runs within this one, with its own samples, audit, problems and time limit.
+
+        Its progress starts with ``label``, and has no percentage: that would be the part's.
+        """
+        part = copy.copy(self)
+        part.step, part.problems, part.audit, part.returned = step, [], {}, {}
+        part._label = (self._label or "") + label
+        part._part_ends = min(self._part_ends, time.monotonic() + seconds)
+        return part
+
     def stopped(self) -> str | None:
         """Why the phase must end now, as a clause for a sentence; None to go on."""
-        return self._stop.reason or self._lease.ended()
+        over = "the time for this part has passed" if time.monotonic() >= self._part_ends else None
+        return self._stop.reason or self._lease.ended() or over
 
     def end_early(self, reason: str = "it was stopped") -> None:
         """Keep the reason for which the phase ends now with work left: that of the stop, else the one given."""
@@ -74,7 +92,7 @@ class Reporter:
 
     def time_left(self) -> float:
         """Seconds until the deadline, infinite where there is none."""
-        return self._lease.time_left()
+        return min(self._lease.time_left(), self._part_ends - time.monotonic())
 
     def extend(self) -> None:
         """Let the deadline begin again, for a phase that ends by it only where nothing moves any more."""
@@ -86,6 +104,8 @@ class Reporter:
 
     def progress(self, done: int, total: int, unit: str, text: str, *, now: bool = False) -> None:
         """Tell whoever watches; cheap enough for every event."""
+        if self._label is not None:
+            done, total, text = 0, 0, self._label + text
         self._status.update(done, total, unit, text, now=now)
 
     @contextlib.contextmanager
@@ -119,4 +139,5 @@ class Reporter:
             table.append(samples.lines(rows))
 
     def _unwritten(self, problem: str) -> None:
-        self.ended_early = self.ended_early or f"{problem}: free up space there, or set warren_load_state_dir"
+        whole = self._whole
+        whole.ended_early = whole.ended_early or f"{problem}: free up space there, or set warren_load_state_dir"

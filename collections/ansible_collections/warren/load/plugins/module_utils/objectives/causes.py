@@ -24,6 +24,7 @@ FAMILIES = {
     "rollout": ("scale-converged", "update-"),
     "memory": ("manager-memory", "worker-memory", "memory-", "goroutines-plateau", "files-plateau"),
     "leaks": ("leaked-",),
+    "capacity": ("capacity-",),
     "cleanup": ("no-leftover", "left-on-hosts", "delete-p99"),
 }
 _NEED_THE_API = ("calls", "reads", "creates", "containers", "cleanup")

@@ -60,6 +60,32 @@ _PEAKS = Each(Fields({"phase": Leaf(), "after": Leaf("s")}))
 _UNREADABLE = Items(
     Fields({"count": Leaf("records"), **dict.fromkeys(("source", "host", "process", "example"), Leaf())})
 )
+_CAPACITY = Fields(
+    {
+        **dict.fromkeys(("dimension", "summary", "gave_out", "cause", "ended"), Leaf()),
+        **dict.fromkeys(("holds", "fails_at", "max_size", "predict"), Leaf("1")),
+        **dict.fromkeys(("budget", "seconds", "duration"), Leaf("s")),
+        **{name: Leaf(name) for name in ("nodes", "services", "containers")},
+        "memory_limit": Leaf("MB"),
+        "evidence": Items(Leaf()),
+        "sizes": Items(
+            Fields(
+                {
+                    "size": Leaf("1"),
+                    **{name: Leaf(name) for name in ("nodes", "services", "containers")},
+                    **dict.fromkeys(("recovery", "started", "ended"), Leaf()),
+                    **dict.fromkeys(("latency_p50", "latency_p99"), Leaf("ms")),
+                    **dict.fromkeys(("scheduler_time", "duration"), Leaf("s")),
+                    **dict.fromkeys(("cpu", "cpu_wait"), Leaf("%")),
+                    "memory": Leaf("MB"),
+                    "failures": Items(Fields(dict.fromkeys(("cause", "of", "evidence"), Leaf()))),
+                }
+            )
+        ),
+        "growth": Each(Fields({"exponent": Leaf("1"), "superlinear": Leaf()})),
+        "prediction": Fields({"size": Leaf("1"), "extrapolated": Leaf(), "memory": Leaf("MB"), "cpu": Leaf("%")}),
+    }
+)
 _PROCESS = Fields(
     {
         "name": Leaf(),
@@ -410,6 +436,7 @@ MEASUREMENTS = Fields(
                 "states": _COUNTS,
             }
         ),
+        "capacity": _CAPACITY,
         "recovery": _RECOVERY,
         "loss": _LOSS,
         "probe": _PROBE,

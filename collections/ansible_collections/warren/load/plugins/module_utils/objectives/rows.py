@@ -61,7 +61,16 @@ except ImportError:  # judge.py says so in a sentence
 
 SCALES = ("small", "medium", "large", "massive", "custom")
 # The sets of built-in objectives. A scenario chooses one with `judge_as`.
-SCENARIOS = ("load", "api-throughput", "scheduler-burst", "leader-loss", "worker-loss", "soak", "leak-detection")
+SCENARIOS = (
+    "load",
+    "api-throughput",
+    "scheduler-burst",
+    "leader-loss",
+    "worker-loss",
+    "soak",
+    "leak-detection",
+    "capacity",
+)
 MARKS = ("simulator", "hollow", "shared-host")
 DIRECTIONS = ("below", "above", "equal")
 KINDS = ("read", "write")

@@ -21,7 +21,12 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, WarrenError
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import claiming_run, owning_run, probing_run
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
+    adding_run,
+    claiming_run,
+    owning_run,
+    probing_run,
+)
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.node import supervision
@@ -29,6 +34,7 @@ from ansible_collections.warren.load.plugins.module_utils.ownership.claims impor
 from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
+from . import added_nodes
 from .container_ids import Roll, of_run
 from .leftovers import Leftovers
 from .observing import Observer, check_positive, check_run_id, is_running
@@ -86,8 +92,8 @@ class Options:
         return not (self.all_runs or self.runs)
 
     def owns(self, name: str) -> bool:
-        """Whether a service of that name is to go; never one that does not carry the name of a run."""
-        run_id = owning_run(name) or claiming_run(name)
+        """Whether a service or node of that name is to go; never one that does not carry the name of a run."""
+        run_id = owning_run(name) or claiming_run(name) or adding_run(name)
         return run_id is not None and (self.all_runs or run_id == self.run_id or run_id in self.runs)
 
 
@@ -462,6 +468,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         reporter.returned["containers"]["services"] = of_run(journal.read(reporter.journal.path))
     cleanup.progress(now=True)
     if not options.check_mode:
+        try:
+            await added_nodes.remove(cluster, options.owns)
+        except WarrenError as error:
+            cleanup.failures[str(error)] += 1
         try:
             await release(cluster, cleanup.claims, cleanup.retries)
         except WarrenError as error:

@@ -55,7 +55,7 @@ def _derived(run: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     if scenario == "load":
         playbook = f"load_{scale if scale in _SCALES else 'custom'}"
     else:
-        playbook = scenario.replace("-", "_") if scenario in (*_SCENARIOS, "soak", "scale") else "scenario"
+        playbook = scenario.replace("-", "_") if scenario in (*_SCENARIOS, "soak", "scale", "capacity") else "scenario"
         given |= {f"{PREFIX}scale": scale} if scale in _SCALES else {}
         given |= {f"{PREFIX}scenario_file": "FILE"} if playbook == "scenario" else {}
     if run.get("fail_at") not in (None, "missed"):

@@ -53,7 +53,7 @@ def content(document: dict[str, t.Any]) -> Report:
 def _subject(run: t.Mapping[str, t.Any]) -> str:
     parts = [] if run.get("scenario") in (None, "load") else [str(run["scenario"])]
     parts.append(f"scale {run.get('scale') or 'custom'}")
-    if run.get("services") and run.get("replicas"):
+    if run.get("services") and run.get("replicas") and run.get("scenario") != "capacity":
         parts.append(f"{run['services']} services of {run['replicas']}")
     if isinstance(run.get("duration"), (int, float)):
         parts.append(f"{run['duration']:.0f} s")

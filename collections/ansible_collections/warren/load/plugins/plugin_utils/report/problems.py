@@ -37,6 +37,7 @@ _NEXT = {
         "Run again with more samples: raise warren_load_latency_calls (latency) or warren_load_hold (trend)."
     ),
 }
+_MORE_CAPACITY = "Give the managers their own hosts, or raise warren_load_capacity_budget if the time ran out."
 
 
 def problems(document: t.Mapping[str, t.Any], findings: t.Sequence[Finding]) -> tuple[Problem, ...]:
@@ -83,7 +84,7 @@ def _of_objectives(group: t.Sequence[t.Mapping[str, t.Any]], findings: t.Sequenc
     if not evidence and cause.get("shown"):
         evidence.append(f"Measured {cause['shown']}.")
     if verdict != "fail":
-        steps = [_NEXT[verdict]]
+        steps = [_MORE_CAPACITY if "capacity" in families else _NEXT[verdict]]
     else:
         advising = [cause] if causes.is_root(cause) else group
         steps = list(dict.fromkeys(line for entry in advising for line in entry["advice"]))

@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence impo
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.profile_lines import cost, pages_text, summary
 from ansible_collections.warren.load.plugins.plugin_utils.results import rollouts
 
-from . import scenario_sections
+from . import capacity_section, scenario_sections
 from .entries import Entry, count_at, fact, percentiles, value_at
 from .model import Fact, Note, Section, Table
 from .wording import audit_text, rate_text, seconds_text, touching
@@ -29,6 +29,7 @@ def sections(document: dict[str, t.Any]) -> tuple[Section, ...]:
     sources = {
         "configuration": _configuration,
         "results": _results,
+        "capacity": capacity_section.entries,
         "steps": _steps,
         "rates": _rates,
         "generators": _generators,
@@ -41,6 +42,8 @@ def sections(document: dict[str, t.Any]) -> tuple[Section, ...]:
         "memory": _memory,
         "profiles": _profiles,
     }
+    if lookup(document, "measurements.capacity"):  # its load has no single size
+        sources = {name: sources[name] for name in ("capacity", "steps", "profiles")}
     return tuple(
         Section(
             name,

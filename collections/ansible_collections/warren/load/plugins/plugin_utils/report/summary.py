@@ -26,6 +26,7 @@ _TITLE = "Warren Load Test Results"
 _GUIDE: dict[str, tuple[str, ...]] = {
     "configuration": ("",),
     "results": ("Total Duration", "Service Creation Rate", "Failed Creations"),
+    "capacity": ("",),
     "memory": ("Manager", "Worker"),
 }
 _FACTS = _GUIDE | {

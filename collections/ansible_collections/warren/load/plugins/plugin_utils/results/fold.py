@@ -15,7 +15,7 @@ from collections.abc import Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASES, phase_of
 
-from . import container_lives, cost, cpu_waits, published_targets, replies, sampled, shortages, timeline
+from . import capacity, container_lives, cost, cpu_waits, published_targets, replies, sampled, shortages, timeline
 from .leaks import leaks
 from .probed import PROBING, with_probes
 from .rounds import over_rounds
@@ -61,6 +61,7 @@ def fold(
         measurements |= _faults(steps, records, measurements, seen)
     if seen.resources:
         measurements["resources"] = sampled.located(seen.resources, measurements)
+    measurements |= capacity.measured(measurements, seen.resources, timeline.offsets(seen.hosts, seen.generator))
     found = {
         "cost": _cost(steps, records, seen),
         "hollow": seen.hollow,

@@ -12,8 +12,9 @@ from collections.abc import Callable, Iterator, Mapping
 
 from ansible_collections.warren.load.plugins.module_utils.units import duration_seconds
 
+from . import capacity
 from .estimates import replaced
-from .files import ROUNDS, Entry, Scenario, built_in, suggest
+from .files import ROUNDS, Entry, Scenario, ScenarioError, built_in, suggest
 from .phases import PHASES, phase_of
 from .rollouts import METHODS, Replicas, RolloutError, conflict
 
@@ -233,9 +234,21 @@ class _Services:
         elif entry.phase == "settle":
             self._live, self._awaited, self._replicas = [], 0, Replicas()
             self._rolled_out = ""
+        elif entry.phase == "capacity":
+            step["settings"] |= self._search(entry, step, own)
         elif entry.phase in METHODS:
             step["settings"] |= self._roll_out(entry, own)
             self._rolled_out = "" if step["settings"].get("scale_to") == "initial" else entry.phase
+
+    def _search(self, entry: Entry, step: Step, own: Settings) -> dict[str, t.Any]:
+        others = [one for one in self._scenario.each_step() if one is not entry and not one.tasks]
+        if others or step["rounds"] > 1:
+            problem = "phase capacity makes its own load: run it once, with no other phase in the scenario."
+            raise self._scenario.error(entry.source, None, problem)
+        try:
+            return capacity.step_settings(own) if self._derive else {}
+        except ValueError as error:
+            raise ScenarioError(str(error)) from None
 
     def _roll_out(self, entry: Entry, own: Settings) -> dict[str, t.Any]:
         if self._awaited < len(self._live):

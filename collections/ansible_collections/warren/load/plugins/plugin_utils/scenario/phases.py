@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING
 from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import over_rounds
 
-from . import estimates, plan_text, probing, rollouts
+from . import capacity, estimates, plan_text, probing, rollouts
 from .estimates import Options, Span
 
 Data = dict[str, t.Any]
@@ -159,6 +159,18 @@ PHASES: dict[str, Phase] = {
         resume="never",
         needs_services=True,
         judge_as="soak",
+    ),
+    "capacity": Phase(
+        "Find the capacity",
+        "capacity",
+        run_settings=(*capacity.SETTINGS, "services", "replicas", "latency_rate", "latency_seconds", "latency_methods"),
+        arguments=capacity.arguments,
+        deadline=capacity.deadline,
+        estimate=capacity.estimate,
+        describe=capacity.lines,
+        resume="never",
+        beside="never",
+        judge_as="capacity",
     ),
     "scale": Phase(
         "Scale the services",

@@ -22,7 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import fleets,
 from ansible_collections.warren.load.plugins.plugin_utils.results.tested_hosts import tested_hosts
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup, objectives_file, services_file
 
-from . import selection
+from . import capacity, selection
 from .phases import PHASES, phase_of
 from .schedule import Schedule, Step
 
@@ -133,6 +133,10 @@ class RunState:
         run_dir, deadline = self.var("load_work_dir"), self.schedule.deadline(step)
         if not step["settings"] and step["rounds"] == 1:
             deadline = float(self.var(f"load_{step['phase']}_deadline", deadline))
+        more: Data = {"run_dir": run_dir}
+        if step["phase"] == "capacity":
+            rows, memory = merge(self.objectives, self.objective_changes), self._own("load_preflight").get("memory")
+            more["capacity_run"] = capacity.of_run(self.cluster, rows, memory or {})
         arguments = {
             **self.cluster["connection"],
             "run_id": self.run_id,
@@ -141,7 +145,7 @@ class RunState:
             "step": step["key"],
             "deadline": deadline + self.sharing_time(step),
             "generators": self.generators if self.sharing_time(step) else None,
-            **phase_of(step).arguments(self.schedule.options(step) | {"run_dir": run_dir}),
+            **phase_of(step).arguments(self.schedule.options(step) | more),
         }
         return {name: value for name, value in arguments.items() if value is not None}
 

@@ -16,6 +16,7 @@ from .phases import PHASES, phase_of
 from .rollouts import METHODS
 
 Step = Mapping[str, t.Any]
+CREATING = ("create", "capacity")  # of a search, only the load that it starts with is known
 THROUGHPUT_CALLS = 300_000  # module throughput keeps no more samples
 
 
@@ -73,7 +74,7 @@ class Schedule:
         """The most "services" or "containers" that the run asks for at one time."""
         most = live = 0
         for step in self.steps:
-            if step["phase"] == "create":
+            if step["phase"] in CREATING:
                 live += self.options(step)[what]
             elif step["phase"] == "scale" and what == "containers":
                 live = self.options(step)[what]
@@ -88,7 +89,7 @@ class Schedule:
             for one in self.of_phase("hold")
             if not one["churn_purge"]
         )
-        created = sum(one["containers"] for one in self.of_phase("create"))
+        created = sum(one["containers"] for phase in CREATING for one in self.of_phase(phase))
         added = max((one["containers"] - one["containers_created"] for one in self.of_phase("scale")), default=0)
         return int(churned + created + max(0, added))
 

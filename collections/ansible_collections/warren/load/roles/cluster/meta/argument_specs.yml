@@ -444,6 +444,27 @@ argument_specs:
           with its current image. In a sandbox with only hollow workers, the current image is given a new, fictitious
           tag.
         type: str
+      # Capacity search
+      warren_load_capacity_dimension:
+        description: >-
+          What C(capacity) grows. V(replicas) is the replica count of each service, and V(rate) is API calls per second. One of V(services), V(replicas),
+          V(nodes), V(rate). Short name C(dimension).
+        type: str
+        default: services
+      warren_load_capacity_budget:
+        description: Time limit of the search. The cleanup comes after it. Duration in seconds, 1 or more. Short name C(budget).
+        type: raw
+        default: 1800
+      warren_load_capacity_start:
+        description: >-
+          The first size of the search. Defaults to the services or replicas of the scale, 25 nodes, or 200 calls per second. Integer, 1 or more.
+        type: raw
+      warren_load_capacity_max:
+        description: The largest size of the search. Defaults to 20000 services, 2000 replicas, 5000 nodes, or 50000 calls per second. Integer, 1 or more.
+        type: raw
+      warren_load_capacity_predict:
+        description: A size for which the report estimates the memory and CPU of a manager. Integer, 1 or more. Short name C(predict).
+        type: raw
       # Soak and leak detection
       warren_load_hold:
         description: How long C(soak) holds the load. Duration in seconds, 1 or more. Short name C(hold).

@@ -59,7 +59,7 @@
   best: latency.server_time.p50 || latency.service_time.p50
   unit: ms
   direction: below
-  scenarios: [load, api-throughput, soak]
+  scenarios: [load, api-throughput, soak, capacity]
   limits: {target: 50, acceptable: 100, critical: 200}
   promised: "latency.rate_planned || (throughput && !latency)"
   if_missing: no response time was measured in an open loop
@@ -80,7 +80,7 @@
   best: latency.server_time.p99 || latency.service_time.p99
   unit: ms
   direction: below
-  scenarios: [load, api-throughput, soak]
+  scenarios: [load, api-throughput, soak, capacity]
   limits: {target: 200, acceptable: 500, critical: 1000}
   promised: latency.window.enough
   if_missing: no response time was measured in an open loop
@@ -97,7 +97,7 @@
   best: latency.server_time.p50
   unit: ms
   direction: below
-  scenarios: [load, api-throughput, soak]
+  scenarios: [load, api-throughput, soak, capacity]
   limits: {target: 500}
   samples: writes
   promised: "latency.rate_planned || (throughput && !latency)"
@@ -117,7 +117,7 @@
   best: latency.server_time.p99
   unit: ms
   direction: below
-  scenarios: [load, api-throughput, soak]
+  scenarios: [load, api-throughput, soak, capacity]
   limits: {target: 2000}
   samples: writes
   promised: latency.window.enough
@@ -157,7 +157,7 @@
   path: await.overall_scheduling_latency.p99 || await.scheduling_latency.p99
   unit: s
   direction: below
-  scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
+  scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection, capacity]
   limits: {target: 5, acceptable: 10, critical: 30}
   # Every container of the run is counted, and both stamps are the leader's: nothing is sampled and no clock of ours is in it.
   exact: true
@@ -302,6 +302,77 @@
   if_missing: not every container of the run ran
   advice: *size
 
+- id: capacity-found
+  label: Largest size held
+  sentence: The search finds a size that the cluster holds.
+  junit_name: The search finds a size that the cluster holds.
+  source: "load testing guide, purposes: scale limits"
+  statistic: count
+  path: capacity.holds
+  unit: "1"
+  direction: above
+  scenarios: [capacity]
+  inclusive: true
+  limits: {target: 1}
+  timed: false
+  marks: [hollow]
+  promised: capacity
+  if_missing: no size held, and Warren was not the cause
+  advice: &capacity
+    - The section Capacity names the cause. Look at the charts against size in report.html.
+    - To find the code, run load-custom.yml at the size that failed, with -e profile=true.
+
+- id: capacity-nodes
+  label: Cluster size
+  sentence: The search finds that the cluster carries enough nodes.
+  junit_name: The search finds that the cluster carries enough nodes.
+  source: "load testing guide, Performance Targets: Cluster Size"
+  statistic: count
+  path: capacity.nodes
+  unit: nodes
+  direction: above
+  scenarios: [capacity]
+  inclusive: true
+  limits: {target: 100, acceptable: 50, critical: 10}
+  timed: false
+  marks: [hollow]
+  if_missing: no size held
+  advice: *capacity
+
+- id: capacity-services
+  label: Services per cluster
+  sentence: The search finds that the cluster carries enough services.
+  junit_name: The search finds that the cluster carries enough services.
+  source: "load testing guide, Performance Targets: Services per Cluster"
+  statistic: count
+  path: capacity.services
+  unit: services
+  direction: above
+  scenarios: [capacity]
+  inclusive: true
+  limits: {target: 1000, acceptable: 500, critical: 100}
+  timed: false
+  marks: [hollow]
+  if_missing: no size held
+  advice: *capacity
+
+- id: capacity-containers
+  label: Containers per cluster
+  sentence: The search finds that the cluster carries enough containers.
+  junit_name: The search finds that the cluster carries enough containers.
+  source: "load testing guide, Performance Targets: Tasks per Cluster"
+  statistic: count
+  path: capacity.containers
+  unit: containers
+  direction: above
+  scenarios: [capacity]
+  inclusive: true
+  limits: {target: 10000, acceptable: 5000, critical: 1000}
+  timed: false
+  marks: [hollow]
+  if_missing: no size held
+  advice: *capacity
+
 # The reads sample the whole time of the writes without a gap, however short it is, so their value decides and no interval.
 - id: reads-during-create-p50
   label: Reads in create p50
@@ -423,7 +494,7 @@
   best: sum([latency.ok, latency.withheld])
   unit: calls
   direction: equal
-  scenarios: [load, api-throughput, soak]
+  scenarios: [load, api-throughput, soak, capacity]
   limits: {target: latency.calls}
   timed: false
   promised: "latency || throughput"

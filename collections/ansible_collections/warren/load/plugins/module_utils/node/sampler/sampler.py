@@ -441,7 +441,7 @@ def cpu_use(series: Series) -> tuple[float | None, float | None, float | None]:
 
 
 def _add_counters(rows: list[dict[str, Any]], series: dict[str, Series], path: str) -> None:
-    """Add ``counters`` to each manager's row: ``cpu`` (s) and ``allocated`` (bytes) over time, see counters.py."""
+    """Add ``counters`` to each manager's row: ``cpu`` (s), ``allocated`` and ``rss`` (bytes), see counters.py."""
     managers = [row for row in rows if row["kind"] == "manager"]
     if not managers:
         return
@@ -458,6 +458,7 @@ def _add_counters(rows: list[dict[str, Any]], series: dict[str, Series], path: s
         row["counters"] = {
             "cpu": counters.encode(cpu, restarts),
             "allocated": counters.encode(allocated.get(name, {}), restarts),
+            "rss": counters.encode(dict(zip(own.times, own.rss)), restarts),
         }
 
 

@@ -11,7 +11,7 @@ import json
 import typing as t
 from pathlib import Path
 
-from . import charts_calls, charts_cluster, charts_processes, flame
+from . import charts_calls, charts_capacity, charts_cluster, charts_processes, flame
 from .charts_base import Chart, Table
 from .series import MALFORMED, Run
 
@@ -20,8 +20,9 @@ if t.TYPE_CHECKING:
 
 __all__ = ["Chart", "Table", "charts"]
 
-# In page order. Those on the time axis come first, so that they line up.
+# In page order. Those on the time axis stand together, so that they line up.
 BUILDERS = (
+    charts_capacity.against_size,
     charts_cluster.timeline,
     charts_cluster.containers,
     charts_cluster.workers,

@@ -40,6 +40,13 @@ DEFECTS: dict[str, tuple[float, str]] = {
     "unnoticed": (0, "silent nodes are never marked down"),
     "stranded": (0, "containers of a node that is down are never marked failed, so nothing replaces them"),
     "stuck-scale": (0, "the scheduler ignores a change of the replica count"),
+    "service-limit": (100, "creates are refused beyond this many services"),
+    "list-limit": (100, "ListServices takes 300 ms longer beyond this many services"),
+    "scheduler-limit": (100, "the scheduler skips five of six ticks beyond this many services"),
+    "memory-limit": (100, "the manager holds 100 MiB more beyond this many services"),
+    "heartbeat-limit": (300, "a heartbeat with more than this many containers misses its deadline"),
+    "node-limit": (50, "all heartbeats miss their deadline beyond this many nodes"),
+    "rate-limit": (500, "ListServices answers this many calls a second, and the others queue"),
     "no-leader": (0, "this manager never knows a leader"),
     "join-quorum-loss": (0, "a `manager join` of dialect containers reaches the leader before it fails"),
 }
@@ -86,6 +93,8 @@ def parse_defects(texts: list[str], repairs: list[str]) -> Defects:
             switches[name] = float(number) if equals else DEFECTS[name][0]
         except ValueError:
             raise ValueError(f"--defect {text}: {number!r} is not a number") from None
+        if name == "rate-limit" and not switches[name] > 0:
+            raise ValueError(f"--defect {text}: the rate must be more than 0")
         if name.endswith("-tick") and not switches[name] > 0:
             raise ValueError(f"--defect {text}: the period must be more than 0")
     unknown = sorted(set(repairs) - REPAIRS.keys())

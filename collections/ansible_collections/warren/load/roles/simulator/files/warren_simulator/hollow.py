@@ -30,6 +30,7 @@ import signal
 import sys
 import time
 import typing as t
+from collections import Counter
 from pathlib import Path
 
 import grpc
@@ -246,6 +247,7 @@ class FleetOptions:
     seed: int = 0
     address: str = "localhost"  # what real workers say, whatever theirs is
     register_for: float | None = None  # seconds after which an unfinished registration is an error; None: never
+    until_eof: bool = False  # stop when standard input, a pipe, is closed
 
 
 class Fleet:
@@ -267,6 +269,7 @@ class Fleet:
         self.heartbeats = Counts()
         self.polls = Counts()
         self.errors: dict[str, int] = {}
+        self.missed_by: dict[str, Counter[str]] = {"heartbeats": Counter(), "polls": Counter()}  # deadlines, by node
         self.workers = list(workers) or [
             HollowWorker(node_id, options.behaviour, options.seed) for node_id in options.node_ids
         ]
@@ -427,26 +430,29 @@ class Fleet:
             if behind > interval:
                 due += behind // interval * interval
 
-    async def _call(self, method: str, request: bytes, counts: Counts) -> bytes | None:
+    async def _call(self, method: str, request: bytes, kind: str, node_id: str) -> bytes | None:
+        counts: Counts = getattr(self, kind)
         counts.sent += 1
         try:
             return await self._raw[method](request, timeout=self._deadline)
         except grpc.RpcError as rpc_error:
             error = from_rpc(rpc_error, method)
             counts.failed += 1
-            counts.missed += error.code == "DEADLINE_EXCEEDED"
+            if error.code == "DEADLINE_EXCEEDED":
+                counts.missed += 1
+                self.missed_by[kind][node_id] += 1
             self._count_error(error)
             return None
 
     async def _heartbeat(self, worker: HollowWorker) -> None:
         worker.advance(self.now())
         for beat in worker.beats(self.quiet):
-            if await self._call("Heartbeat", beat.request, self.heartbeats) is None:
+            if await self._call("Heartbeat", beat.request, "heartbeats", worker.node_id) is None:
                 return
             worker.acknowledged(beat)
 
     async def _poll(self, worker: HollowWorker) -> None:
-        reply = await self._call("ListContainers", worker.poll_request, self.polls)
+        reply = await self._call("ListContainers", worker.poll_request, "polls", worker.node_id)
         if reply is not None:
             worker.observe(reply, self.now())
 
@@ -478,6 +484,7 @@ class Fleet:
             "heartbeats": dataclasses.asdict(self.heartbeats),
             "polls": dataclasses.asdict(self.polls),
             "missed_deadlines": self.heartbeats.missed + self.polls.missed,
+            "missed_by": self.missed_by,
             "mode": self.options.behaviour.heartbeats,
             "quiet": self.quiet,
             "clock_factor": self.options.clock_factor,
@@ -518,6 +525,8 @@ def run_fleet(
             loop.add_signal_handler(number, fleet.stop)
         loop.add_signal_handler(signal.SIGUSR1, fleet.be_quiet, True)
         loop.add_signal_handler(signal.SIGUSR2, fleet.be_quiet, False)
+        if options.until_eof:
+            loop.add_reader(sys.stdin, fleet.stop)  # nobody writes to it, so it becomes readable at its end
         await fleet.run()
 
     asyncio.run(main())

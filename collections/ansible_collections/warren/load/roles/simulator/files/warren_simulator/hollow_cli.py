@@ -110,6 +110,7 @@ def add_fleet_flags(parser: argparse.ArgumentParser) -> None:
     )
     add("--ca-file", metavar="PATH", help="PEM file of the cluster's CA; without it the first certificate is trusted")
     add("--server-name", default="localhost", help="name that the manager's certificate must carry")
+    add("--until-eof", action="store_true", help="stop when the pipe on standard input is closed")
     add("--plaintext", action="store_true", help="no TLS")
     add("--seed", type=int, default=0, help="random seed for --fail-fraction")
     add("--cpu", type=_count, default=4, metavar="CORES")
@@ -163,6 +164,7 @@ def start_fleet(arguments: argparse.Namespace) -> int:
         memory_bytes=arguments.memory << 30,
         stats_file=arguments.stats_file,
         seed=arguments.seed,
+        until_eof=arguments.until_eof,
     )
     _say(f"Starting {len(node_ids)} hollow workers (simulator: they run no containers)...")
     try:

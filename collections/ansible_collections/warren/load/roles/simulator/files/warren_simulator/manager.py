@@ -18,6 +18,7 @@ from . import certificates, metrics
 from .clock import Clock
 from .costs import ONE_MANAGER, THREE_MANAGERS, make_costs
 from .leaks import Leaks
+from .limits import Limits
 from .options import ManagerOptions
 from .raft import CommitError, Replica
 from .store import Store
@@ -42,6 +43,7 @@ class Manager:
         self.dialect = options.dialect
         self.defects = options.defects
         self.leaks = Leaks(options.defects)
+        self.limits = Limits(self)
         self.clock = Clock(options.clock_factor)
         self.store = Store()
         self.metrics = metrics.Metrics(options.dialect)

@@ -100,7 +100,7 @@ class Scheduler:
     async def tick(self) -> None:
         """Create what is missing and shut down what is too much, of all services."""
         manager = self._manager
-        if not manager.replica.is_leader:
+        if manager.limits.skips_tick() or not manager.replica.is_leader:
             return
         store = manager.store
         roles = ("worker", "hybrid") if manager.metrics.fed else ("worker",)

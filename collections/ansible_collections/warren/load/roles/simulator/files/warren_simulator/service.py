@@ -126,6 +126,7 @@ class Service:
         """One commit for the node, and one for each container status, changed or not (model `ideal`: one in all)."""
         manager = self.manager
         self._found(self.store.nodes, request.node_id, "node")
+        await manager.limits.before_heartbeat(len(request.container_statuses))
         resources = request.available_resources.SerializeToString() if request.HasField("available_resources") else None
         beat: Command = ("beat", request.node_id, time.time_ns(), resources)
         containers = self.store.containers.records
@@ -213,7 +214,7 @@ class Service:
             service = self._stored_service(request)
             encoded = service.SerializeToString()
             self.creates += 1
-            if defects.hits("refused-create", self.creates):
+            if defects.hits("refused-create", self.creates) or self.manager.limits.refuses_create():
                 raise Refused(f"failed to create service: {NO_SPACE}")
             if not defects.hits("lost-write", self.creates):
                 await self._commit(("put", "services", encoded), "create service")
@@ -300,6 +301,7 @@ class Service:
         return services.encoded(service)
 
     async def list_services(self, _request: t.Any) -> bytes:
+        await self.manager.limits.before_list()
         if "slow-list" in self.manager.defects:
             await asyncio.sleep(self.manager.defects.number("slow-list") / 1000)
         defects, services = self.manager.defects, self.store.services

@@ -1,0 +1,148 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The hollow workers on the generator during a search: what they report, and those that it adds.
+
+PRIVATE to the collection.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import dataclasses
+import json
+import subprocess
+import time
+import typing as t
+from collections import Counter
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import node_prefix
+from ansible_collections.warren.load.plugins.module_utils.units import many
+
+if t.TYPE_CHECKING:
+    from collections.abc import Sequence
+
+Snapshot = dict[str, dict[str, t.Any]]  # the statistics of each process, by the path of their file
+
+PER_PROCESS = 1000  # hollow workers; a process has one core at most
+STOP_TIMEOUT = 10.0
+STALE = 15.0  # seconds after which statistics are those of a process that is gone
+FEWEST_FAILURES = 2  # a single lost call can be chance
+LATE_SHARE = 0.25  # of the timers; with more, the workers offer less load than real ones would
+FEWEST_LATE = 10
+BUSY = 90.0  # percent of a core
+CALLS = {"heartbeats": "heartbeat", "polls": "container poll"}
+
+
+@dataclasses.dataclass
+class _Added:
+    process: subprocess.Popen[bytes]
+    count: int
+    stats_file: Path
+    node_ids: frozenset[str]
+
+
+class Fleets:
+    """``stats_file``: that of the cluster's own hollow workers, if any. ``command`` starts further ones."""
+
+    def __init__(self, stats_file: Path | None, command: Sequence[str], run_id: str, folder: Path) -> None:
+        self._stats_file = stats_file
+        self._command = command
+        self._prefix = node_prefix(run_id)
+        self._folder = folder
+        self._added: list[_Added] = []
+        self._next = 1
+
+    @property
+    def added(self) -> int:
+        return sum(one.count for one in self._added)
+
+    def runs(self, node_id: str) -> bool:
+        """Whether an added hollow worker of that id is still running."""
+        return any(node_id in one.node_ids for one in self._added)
+
+    async def resize(self, count: int, manager: str) -> None:
+        """Run ``count`` added workers. The newest stop first, and new ones register at the address ``manager``."""
+        while self.added > count:
+            await self._stop(self._added.pop())
+        while self.added < count:
+            self._start(min(PER_PROCESS, count - self.added), manager)
+
+    def _start(self, count: int, manager: str) -> None:
+        stats_file = self._folder / f"hollow-workers-{self._next}.json"
+        flags = {"manager": manager, "count": count, "first": self._next, "prefix": self._prefix}
+        words = [word for name, value in flags.items() for word in (f"--{name}", str(value))]
+        with (self._folder / "hollow-workers.log").open("ab") as log:
+            # The pipe closes when this process ends, however it ends, and that stops the workers.
+            argv = [*self._command, *words, "--stats-file", str(stats_file), "--until-eof"]
+            process = subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=log, stderr=log)
+        node_ids = frozenset(f"{self._prefix}{number}" for number in range(self._next, self._next + count))
+        self._added.append(_Added(process, count, stats_file, node_ids))
+        self._next += count
+
+    @staticmethod
+    async def _stop(one: _Added) -> None:
+        try:
+            await asyncio.to_thread(one.process.communicate, timeout=STOP_TIMEOUT)
+        except subprocess.TimeoutExpired:
+            one.process.kill()
+            one.process.wait()
+        one.stats_file.unlink(missing_ok=True)
+
+    def snapshot(self) -> Snapshot:
+        found = {}
+        for path in filter(None, (self._stats_file, *(one.stats_file for one in self._added))):
+            try:
+                found[str(path)] = json.loads(path.read_text(encoding="utf-8"))
+            except (OSError, ValueError):
+                continue  # it has not started yet
+        return found
+
+    def gave_out(self, before: Snapshot, after: Snapshot) -> str:
+        """How the hollow workers themselves fell short between two snapshots; empty if they did not."""
+        if any(one.process.poll() is not None for one in self._added):
+            return f"a process of hollow workers has exited (see {self._folder / 'hollow-workers.log'})"
+        for path, now in after.items():
+            if time.time() - now["time"] > STALE:
+                return f"a process of hollow workers has been silent for {time.time() - now['time']:.0f} s"
+            if (then := before.get(path)) is None or now["time"] <= then["time"]:
+                continue
+            late, sent = (sum(now[kind][key] - then[kind][key] for kind in CALLS) for key in ("late", "sent"))
+            cpu = 100 * (now["cpu_seconds"] - then["cpu_seconds"]) / (now["time"] - then["time"])
+            if cpu >= BUSY or late >= max(FEWEST_LATE, LATE_SHARE * sent):
+                workers = many(now["nodes"], "hollow worker")
+                return f"a process of {workers} used {cpu:.0f} % of a core, and sent {late} of {sent} calls late"
+        return ""
+
+
+def failed_calls(snapshot: Snapshot) -> int:
+    """How many calls of the workers have failed so far."""
+    return sum(stats[kind]["failed"] for stats in snapshot.values() for kind in CALLS)
+
+
+def failing(before: Snapshot, after: Snapshot) -> str:
+    """Which calls of the workers failed between two snapshots, as a clause; empty if hardly any did."""
+
+    def gained(*keys: str) -> Counter[str]:
+        total: Counter[str] = Counter()
+        for path, now in after.items():
+            then = before.get(path, {})
+            for key in keys:
+                now, then = now.get(key, {}), then.get(key, {})
+            total += Counter(now) - Counter(then)
+        return total
+
+    for kind, call in CALLS.items():
+        counts = gained(kind)
+        if counts["failed"] < FEWEST_FAILURES:
+            continue
+        nodes = gained("missed_by", kind)
+        if not nodes:
+            errors = [text for text, _times in gained("errors").most_common(1)]
+            return ": ".join([f"{counts['failed']} of {counts['sent']} {call}s failed", *errors])
+        if len(nodes) > 1:
+            return f"{counts['missed']} of {counts['sent']} {call}s, from {len(nodes)} nodes, missed their deadline"
+        return f"the {call} of {next(iter(nodes))} took longer than its deadline {many(counts['missed'], 'time')}"
+    return ""

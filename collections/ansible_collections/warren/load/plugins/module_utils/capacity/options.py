@@ -1,0 +1,89 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The options of module capacity. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError, Row, load_rows
+from ansible_collections.warren.load.plugins.module_utils.phases.methods import DEFAULT, parse_mix
+from ansible_collections.warren.load.plugins.module_utils.phases.observing import check_positive, check_run_id
+from ansible_collections.warren.load.plugins.module_utils.phases.workload import workload
+
+from .search import DIMENSIONS
+
+SCENARIO = "capacity"  # the set of objectives that applies at each size
+MAX_SIZES = {"services": 20_000, "replicas": 2000, "nodes": 5000, "rate": 50_000}
+FIRST_SIZES = {"nodes": 25, "rate": 200}
+
+
+@dataclasses.dataclass(frozen=True)
+class Options:
+    """See the documentation of the module."""
+
+    run_id: str
+    image: str
+    objectives: list[dict[str, t.Any]]
+    dimension: str = "services"
+    budget: float = 1800.0
+    start: int | None = None
+    max_size: int | None = None
+    max_containers: int | None = None
+    predict: int | None = None
+    services: int = 50
+    replicas: int = 3
+    kinds: str = ""
+    rate: float = 50.0
+    seconds: float = 20.0
+    methods: list[str] = dataclasses.field(default_factory=lambda: [DEFAULT])
+    scale: str = "small"
+    fail_at: str = "missed"
+    clock_factor: float = 1.0
+    hollow_workers: str | None = None
+    hollow_command: list[str] = dataclasses.field(default_factory=list)
+    processes: list[dict[str, t.Any]] = dataclasses.field(default_factory=list)
+
+    def __post_init__(self) -> None:
+        check_run_id(self.run_id)
+        if self.dimension not in DIMENSIONS:
+            raise ValueError(f"dimension: {self.dimension!r} is unknown; use one of {', '.join(DIMENSIONS)}")
+        numbers = ("budget", "services", "replicas", "rate", "seconds", "clock_factor")
+        optional = ("start", "max_size", "max_containers", "predict")
+        check_positive(**{name: getattr(self, name) for name in numbers + optional if getattr(self, name) is not None})
+        if self.dimension == "nodes" and not self.hollow_command:
+            raise ValueError("hollow_command: give the command that starts hollow workers, or choose another dimension")
+        if self.dimension == "replicas" and self.kinds:
+            raise ValueError("kinds: they set their own replicas; leave them out, or choose another dimension")
+        workload(self.kinds, self.image, self.replicas)
+        parse_mix(self.methods)
+        self.rows()
+
+    def rows(self) -> list[Row]:
+        """The objectives, checked."""
+        try:
+            return load_rows(self.objectives)
+        except ObjectiveError as error:
+            raise ValueError(f"objectives: {error}") from error
+
+    @property
+    def largest(self) -> int:
+        """The size at which the search stops growing."""
+        largest = self.max_size or MAX_SIZES[self.dimension]
+        heaviest = max(kind.replicas for kind in workload(self.kinds, self.image, self.replicas).kinds)
+        each = {"services": heaviest, "replicas": self.services}.get(self.dimension)
+        return min(largest, max(1, self.max_containers // each)) if each and self.max_containers else largest
+
+    @property
+    def first(self) -> int:
+        """The first size."""
+        return min(self.largest, self.start or FIRST_SIZES.get(self.dimension) or getattr(self, self.dimension))
+
+    def journaled(self) -> dict[str, t.Any]:
+        """The options as the journal holds them."""
+        return {
+            name: getattr(self, name) for name in ("run_id", "dimension", "budget", "services", "replicas", "image")
+        }

@@ -1,0 +1,240 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Try one size: apply it, wait until the cluster has converged, measure, and judge. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import time
+import typing as t
+from collections import Counter
+
+from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, NODE_DOWN_WITHIN
+from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge, limit_text
+from ansible_collections.warren.load.plugins.module_utils.phases import latency
+from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer, is_running, ready_workers
+from ansible_collections.warren.load.plugins.module_utils.phases.probe_results import default_count
+from ansible_collections.warren.load.plugins.module_utils.phases.throughput import BUSY, MOST_PLANNED
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, convert, quantity
+
+from .answer import CPU, CPU_WAIT_LIMIT, GENERATOR, HOLLOW, WARREN, Failure, ranked
+from .fleets import failed_calls, failing
+from .options import SCENARIO
+
+if t.TYPE_CHECKING:
+    from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+
+    from .fleets import Fleets, Snapshot
+    from .load import Load, Shape
+    from .options import Options
+    from .vitals import Use, Vitals
+
+Data = dict[str, t.Any]
+
+# Seconds of Warren's clock without progress after which a size has failed; sooner if heartbeats fail meanwhile.
+STANDSTILL, HOPELESS = NODE_DOWN_WITHIN, 4 * HEARTBEAT
+SHORTEST_WAIT = 4.0  # real seconds: a clock factor speeds up neither processes nor the network
+RECOVERY_FACTOR = 2  # times as long as STANDSTILL, after a size has failed
+POLL_PAUSE = 10  # times as long as a poll took, so that polling is not the load
+# The cause that an objective stands for, by the measurements that it reads.
+READS = {"resources": "memory", "await": "scheduler", "latency": "calls"}
+FIGURES = {
+    "latency_p50": ("response_time", "p50"),
+    "latency_p99": ("response_time", "p99"),
+    "scheduler_time": ("probes", "scheduling_latency", "p99"),
+}
+
+
+@dataclasses.dataclass(frozen=True)
+class _State:
+    """What a poll shows: containers that are missing, and nodes that are not ready."""
+
+    unplaced: int
+    not_running: int
+    not_ready: int
+
+    @property
+    def left(self) -> int:
+        return self.unplaced + self.not_running + self.not_ready
+
+
+class Trials:
+    """Tries sizes on one cluster, one after another. ``memory_limit``: in MB, once a size was judged."""
+
+    def __init__(self, cluster: Cluster, options: Options, load: Load, fleets: Fleets, vitals: Vitals) -> None:
+        self.memory_limit: float | None = None
+        self._cluster = cluster
+        self._options = options
+        self._load = load
+        self._fleets = fleets
+        self._vitals = vitals
+        self._observer = Observer(cluster)
+        self._rows = [row for row in options.rows() if any(map(row.reads, READS))]
+
+    async def run(self, shape: Shape, reporter: Reporter, *, recovery: bool) -> Data:
+        """The figures and ``failures`` of a size. They mean nothing if ``reporter`` was stopped meanwhile."""
+        began = time.time()
+        try:
+            async with self._vitals.watching():
+                refused = await self._load.resize(shape, reporter)
+                began = time.time()
+                failures = (
+                    [_failure("creates", refused)] if refused else await self._converge(shape, reporter, recovery)
+                )
+            if failures or reporter.stopped():
+                return self._row(began, time.time(), failures)
+            row, certain = await self._measure(shape, reporter, reporter.step)
+            if row["failures"] and (recovery or not certain) and not reporter.stopped():
+                row, certain = await self._measure(shape, reporter, f"{reporter.step}-again")
+        except WarrenError as error:
+            return self._row(began, time.time(), [_failure("unreachable", f"the API failed: {error}")])
+        return row
+
+    def _row(self, started: float, ended: float, failures: list[Failure]) -> Data:
+        if exited := self._vitals.exited():
+            failures = [_failure("crash", f"{all_of(exited)} exited"), *failures]
+        use = self._vitals.managers(started, ended)
+        figures = {name: use and round(getattr(use, name), 2) for name in ("memory", "cpu", "cpu_wait")}
+        return {"started": started, "ended": ended, "failures": failures, **dict.fromkeys(FIGURES), **figures}
+
+    async def _poll(self, shape: Shape) -> _State:
+        wanted, ready = self._load.replicas, ready_workers(await self._observer.nodes())
+        records = [one for one in await self._observer.containers() if one.desired_state == "running"]
+        placed, running = (Counter(one.service_name for one in some) for some in (records, filter(is_running, records)))
+        return _State(
+            unplaced=sum(max(0, count - placed[name]) for name, count in wanted.items()),
+            not_running=sum(max(0, count - running[name]) for name, count in wanted.items()),
+            not_ready=max(0, shape.nodes - len(ready)),
+        )
+
+    def _seconds(self, on_warrens_clock: float) -> float:
+        return max(SHORTEST_WAIT, on_warrens_clock / self._options.clock_factor)
+
+    async def _converge(self, shape: Shape, reporter: Reporter, recovery: bool) -> list[Failure]:
+        """Wait until everything runs and the workers' calls succeed. Gives up when nothing moves any more."""
+        total, factor = sum(self._load.replicas.values()), self._options.clock_factor
+        timeout = self._seconds(STANDSTILL) * (RECOVERY_FACTOR if recovery else 1)
+        before = last = self._fleets.snapshot()
+        fewest, moved_at, calm_from = None, time.monotonic(), 0.0
+        while not reporter.stopped():
+            state, snapshot, now = await self._poll(shape), self._fleets.snapshot(), time.monotonic()
+            if fewest is None or state.left < fewest:
+                fewest, moved_at, before = state.left, now, snapshot
+            if failed_calls(snapshot) > failed_calls(last):
+                calm_from = now + 1 + 2 * max(1.0, HEARTBEAT / factor)  # the next heartbeat, and its deadline
+            last = snapshot
+            if not state.left and now >= calm_from:
+                break
+            hopeless = not recovery and now < calm_from and failing(before, snapshot)
+            if now - moved_at > (self._seconds(HOPELESS) if hopeless else timeout) or self._vitals.exited():
+                waited = f" after {now - moved_at:.0f} s without progress"
+                return self._of_workers(shape, state, before, snapshot, waited)
+            running = total - state.not_running
+            text = (
+                f"{running} of {total} containers running, {shape.nodes - state.not_ready} of {shape.nodes} nodes ready"
+            )
+            reporter.progress(running, total, "containers", text)
+            await reporter.pause(max(1 / factor, POLL_PAUSE * self._observer.last_time))
+        return []
+
+    def _of_workers(self, shape: Shape, state: _State, before: Snapshot, after: Snapshot, when: str) -> list[Failure]:
+        """What is wrong with heartbeats, nodes and containers."""
+        total = sum(self._load.replicas.values())
+        waiting = state.not_running - state.unplaced
+        texts = {
+            "heartbeats": failing(before, after),
+            "nodes": state.not_ready and f"{state.not_ready} of {shape.nodes} nodes were not ready{when}",
+            "containers": waiting and f"{waiting} of {total} containers were placed but not running{when}",
+            "scheduler": state.unplaced and f"{state.unplaced} of {total} containers were not placed{when}",
+        }
+        failures = [_failure(cause, text) for cause, text in texts.items() if text]
+        if own := self._fleets.gave_out(before, after):
+            return [
+                _failure("heartbeats", own, HOLLOW),
+                *(_failure(one["cause"], one["evidence"], HOLLOW) for one in failures),
+            ]
+        return failures
+
+    async def _measure(self, shape: Shape, reporter: Reporter, step: str) -> tuple[Data, bool]:
+        """One window of timed calls: its row, and whether the failures in it need no second window."""
+        options = self._options
+        seconds = min(options.seconds, MOST_PLANNED / shape.rate)
+        calls = latency.Options(
+            options.run_id,
+            options.methods,
+            window=seconds,
+            clock_factor=options.clock_factor,
+            warm_up=seconds / 20,
+            outstanding=max(1000, round(2 * shape.rate)),  # a queue must show as latency before it hits this bound
+            calls=max(1, round(shape.rate * seconds)),
+            rate=shape.rate,
+            probes=default_count(seconds, options.clock_factor),
+            probe_image=options.image,
+        )
+        before = self._fleets.snapshot()
+        part = reporter.part(step)
+        async with self._vitals.watching():
+            timed = await latency.run(self._cluster, calls, part)
+        workers = self._of_workers(
+            shape, await self._poll(shape), before, self._fleets.snapshot(), " after the timed calls"
+        )
+        row = self._row(timed["started"], timed["ended"], workers)
+        row |= {name: _value(timed, path) for name, path in FIGURES.items()}
+        missed, certain = self._judge(timed, part.audit, row["memory"])
+        row["failures"] += missed
+        return row, certain and not workers and all(one["of"] == WARREN for one in ranked(row)[:1])
+
+    def _judge(self, timed: Data, audit: Data, memory: float | None) -> tuple[list[Failure], bool]:
+        """The objectives that the window missed, and whether the interval of any lies wholly beyond its limit."""
+        options, probes = self._options, timed["probes"]
+        measured = {
+            "latency": timed,
+            "await": {"scheduling_latency": probes["scheduling_latency"]},
+            "resources": {"manager_rss_max": {"value": memory, "unit": "MB"}},
+        }
+        generator = self._vitals.generator(timed["started"], timed["ended"])
+        failures, certain = [], False
+        for row in self._rows:
+            cause = next(cause for key, cause in READS.items() if row.reads(key))
+            judged = judge(measured, audit, [row], scale=options.scale, scenario=SCENARIO, fail_at=options.fail_at)
+            for one in judged["judgements"]:
+                if row.path == "resources.manager_rss_max" and one["limit"] is not None and not row.advisory:
+                    self.memory_limit = convert(one["limit"], row.unit, "MB")
+                if one["failing"] or one["verdict"] == "invalid":
+                    failures.append(_missed(cause, one, generator, timed["errors"]))
+                    certain |= one["verdict"] == "fail"
+        if probes["failed"]:
+            error = next(iter(probes["errors"]))
+            failures.append(_failure("creates", f"{probes['failed']} of {probes['sent']} creates failed: {error}"))
+        return failures, certain
+
+
+def _failure(cause: str, evidence: str, of: str = WARREN) -> Failure:
+    return Failure(cause=cause, of=of, evidence=evidence)
+
+
+def _missed(cause: str, judged: Data, generator: Use | None, errors: dict[str, int]) -> Failure:
+    """A missed objective. Warren is not blamed for calls if the generator can have made the difference."""
+    value = ("at least " if judged["at_least"] else "") + quantity(judged["value"], judged["unit"])
+    limit = limit_text(judged["limit"], judged["unit"], judged["direction"], inclusive=judged["inclusive"])
+    text = f"{judged['label']} was {value} (limit {limit})"
+    saturated = generator is not None and generator.cpu + generator.cpu_wait >= BUSY
+    if judged["verdict"] != "invalid" and not (cause == "calls" and saturated):
+        return _failure(cause, f"{text}: {next(iter(errors))}" if errors and judged["id"] == "calls-answered" else text)
+    text = text if judged["failing"] else "fewer calls were sent than planned"
+    if generator is not None and generator.cpu_wait > CPU_WAIT_LIMIT:
+        return _failure(
+            cause, f"{text}, while the generator waited {generator.cpu_wait:.0f} % of the time for a CPU", CPU
+        )
+    why = f"the generator used {generator.cpu:.0f} % of a core" if generator and saturated else judged["note"]
+    return _failure(cause, f"{text}; {why}", GENERATOR)
+
+
+def _value(measured: t.Any, path: tuple[str, ...]) -> float | None:
+    for key in path:
+        measured = measured[key]
+    return t.cast("float | None", measured["value"])

@@ -1,0 +1,109 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Memory, CPU and CPU waits of this process and of the managers on its host. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import os
+import time
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.node import identity, process_table
+
+if t.TYPE_CHECKING:
+    from collections.abc import AsyncIterator, Mapping, Sequence
+
+MEGABYTE = 1 << 20
+OWN = "-"
+
+
+class _Reading(t.NamedTuple):
+    """A process at one moment: Unix s, MB, and seconds so far. ``machine`` is the CPU time of all programs."""
+
+    time: float
+    memory: float
+    cpu: float
+    waited: float
+    machine: float
+    stolen: float
+
+
+class Use(t.NamedTuple):
+    """Peak MB, percent of a core, and percent of the time spent waiting for a CPU that other programs used."""
+
+    memory: float
+    cpu: float
+    cpu_wait: float
+
+
+class Vitals:
+    """``managers``: how to find each process, as module sampler takes it. One that is not found is left out."""
+
+    def __init__(self, managers: Sequence[Mapping[str, t.Any]], interval: float) -> None:
+        ways = ("pid_file", "match", "listens")
+        found = {
+            one["name"]: one.get("pid") or identity.find(**{way: one.get(way) for way in ways})[0] for one in managers
+        }
+        self._pids = {name: pid for name, pid in found.items() if pid} | {OWN: os.getpid()}
+        self._starts = {name: process_table.start_time(pid) for name, pid in self._pids.items()}
+        self._interval = interval if process_table.has_proc() else 5 * interval  # each reading then runs ps
+        self._readings: dict[str, list[_Reading]] = {}
+
+    @contextlib.asynccontextmanager
+    async def watching(self) -> AsyncIterator[None]:
+        """Take readings during the block, in place of all earlier ones."""
+
+        async def watch() -> None:
+            while True:
+                await asyncio.sleep(self._interval)
+                self._read()
+
+        self._readings = {name: [] for name in self._pids}
+        self._read()
+        task = asyncio.create_task(watch())
+        try:
+            yield
+        finally:
+            task.cancel()
+            self._read()
+
+    def _read(self) -> None:
+        machine, stolen = process_table.busy() or 0.0, process_table.stolen() or 0.0
+        for name, pid in self._pids.items():
+            usage = process_table.usage(pid)
+            if usage is not None and usage.start == self._starts[name]:
+                cpu, waited = process_table.cpu_clock(pid) or usage.cpu or 0.0, process_table.waited(pid) or 0.0
+                memory = usage.rss / MEGABYTE
+                self._readings[name].append(_Reading(time.time(), memory, cpu, waited, machine, stolen))
+
+    def exited(self) -> list[str]:
+        """The managers whose process is gone."""
+        return [name for name, pid in self._pids.items() if process_table.start_time(pid) != self._starts[name]]
+
+    def generator(self, start: float, end: float) -> Use | None:
+        """What this process used between two Unix times."""
+        return self._use(OWN, start, end)
+
+    def managers(self, start: float, end: float) -> Use | None:
+        """The most that any manager used between two Unix times; None if none runs on this host."""
+        uses = [use for name in self._pids if name != OWN and (use := self._use(name, start, end))]
+        return Use(*map(max, zip(*uses, strict=True))) if uses else None
+
+    def _use(self, name: str, start: float, end: float) -> Use | None:
+        readings = self._readings.get(name, [])
+        inside = [one for one in readings if start <= one.time <= end]
+        inside = inside if len(inside) > 1 else readings
+        if len(inside) < 2 or inside[-1].time <= inside[0].time:
+            return None
+        spent = _Reading(*(last - first for first, last in zip(inside[0], inside[-1], strict=True)))
+        # Threads also wait for each other, but no longer than other programs ran can be their doing.
+        waited = max(0.0, min(spent.waited, spent.machine - spent.cpu)) + spent.stolen * min(
+            1.0, spent.cpu / spent.time
+        )
+        return Use(
+            max(one.memory for one in inside), 100 * spent.cpu / spent.time, min(100.0, 100 * waited / spent.time)
+        )

@@ -1,0 +1,139 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Grow one dimension of the load until an objective fails, then narrow the limit. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import math
+import time
+import typing as t
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
+from ansible_collections.warren.load.plugins.module_utils.capacity.answer import TARGETS, bracket, concluded, ranked
+from ansible_collections.warren.load.plugins.module_utils.capacity.fleets import Fleets
+from ansible_collections.warren.load.plugins.module_utils.capacity.load import Load, Shape
+from ansible_collections.warren.load.plugins.module_utils.capacity.options import Options
+from ansible_collections.warren.load.plugins.module_utils.capacity.search import next_size, size_text
+from ansible_collections.warren.load.plugins.module_utils.capacity.trial import Trials
+from ansible_collections.warren.load.plugins.module_utils.capacity.vitals import Vitals
+from ansible_collections.warren.load.plugins.module_utils.units import clock, some
+
+from .observing import Observer, foreign, ready_workers
+from .retries import Retries
+
+if t.TYPE_CHECKING:
+    from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+
+__all__ = ["Options", "run"]
+
+Data = dict[str, t.Any]
+READINGS = 20  # of memory and CPU in a window
+
+
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
+    """Search; measurements as M(capacity) documents them. The services of the last size are left to the cleanup."""
+    started, observer, retries = time.monotonic(), Observer(cluster), Retries(reporter)
+    nodes = len(ready_workers(await retries(observer.nodes)))
+    if options.dimension == "nodes" and (others := foreign(await retries(observer.services))):
+        raise ValueError(
+            f"dimension: Warren could move the containers of {some(others)} to the added hollow nodes, where they "
+            "would not run; use a cluster without other services, or choose another dimension"
+        )
+    stats_file = Path(options.hollow_workers).with_name("stats.json") if options.hollow_workers else None
+    fleets = Fleets(stats_file, options.hollow_command, options.run_id, reporter.work_dir)
+    load = Load(cluster, options, fleets, nodes)
+    trials = Trials(cluster, options, load, fleets, Vitals(options.processes, options.seconds / READINGS))
+    search = _Search(options, load, trials, reporter)
+    try:
+        ended = await search.run()
+    finally:
+        with contextlib.suppress(WarrenError):  # the cleanup removes the node records that are left
+            await load.resize_fleets(0)
+    if reporter.stopped():
+        reporter.end_early()
+    found = {name: getattr(options, name) for name in ("dimension", "budget", "predict", "seconds")}
+    found |= {"max_size": search.most, "sizes": search.rows, "ended": ended, "memory_limit": trials.memory_limit}
+    answer = concluded(found | {"duration": time.monotonic() - started})
+    reporter.progress(1, 1, "", answer["summary"], now=True)
+    return answer
+
+
+class _Search:
+    def __init__(self, options: Options, load: Load, trials: Trials, reporter: Reporter) -> None:
+        self.rows: list[Data] = []
+        self._options = options
+        self._load = load
+        self._trials = trials
+        self._reporter = reporter
+        self._least = max(1, load.nodes) if options.dimension == "nodes" else 1
+        self.most = max(self._least, options.largest)
+        self._end = time.monotonic() + options.budget
+
+    async def run(self) -> str:
+        """Try sizes until the search is done. Returns why it ended before that, or an empty text."""
+        options = self._options
+        size: int | None = max(self._least, options.first)
+        spent = f"the time budget of {clock(options.budget)} ran out"
+        while size is not None:
+            held, _failed = bracket(self.rows)
+            if held and self.rows[-1]["failures"]:
+                if (row := await self._try(held["size"], recovery=True)) is None:
+                    return self._reporter.stopped() or spent
+                if row["failures"]:
+                    at = size_text(held["size"], options.dimension)
+                    return f"the cluster did not recover at {at}: {ranked(row)[0]['evidence']}"
+            if (row := await self._try(size, recovery=False)) is None:
+                return self._reporter.stopped() or spent
+            if any(one["cause"] == "crash" for one in row["failures"]):
+                return ranked(row)[0]["evidence"]
+            held, failed = bracket(self.rows)
+            size = next_size(
+                held["size"] if held else 0,
+                failed["size"] if failed else None,
+                self._least,
+                self.most,
+                self._landmarks(),
+            )
+        return ""
+
+    async def _try(self, size: int, *, recovery: bool) -> Data | None:
+        """The row of a size; None if the time ran out first."""
+        options, began = self._options, time.monotonic()
+        if self._end - began < options.seconds or self._reporter.stopped():
+            return None
+        base = Shape(options.services, options.replicas, self._load.nodes, options.rate)
+        shape = dataclasses.replace(base, **{options.dimension: size})
+        step = f"{self._reporter.step}-{len(self.rows) + 1}"
+        part = self._reporter.part(step, self._label(size, recovery), self._end - began)
+        measured = await self._trials.run(shape, part, recovery=recovery)
+        if part.stopped():
+            return None
+        counts = {"services": shape.services, "containers": sum(self._load.replicas.values()), "nodes": shape.nodes}
+        row = {"size": size, "recovery": recovery, **counts, **measured, "duration": time.monotonic() - began}
+        self.rows.append(row)
+        self._reporter.event("size", **row)
+        return row
+
+    def _label(self, size: int, recovery: bool) -> str:
+        held, failed = bracket(self.rows)
+        known = [f"{word} {row['size']}" for word, row in (("holds", held), ("fails at", failed)) if row]
+        text = f"{'back at ' if recovery else ''}{size_text(size, self._options.dimension)}"
+        return f"{text} ({', '.join(known)}): " if known else f"{text}: "
+
+    def _landmarks(self) -> list[int]:
+        """The sizes at which the objectives on this dimension change their level."""
+        options = self._options
+        each = options.services if options.dimension == "replicas" else 1
+        paths = [
+            f"capacity.{name}" for name, (dimension, _setting) in TARGETS.items() if dimension == options.dimension
+        ]
+        limits = [
+            limit for row in options.rows() if row.path in paths for limit in row.limits_at(options.scale).values()
+        ]
+        return [math.ceil(limit / each) for limit in limits if not isinstance(limit, str)]

@@ -1,0 +1,214 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Find the largest load that a cluster holds."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: capacity
+short_description: Find the largest load that a cluster holds
+version_added: 0.1.0
+author: warren.load contributors (@warren-load)
+description:
+  - Grows one dimension of the load until an objective fails, then bisects until the limit is known to within 10 %.
+  - At each size the module waits until all containers run, times calls and probe services, and judges the results.
+    After a size has failed, it returns to the largest size that held and checks that the cluster has recovered.
+  - The services of the last size stay on the cluster. M(warren.load.cleanup) removes them.
+extends_documentation_fragment:
+  - warren.load.attributes
+  - warren.load.attributes.progress
+  - warren.load.connection
+  - warren.load.run
+options:
+  dimension:
+    description: What to grow. V(replicas) is the replica count of each service, and V(rate) is API calls per second.
+    type: str
+    choices: [services, replicas, nodes, rate]
+    default: services
+  budget:
+    description: Time limit of the search, in seconds. Set O(deadline) higher.
+    type: float
+    default: 1800.0
+  start:
+    description: The first size. Defaults to O(services), O(replicas), 25 nodes or 200 calls per second.
+    type: int
+  max_size:
+    description: The largest size. Defaults to 20000 services, 2000 replicas, 5000 nodes or 50000 calls per second.
+    type: int
+  max_containers:
+    description: The search tries no size that needs more containers than this.
+    type: int
+  predict:
+    description: A size for which to estimate the memory and CPU of a manager.
+    type: int
+  services:
+    description: Number of services, unless that is the dimension.
+    type: int
+    default: 50
+  replicas:
+    description: Replicas of each service, unless that is the dimension.
+    type: int
+    default: 3
+  image:
+    description: Image of the services.
+    type: str
+    required: true
+  kinds:
+    description: A mix of services in JSON, as in M(warren.load.create).
+    type: str
+    default: ""
+  rate:
+    description: Timed calls per second, unless that is the dimension.
+    type: float
+    default: 50.0
+  seconds:
+    description: How long calls are timed at each size.
+    type: float
+    default: 20.0
+  methods:
+    description: The RPCs to time, as in M(warren.load.latency).
+    type: list
+    elements: str
+    default: [ListServices]
+  objectives:
+    description:
+      - Objectives in the format of M(warren.load.judge).
+      - Each size is judged by those that read C(latency), C(await.scheduling_latency) or C(resources.manager_rss_max).
+    type: list
+    elements: dict
+    required: true
+  scale:
+    description: The scale whose limits apply.
+    type: str
+    choices: [small, medium, large, massive, custom]
+    default: small
+  fail_at:
+    description: The mildest level at which an objective fails.
+    type: str
+    choices: [acceptable, missed, critical]
+    default: missed
+  clock_factor:
+    description: Speed-up factor of the simulator's timers.
+    type: float
+    default: 1.0
+  hollow_workers:
+    description: Pid file of the hollow workers on this host. C(stats.json) beside it counts their failed heartbeats.
+    type: path
+  hollow_command:
+    description: The simulator's C(hollow-workers start) with its connection flags. Required for O(dimension=nodes).
+    type: list
+    elements: str
+    default: []
+  processes:
+    description: The managers on this host, as in M(warren.load.sampler). The module reads their memory and CPU.
+    type: list
+    elements: dict
+    default: []
+"""
+
+EXAMPLES = r"""
+- name: Find how many services keep the median latency below 100 ms
+  warren.load.capacity:
+    managers:
+      - {name: manager-1, api_address: 10.0.0.1:8080, raft_address: 10.0.0.1:7946}
+    run_id: 20261123-130405-9b2e
+    work_dir: /var/lib/warren-load/runs/20261123-130405-9b2e
+    image: registry.k8s.io/pause:3.9
+    services: 50
+    max_size: 1000
+    seconds: 20
+    deadline: 2000
+    objectives:
+      - id: median
+        sentence: Half of all calls are answered within 100 ms.
+        source: our service level
+        statistic: p50
+        path: latency.response_time.p50
+        unit: ms
+        direction: below
+        limits: {target: 100}
+
+- name: Remove the services of the search
+  warren.load.cleanup:
+    managers:
+      - {name: manager-1, api_address: 10.0.0.1:8080, raft_address: 10.0.0.1:7946}
+    run_id: 20261123-130405-9b2e
+    work_dir: /var/lib/warren-load/runs/20261123-130405-9b2e
+"""
+
+RETURN = r"""
+measurements:
+  description:
+    - C(holds) is the largest size that held, and C(fails_at) the smallest at which Warren failed.
+    - C(gave_out) is V(warren), V(generator), V(hollow-workers) or V(shared-cpu). Unless it is V(warren), C(holds) is a
+      lower bound and C(fails_at) is null.
+    - C(cause) and C(evidence) describe the failure, and C(sizes) has the figures of every size.
+    - C(ended) says why the search stopped early, and is empty if the search finished.
+  returned: always
+  type: dict
+  sample:
+    dimension: services
+    holds: 420
+    fails_at: 460
+    gave_out: warren
+    cause: heartbeats
+    summary: "holds 420 services, fails at 460: the heartbeat of worker-1 took longer than its deadline 3 times"
+audit:
+  description: Empty. The generator's delay is part of the verdict on each size.
+  returned: always
+  type: dict
+  sample: {}
+stopped:
+  description: Why the phase ended early, or what it could not write.
+  returned: always
+  type: str
+  sample: the deadline of 300 s has passed
+problems:
+  description: Messages about non-fatal problems.
+  returned: always
+  type: list
+  elements: str
+  sample: []
+retries:
+  description: Number of retried calls, by error message.
+  returned: always
+  type: dict
+  sample: {}
+"""
+
+from ansible_collections.warren.load.plugins.module_utils.capacity.search import DIMENSIONS
+from ansible_collections.warren.load.plugins.module_utils.objectives.judging import FAIL_AT
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCALES
+from ansible_collections.warren.load.plugins.module_utils.phases import capacity
+from ansible_collections.warren.load.plugins.module_utils.phases.runner import CALLS, Arguments, run_phase
+
+ARGUMENTS: Arguments = {
+    "dimension": {"type": "str", "choices": list(DIMENSIONS), "default": "services"},
+    "budget": {"type": "float", "default": 1800.0},
+    **{name: {"type": "int"} for name in ("start", "max_size", "max_containers", "predict")},
+    "services": {"type": "int", "default": 50},
+    "replicas": {"type": "int", "default": 3},
+    "image": {"type": "str", "required": True},
+    "kinds": {"type": "str", "default": ""},
+    "rate": {"type": "float", "default": 50.0},
+    "seconds": {"type": "float", "default": 20.0},
+    "methods": CALLS["methods"],
+    "objectives": {"type": "list", "elements": "dict", "required": True},
+    "scale": {"type": "str", "choices": list(SCALES), "default": "small"},
+    "fail_at": {"type": "str", "choices": list(FAIL_AT), "default": "missed"},
+    "clock_factor": CALLS["clock_factor"],
+    "hollow_workers": {"type": "path"},
+    "hollow_command": {"type": "list", "elements": "str", "default": []},
+    "processes": {"type": "list", "elements": "dict", "default": []},
+}
+
+
+def main() -> None:
+    run_phase("capacity", capacity.run, capacity.Options, ARGUMENTS, changing=("sizes",))
+
+
+if __name__ == "__main__":
+    main()

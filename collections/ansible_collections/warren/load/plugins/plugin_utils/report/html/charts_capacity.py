@@ -1,0 +1,103 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Latency, scheduler time, memory and CPU against the sizes of a capacity search. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.capacity.answer import PREDICTED, fits
+from ansible_collections.warren.load.plugins.module_utils.capacity.search import DIMENSIONS
+from ansible_collections.warren.load.plugins.plugin_utils.report.capacity_section import exponent_text, outcome
+
+from . import charts_base as base
+from .charts_base import Chart
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from ansible_collections.warren.load.plugins.module_utils.stats.growth import Growth
+
+    from .series import Row, Run
+
+# The title, the unit, and the label of each figure. The first figure is the one that is fitted.
+CHARTS = (
+    ("Latency", "ms", {"latency_p50": "p50", "latency_p99": "p99"}),
+    ("Scheduler time", "s", {"scheduler_time": "longest wait of a probe service"}),
+    ("Manager memory", "MB", {"memory": "peak"}),
+    ("Manager CPU", "% of a core", {"cpu": "mean"}),
+)
+POINTS = 40  # of a fitted curve
+
+
+def against_size(run: Run) -> Iterator[Chart]:
+    search = run.get("measurements.capacity")
+    if not search:
+        return
+    things, curves = DIMENSIONS[search["dimension"]], fits(search["sizes"])
+    rows = sorted((row for row in search["sizes"] if not row["recovery"]), key=lambda row: row["size"])
+    for title, unit, figures in CHARTS:
+        name = next(iter(figures))
+        if not (measured := [row for row in rows if row[name] is not None]):
+            continue
+        data = [
+            _points(label, measured, figure, color)
+            for (figure, label), color in zip(figures.items(), base.PALETTE, strict=False)
+        ]
+        summary = "Too few sizes held for a fit."
+        if name in curves:
+            held = [row["size"] for row in measured if not row["failures"]]
+            data += _fit(curves[name], min(held), max(held), search["predict"] if name in PREDICTED else None)
+            growth = search["growth"][name]
+            faster = f"Grows faster than linearly, as {exponent_text(growth['exponent'])}."
+            summary = faster if growth["superlinear"] else "The data does not show faster than linear growth."
+        layout = {
+            "height": 290,
+            "showlegend": True,
+            "xaxis": base.axis(things, rangemode="tozero"),
+            "yaxis": base.axis(unit, **({"type": "log"} if len(figures) > 1 else {"rangemode": "tozero"})),
+            "shapes": [_limit(failed)] if (failed := search["fails_at"]) else [],
+        }
+        cells = [(row["size"], *(row[figure] for figure in figures), outcome(row)) for row in measured]
+        yield Chart(
+            f"capacity-{name.replace('_', '-')}",
+            base.marked(run, f"{title} against size", "simulator", "hollow"),
+            f"{summary} A red cross is a size that failed.",
+            {"data": data, "layout": layout},
+            base.table([things, *(f"{label} ({unit})" for label in figures.values()), "outcome"], cells),
+        )
+
+
+def _points(label: str, rows: list[Row], figure: str, color: str) -> Row:
+    marker = {
+        "size": 9,
+        "color": [base.RED if row["failures"] else color for row in rows],
+        "symbol": ["x" if row["failures"] else "circle" for row in rows],
+    }
+    sizes, values = [row["size"] for row in rows], [row[figure] for row in rows]
+    return {"type": "scatter", "mode": "markers", "name": label, "x": sizes, "y": values, "marker": marker}
+
+
+def _fit(curve: Growth, first: int, last: int, predict: int | None) -> list[Row]:
+    """The curve over the sizes that held, and from there to ``predict`` with its interval."""
+
+    def along(start: int, end: int) -> tuple[list[float], list[tuple[float, float, float]]]:
+        sizes = [start + (end - start) * step / POINTS for step in range(POINTS + 1)]
+        return sizes, [curve.at(size) for size in sizes]
+
+    sizes, estimates = along(first, last)
+    traces = [base.line("fit", sizes, [value for value, _low, _high in estimates], base.GRAY)]
+    if predict and predict > last:
+        sizes, estimates = along(last, predict)
+        values, lows, highs = zip(*estimates, strict=True)
+        band = base.line("95 % interval", sizes + sizes[::-1], highs + lows[::-1], base.GRAY, width=0)
+        traces.append(band | {"fill": "toself", "fillcolor": "rgba(133,142,155,0.18)", "hoverinfo": "skip"})
+        traces.append(base.line("extrapolated", sizes, values, base.GRAY, dash="dash"))
+    return traces
+
+
+def _limit(size: int) -> Row:
+    line = {"color": base.RED, "width": 1, "dash": "dash"}
+    return {"type": "line", "yref": "paper", "y0": 0, "y1": 1, "x0": size, "x1": size, "line": line}

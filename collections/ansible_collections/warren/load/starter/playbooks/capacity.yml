@@ -1,0 +1,3 @@
+---
+- name: Find the capacity of the cluster
+  ansible.builtin.import_playbook: warren.load.capacity

@@ -1,0 +1,80 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Capacity searches on running managers."""
+
+import subprocess
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_run_id, node_prefix
+from ansible_collections.warren.load.plugins.module_utils.phases import cleanup
+from ansible_collections.warren.load.tests.support.phases import run_phase
+from ansible_collections.warren.load.tests.support.searches import CLOCK_FACTOR, hollow_command, search
+from ansible_collections.warren.load.tests.support.worlds import World, python_environment, simulator
+
+# What a busy machine could make fail.
+UNTIMED = [{"id": name, "disabled": True} for name in ("api-latency-p50", "api-latency-p99", "scheduler-latency")]
+
+
+def limited(tmp_path, *flags, **options):
+    with World(simulator(Dialect.TASKS, CLOCK_FACTOR, *flags), 1) as world, world.fleet(2) as fleet:
+        fleet.wait_registered()
+        found = search(world, fleet, tmp_path, **{"changes": UNTIMED, "seconds": 1.0, "services": 2} | options)
+        return found, [node.id for node in world.api.read("ListNodes").nodes]
+
+
+def tried(found):
+    return [(row["size"], row["recovery"], [one["cause"] for one in row["failures"]][:1]) for row in found["sizes"]]
+
+
+def test_a_failed_size_is_followed_by_a_recovery(tmp_path):
+    found, _nodes = limited(tmp_path, "--defect", "heartbeat-limit=175", dimension="replicas", services=20, start=7)
+    expected = [(7, False, []), (10, False, ["heartbeats"]), (7, True, []), (8, False, []), (9, False, ["heartbeats"])]
+    assert tried(found) == expected
+    assert found["evidence"][0].startswith("the heartbeat of worker-1 took longer than its deadline")
+
+
+def test_added_nodes_are_removed(tmp_path):
+    found, nodes = limited(tmp_path, dimension="nodes", start=5, max_size=7)
+    assert [row["nodes"] for row in found["sizes"]] == [5, 7]
+    assert (found["summary"], nodes) == ("holds at least 7 nodes; nothing failed", ["worker-1", "worker-2"])
+
+
+def test_the_budget_ends_a_search_without_a_failure(tmp_path):
+    found, _nodes = limited(tmp_path, start=2, budget=6.0)
+    assert (found["ended"], found["fails_at"], found["gave_out"]) == ("the time budget of 0:06 ran out", None, None)
+
+
+def test_a_slow_generator_is_not_blamed_on_the_server(tmp_path):
+    found, _nodes = limited(tmp_path, changes=UNTIMED[2:], hog=(0.5, 0.02), start=1, max_size=1)
+    assert (found["holds"], found["fails_at"]) == (None, None)
+    assert found["gave_out"] in ("generator", "shared-cpu")
+
+
+def test_the_cleanup_removes_the_nodes_of_a_killed_search(world, tmp_path):
+    run_id = new_run_id()
+
+    def added():
+        return [node.id for node in world.api.read("ListNodes").nodes if node.id.startswith(node_prefix(run_id))]
+
+    leader = world.nodes[world.api.leader()].api_address
+    argv = [*hollow_command(world), "--manager", leader, "--count", "3", "--prefix", node_prefix(run_id), "--until-eof"]
+    with subprocess.Popen(argv, stdin=subprocess.PIPE, env=python_environment()) as process:
+        world.eventually(lambda: len(added()) == 3, 60, "the nodes registered")
+        process.communicate(timeout=30)
+    assert process.returncode == 0
+    run_phase(world, cleanup, cleanup.Options(new_run_id()), tmp_path)
+    assert len(added()) == 3
+    run_phase(world, cleanup, cleanup.Options(run_id), tmp_path)
+    assert added() == []
+
+
+@pytest.mark.long
+def test_a_manager_that_dies_ends_the_search(tmp_path):
+    with World(simulator(Dialect.TASKS, CLOCK_FACTOR, "--defect", "crash=40"), 1) as world, world.fleet(2) as fleet:
+        fleet.wait_registered()
+        found = search(world, fleet, tmp_path, changes=UNTIMED, seconds=1.0, start=30)
+    assert found["summary"] == "holds 30 services, fails at 42: manager-1 exited"

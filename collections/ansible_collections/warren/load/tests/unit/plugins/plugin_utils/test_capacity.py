@@ -1,0 +1,123 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""From the sizes of a search to its answer, verdict and report."""
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.capacity.answer import concluded
+from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
+from ansible_collections.warren.load.plugins.plugin_utils.report.capacity_section import entries
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts import charts
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import Fact
+from ansible_collections.warren.load.plugins.plugin_utils.results import capacity
+from ansible_collections.warren.load.tests.support.searches import objectives
+
+HEARTBEAT = {"cause": "heartbeats", "of": "warren", "evidence": "the heartbeat of worker-1 was late"}
+SLOW = {"cause": "calls", "of": "warren", "evidence": "API latency p50 was 300 ms"}
+GENERATOR = SLOW | {"of": "generator"}
+
+
+def size(services, *failures, **more):
+    figures = {"latency_p50": services / 100, "latency_p99": services / 10, "scheduler_time": 5.0}
+    used = {"memory": 30 + services / 5, "cpu": 1 + services**2 / 5000, "cpu_wait": 0.0}
+    counts = {"size": services, "services": services, "containers": 3 * services, "nodes": 2}
+    window = {"started": float(services), "ended": services + 20.0}
+    return {**counts, **figures, **used, **window, "recovery": False, "failures": list(failures), **more}
+
+
+def answer(*sizes, **more):
+    search = {"dimension": "services", "sizes": list(sizes), "max_size": 20000, "ended": "", "predict": None}
+    return concluded(search | {"memory_limit": 512.0} | more)
+
+
+def verdicts(found):
+    judged = judge({"capacity": found}, {}, load_rows(objectives()), scale="small", scenario="capacity")
+    rows = {row["id"].removeprefix("capacity-"): row["verdict"] for row in judged["judgements"]}
+    return rows, judged["green"]
+
+
+def test_the_bracket_has_the_root_cause_of_the_smallest_failure():
+    found = answer(size(400), size(570, SLOW), size(400, recovery=True), size(480, SLOW, HEARTBEAT), size(440))
+    assert found["summary"] == "holds 440 services, fails at 480: the heartbeat of worker-1 was late"
+    assert (found["holds"], found["fails_at"], found["cause"], found["gave_out"]) == (440, 480, "heartbeats", "warren")
+
+
+def test_a_failed_recovery_does_not_move_the_bracket():
+    found = answer(size(400), size(570, SLOW), size(400, HEARTBEAT, recovery=True))
+    assert (found["holds"], found["fails_at"], found["cause"]) == (400, 570, "calls")
+
+
+@pytest.mark.parametrize(
+    ("failed", "gave_out"),
+    [
+        (size(440, GENERATOR), "generator"),
+        (size(440, HEARTBEAT | {"of": "hollow-workers"}), "hollow-workers"),
+        (size(440, HEARTBEAT, cpu_wait=45.0), "shared-cpu"),
+    ],
+)
+def test_what_is_not_warrens_gives_a_lower_bound(failed, gave_out):
+    found = answer(size(400), failed)
+    assert (found["holds"], found["fails_at"], found["gave_out"]) == (400, None, gave_out)
+    assert found["summary"].startswith("holds at least 400 services; at 440 the limit was")
+    rows, green = verdicts(found)
+    assert (rows["services"], green) == ("inconclusive", False)
+
+
+def test_a_busy_host_does_not_excuse_memory():
+    assert answer(size(400), size(440, SLOW | {"cause": "memory"}, SLOW, cpu_wait=45.0))["gave_out"] == "warren"
+
+
+@pytest.mark.parametrize(
+    ("sizes", "more", "expected", "green"),
+    [
+        ((size(480), size(500, SLOW)), {}, ("pass", "fail", "not judged"), False),
+        ((size(500), size(520, SLOW)), {}, ("pass", "pass", "not judged"), True),
+        ((size(400), size(570, SLOW)), {}, ("pass", "inconclusive", "not judged"), False),
+        ((size(4000), size(4400, GENERATOR)), {}, ("pass", "pass", "pass"), True),
+        ((size(100),), {"max_size": 100}, ("pass", "not judged", "not judged"), True),
+        ((size(1, SLOW),), {}, ("fail", "fail", "not judged"), False),
+        ((size(1, GENERATOR),), {}, ("not judged",) * 3, False),
+        ((), {}, ("not judged",) * 3, False),
+    ],
+)
+def test_the_size_targets_are_judged(sizes, more, expected, green):
+    rows, is_green = verdicts(answer(*sizes, **more))
+    assert ((rows["found"], rows["services"], rows["containers"]), is_green) == (expected, green)
+    assert rows["nodes"] == "not judged"
+
+
+def grown(**more):
+    return answer(*map(size, (50, 71, 100, 140, 200, 280)), size(400, SLOW), size(330, memory=900.0), **more)
+
+
+def test_the_report_names_what_grows_faster_and_extrapolates():
+    found = grown(predict=1000)
+    assert found["prediction"]["memory"]["value"] == pytest.approx(230)  # without the size after the overload
+    facts = {one.name: one.text for one in entries({"measurements": {"capacity": found}}) if isinstance(one, Fact)}
+    assert facts["Faster than linear"].startswith("manager CPU, as size^2 ")
+    assert ";" not in facts["Faster than linear"]
+    assert facts["At 1000 services (extrapolated)"].startswith("manager memory 230 MB (")
+
+
+def test_four_charts_against_size(tmp_path):
+    found = charts({"measurements": {"capacity": grown(predict=1000)}, "run": {}}, tmp_path)
+    titles = [chart.title.removesuffix(" against size") for chart in found]
+    assert titles == ["Latency", "Scheduler time", "Manager memory", "Manager CPU"]
+    assert [trace["name"] for trace in found[2].figure["data"]] == ["peak", "fit", "95 % interval", "extrapolated"]
+
+
+def test_samplers_supply_the_figures_of_a_manager_on_another_host():
+    unseen = dict.fromkeys(("memory", "cpu", "cpu_wait"))
+    search = answer(size(100, **unseen), size(200, **unseen), size(300, SLOW, **unseen))
+    # The manager's clock is 1000 s ahead.
+    series = {"rss": f"1101:{100 << 20} 1201:{600 << 20}", "cpu": "1101:1 1111:3 1201:5 1211:10"}
+    manager = {"name": "m", "host": "h", "counters": series, "cpu_wait": "1090:0 1130:400 1190:400 1230:400"}
+    peak = {"manager_rss_max": {"value": 600}}
+    measured = capacity.measured({"capacity": search, "resources": peak}, {"managers": [manager]}, {"h": (1000, 0.1)})
+    found = measured["capacity"]
+    assert [(row["memory"], row["cpu"], row["cpu_wait"]) for row in found["sizes"][:2]] == [(100, 20, 1), (600, 50, 0)]
+    assert found["summary"] == "holds 100 services, fails at 200: Manager memory was 600 MB (limit < 512 MB)"
+    assert measured["resources"]["manager_rss_max"]["unjudged"]
