@@ -22,6 +22,7 @@ WARREN, GENERATOR, HOLLOW, CPU = "warren", "generator", "hollow-workers", "share
 LIMITED_BY = {GENERATOR: "the generator", HOLLOW: "the hollow workers", CPU: "a shared CPU"}
 # What can fail at a size, causes before their symptoms.
 CAUSES = ("crash", "unreachable", "creates", "heartbeats", "nodes", "containers", "memory", "scheduler", "calls")
+OF_WORKERS = ("heartbeats", "nodes", "containers")
 NOT_FOR_LACK_OF_CPU = ("crash", "memory", "creates")
 CPU_WAIT_LIMIT = 20.0  # percent of the time that a manager may wait for a CPU that other programs use
 FITTED = {"latency_p50": "ms", "scheduler_time": "s", "memory": "MB", "cpu": "%"}

@@ -230,8 +230,9 @@ def _missed(cause: str, judged: Data, generator: Use | None, errors: dict[str, i
         return _failure(
             cause, f"{text}, while the generator waited {generator.cpu_wait:.0f} % of the time for a CPU", CPU
         )
-    why = f"the generator used {generator.cpu:.0f} % of a core" if generator and saturated else judged["note"]
-    return _failure(cause, f"{text}; {why}", GENERATOR)
+    if generator is not None and saturated:
+        return _failure(cause, f"{text}, while the generator used {generator.cpu:.0f} % of a core", GENERATOR)
+    return _failure(cause, f"{text}, which the generator's own delay can explain", GENERATOR)
 
 
 def _value(measured: t.Any, path: tuple[str, ...]) -> float | None:

@@ -14,7 +14,13 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
-from ansible_collections.warren.load.plugins.module_utils.capacity.answer import TARGETS, bracket, concluded, ranked
+from ansible_collections.warren.load.plugins.module_utils.capacity.answer import (
+    TARGETS,
+    WARREN,
+    bracket,
+    concluded,
+    ranked,
+)
 from ansible_collections.warren.load.plugins.module_utils.capacity.fleets import Fleets
 from ansible_collections.warren.load.plugins.module_utils.capacity.load import Load, Shape
 from ansible_collections.warren.load.plugins.module_utils.capacity.options import Options
@@ -93,6 +99,8 @@ class _Search:
             if any(one["cause"] == "crash" for one in row["failures"]):
                 return ranked(row)[0]["evidence"]
             held, failed = bracket(self.rows)
+            if not held and len(self.rows) > 1 and ranked(row)[0]["of"] != WARREN:
+                return "halving the load did not help"
             size = next_size(
                 held["size"] if held else 0,
                 failed["size"] if failed else None,

@@ -8,11 +8,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.capacity.answer import WARREN, Failure, concluded
+from ansible_collections.warren.load.plugins.module_utils.capacity.answer import HOLLOW, OF_WORKERS, WARREN, Failure, concluded
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
 from ansible_collections.warren.load.plugins.module_utils.units import quantity
 
-from .cpu_waits import of_managers
+from .cpu_waits import of_managers, of_rows
+from .shortages import STARVED
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -27,6 +28,7 @@ def measured(measurements: Data, resources: Mapping[str, t.Any], clocks: Mapping
     if "sizes" not in (search := measurements.get("capacity") or {}):
         return {}
     waits = of_managers(resources, clocks).values()
+    hollow = of_rows(resources.get("others") or [], clocks).values()
     sizes = []
     for row in search["sizes"]:
         window = row["started"], row["ended"]
@@ -45,12 +47,22 @@ def measured(measurements: Data, resources: Mapping[str, t.Any], clocks: Mapping
         if limit and memory and memory >= limit:
             text = f"Manager memory was {quantity(memory, 'MB')} (limit < {quantity(limit, 'MB')})"
             beyond = [Failure(cause="memory", of=WARREN, evidence=text)]
-        sizes.append(row | added | {"failures": row["failures"] + beyond})
+        starved = max((one.mean(window) or 0.0 for one in hollow), default=0.0)
+        failures = [_excused(one, starved) for one in row["failures"]]
+        sizes.append(row | added | {"failures": failures + beyond})
     found = {"capacity": concluded(search | {"sizes": sizes})}
     if own := measurements.get("resources"):
         note = {"unjudged": "the peak includes sizes beyond the limit; the search judges each size"}
         found["resources"] = own | {name: own[name] | note for name in PEAKS if own.get(name)}
     return found
+
+
+def _excused(failure: Failure, starved: float) -> Failure:
+    """A failure of workers is not Warren's if hollow workers waited for a CPU for that share of the time."""
+    if starved < STARVED or failure["of"] != WARREN or failure["cause"] not in OF_WORKERS:
+        return failure
+    evidence = f"{failure['evidence']}, while hollow workers waited {min(1.0, starved):.0%} of the time for a CPU"
+    return Failure(cause=failure["cause"], of=HOLLOW, evidence=evidence)
 
 
 def _within(

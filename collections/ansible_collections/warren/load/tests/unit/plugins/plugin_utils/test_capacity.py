@@ -109,6 +109,13 @@ def test_four_charts_against_size(tmp_path):
     assert [trace["name"] for trace in found[2].figure["data"]] == ["peak", "fit", "95 % interval", "extrapolated"]
 
 
+@pytest.mark.parametrize(("waited_ms", "gave_out"), [(400, "warren"), (30_000, "hollow-workers")])
+def test_starved_hollow_workers_on_another_host_are_named(waited_ms, gave_out):
+    fleet = {"name": "hollow-workers", "host": "h", "cpu_wait": f"190:0 230:{waited_ms}"}
+    measured = capacity.measured({"capacity": answer(size(100), size(200, HEARTBEAT))}, {"others": [fleet]}, {})
+    assert measured["capacity"]["gave_out"] == gave_out
+
+
 def test_samplers_supply_the_figures_of_a_manager_on_another_host():
     unseen = dict.fromkeys(("memory", "cpu", "cpu_wait"))
     search = answer(size(100, **unseen), size(200, **unseen), size(300, SLOW, **unseen))
