@@ -247,12 +247,20 @@ def _measured(
     ]
 
     def told(answers: list[float], streams_sent: list[list[float]]) -> dict[str, t.Any]:
-        """The outages in which somebody asked: for most of one in which nobody did, the generator stood still."""
+        """The outages in which somebody asked: for most of one in which nobody did, the generator stood still.
+
+        One that never ended counts if enough of it was probed, or a stall of the generator would pass for a recovery.
+        """
         known = [
             (one, max(blindness(sent, one, until) for sent in streams_sent))
             for one in outages(answers, 0.0, until, options.least_outage)
         ]
-        found = [(one, within) for one, within in known if within < one.seconds(until) / 2]
+        found = [
+            (one, within)
+            for one, within in known
+            if within < one.seconds(until) / 2
+            or (one.end is None and one.seconds(until) - within > options.least_outage)
+        ]
         longest, within = max(found, key=lambda entry: entry[0].seconds(until), default=(None, finest))
         seconds = longest.seconds(until) if longest else 0.0
         return {

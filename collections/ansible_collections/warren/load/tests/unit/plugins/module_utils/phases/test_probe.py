@@ -24,6 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dia
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Rejected, Unreachable
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine import loop
+from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.phases import probe
 from ansible_collections.warren.load.tests.support.wire import Wire
@@ -223,6 +224,18 @@ def test_what_never_comes_back_is_an_outage_without_end(tmp_path):
     assert writes["recovered"] is False
     assert writes["outages"][-1]["end"] is None
     assert writes["longest_outage"]["value"] > 0.5
+
+
+@pytest.mark.parametrize(("refused", "recovered"), [(12, False), (0, True)])
+def test_a_stalled_generator_hides_no_outage_that_it_saw(refused, recovered):
+    """Probes every 50 ms; after 20 answers come some refusals, a stall of the generator until 5 s, and one more."""
+    streams = [("manager-1", method) for method in (probe.READ, probe.WRITE)]
+    recording = Recording()
+    for turn, sent in enumerate([*(0.05 * number for number in range(20 + refused)), 5.0]):
+        for place in range(2):
+            recording.add(2 * turn + place, sent, sent, sent + 0.001, None if turn < 20 else "no leader")
+    measured = probe._measured(recording, streams, probe.Views({}), probe.Options(RUN_ID, 5.0), 0.0)
+    assert measured["writes"]["recovered"] is recovered
 
 
 def test_a_manager_that_did_not_answer_before_is_said(tmp_path):
