@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: capacity
 short_description: Find the largest load that a cluster holds
-version_added: 0.1.0
+version_added: 0.2.0
 author: warren.load contributors (@warren-load)
 description:
   - Grows one dimension of the load until an objective fails, then bisects until the limit is known to within 10 %.

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: history
 short_description: Chart load test results over time and find change points
-version_added: 0.1.0
+version_added: 0.2.0
 author: warren.load contributors (@warren-load)
 description:
   - Groups the runs in a results folder that have the same scenario, scale, settings and hosts. In each group, the

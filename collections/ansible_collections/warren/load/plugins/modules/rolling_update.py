@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: rolling_update
 short_description: Update the image of a run's services and measure their availability
-version_added: 0.1.0
+version_added: 0.2.0
 author: warren.load contributors (@warren-load)
 description:
   - Waits until all replicas of the run's services are running, then updates each service with C(UpdateServiceImage).

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: scale
 short_description: Scale the services of a run and time their convergence
-version_added: 0.1.0
+version_added: 0.2.0
 author: warren.load contributors (@warren-load)
 description:
   - Waits until all replicas of the run's services are running, then sets a new replica count with C(UpdateService).
