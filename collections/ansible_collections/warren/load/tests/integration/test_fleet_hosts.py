@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -16,6 +17,8 @@ import pytest
 from ansible_collections.warren.load.tests.support.ssh_hosts import SshHosts, made
 
 FLEET_HOSTS = ("cheap-1", "cheap-2")
+# The shell's parent is the fork that runs the task, and its parent is ansible-playbook.
+KILL = """- ansible.builtin.debug: {msg: "{{ lookup('pipe', 'kill -KILL $(ps -o ppid= -p $PPID) $PPID') }}"}\n"""
 
 
 @pytest.fixture
@@ -52,4 +55,40 @@ def test_a_run_starts_samples_and_stops_a_share_on_each_host(hosts: SshHosts, tm
     assert measured["hollow"]["heartbeats"]["sent"] >= 7
     sampled = {row["name"]: row["host"] for row in measured["resources"]["others"]}
     assert sampled.items() >= {(f"{host}-hollow-workers", host) for host in FLEET_HOSTS}
+    assert fleets(hosts) == ["", ""]
+
+
+@pytest.mark.long
+def test_the_shares_follow_the_total_until_the_cluster_is_down(hosts: SshHosts) -> None:
+    hosts.play("cluster-up", **settings(hosts, 7))
+    said = hosts.play("cluster-status", **settings(hosts, 7))
+    assert re.search(r"^cheap-1 +wl-hollow-1 to 4 +\d+ MB +\d+", said, re.MULTILINE)
+    assert re.search(r"^cheap-2 +wl-hollow-5 to 7 +\d+ MB +\d+", said, re.MULTILINE)
+    assert re.search(r"^Nodes: +7 ready", said, re.MULTILINE)
+
+    hosts.play("cluster-up", **settings(hosts, 1))
+    first, second = fleets(hosts)
+    assert "--count 1 " in first
+    assert second == ""
+
+    hosts.play("cluster-down", warren_load_binary=settings(hosts, 0)["warren_load_binary"], confirm=True)
+    assert fleets(hosts) == ["", ""]
+
+
+@pytest.mark.long
+def test_cleanup_stops_the_fleets_of_a_killed_run(hosts: SshHosts, tmp_path: Path) -> None:
+    scenario, kill = tmp_path / "killed.yml", tmp_path / "kill.yml"
+    kill.write_text(KILL)
+    scenario.write_text(f"steps:\n  - phase: create\n  - id: kill\n    tasks: {kill}\n")
+    killed = hosts.ansible(
+        "ansible-playbook",
+        "playbooks/scenario.yml",
+        scenario_file=str(scenario),
+        services=1,
+        warren_load_results_dir=str(tmp_path / "results"),
+        **settings(hosts, 3),
+    )
+    assert killed.returncode == -9
+    assert all(fleets(hosts))
+    hosts.play("cleanup", **settings(hosts, 3))
     assert fleets(hosts) == ["", ""]
