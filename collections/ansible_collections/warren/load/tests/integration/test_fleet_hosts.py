@@ -80,6 +80,7 @@ def test_cleanup_stops_the_fleets_of_a_killed_run(hosts: SshHosts, tmp_path: Pat
     scenario, kill = tmp_path / "killed.yml", tmp_path / "kill.yml"
     kill.write_text(KILL)
     scenario.write_text(f"steps:\n  - phase: create\n  - id: kill\n    tasks: {kill}\n")
+    hosts.play("cluster-up", **settings(hosts, 0))
     killed = hosts.ansible(
         "ansible-playbook",
         "playbooks/scenario.yml",
