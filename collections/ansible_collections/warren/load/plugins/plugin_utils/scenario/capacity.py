@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.capacity.options import FIRST_SIZES, MAX_SIZES, SCENARIO
+from ansible_collections.warren.load.plugins.module_utils.capacity.options import Options as Search
 from ansible_collections.warren.load.plugins.module_utils.capacity.search import size_text
 from ansible_collections.warren.load.plugins.module_utils.units import clock, number
 
@@ -21,6 +22,12 @@ if t.TYPE_CHECKING:
     from .plan_text import Lines
 
 SETTINGS = tuple(f"capacity_{name}" for name in ("dimension", "budget", "start", "max", "predict"))
+# For a plan of the scenario alone, without the settings of a run.
+DEFAULTS = dict.fromkeys((*SETTINGS, "kinds")) | {
+    "capacity_dimension": Search.dimension,
+    "capacity_budget": Search.budget,
+    "latency_seconds": Search.seconds,
+}
 OVERRUN = 180.0  # seconds after the budget, for calls that are under way and for stopping the added nodes
 MEMORY_SHARE = 0.8  # of a real worker's free memory that containers may take
 

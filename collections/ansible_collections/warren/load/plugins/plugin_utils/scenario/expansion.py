@@ -246,7 +246,7 @@ class _Services:
             problem = "phase capacity makes its own load: run it once, with no other phase in the scenario."
             raise self._scenario.error(entry.source, None, problem)
         try:
-            return capacity.step_settings(own) if self._derive else {}
+            return capacity.step_settings(own if self._derive else capacity.DEFAULTS)
         except ValueError as error:
             raise ScenarioError(str(error)) from None
 

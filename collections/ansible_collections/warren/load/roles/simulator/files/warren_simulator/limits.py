@@ -13,7 +13,9 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 
 if t.TYPE_CHECKING:
-    from .manager import Manager
+    from .clock import Clock
+    from .defects import Defects
+    from .store import Store
 
 SLOW_LIST = 0.3  # seconds
 SLOW_TICKS = 6  # the scheduler skips all but one of so many ticks
@@ -23,32 +25,34 @@ BALLAST = 100 << 20  # bytes
 class Limits:
     """The parts of a manager call these methods before their own work."""
 
-    def __init__(self, manager: Manager) -> None:
-        self._manager = manager
+    def __init__(self, defects: Defects, store: Store, clock: Clock) -> None:
+        self._defects = defects
+        self._store = store
+        self._clock = clock
         self._list_free_at = 0.0
         self._ticks = 0
         self._ballast = b""
 
     def _beyond(self, defect: str, size: int) -> bool:
-        return defect in self._manager.defects and size > self._manager.defects.number(defect)
+        return defect in self._defects and size > self._defects.number(defect)
 
     def _beyond_services(self, defect: str) -> bool:
-        return self._beyond(defect, len(self._manager.store.services))
+        return self._beyond(defect, len(self._store.services))
 
     def refuses_create(self) -> bool:
-        return self._beyond("service-limit", len(self._manager.store.services) + 1)
+        return self._beyond("service-limit", len(self._store.services) + 1)
 
     async def before_list(self) -> None:
         if self._beyond_services("list-limit"):
             await asyncio.sleep(SLOW_LIST)
-        if "rate-limit" in self._manager.defects:
+        if "rate-limit" in self._defects:
             now = time.monotonic()
-            self._list_free_at = max(now, self._list_free_at) + 1 / self._manager.defects.number("rate-limit")
+            self._list_free_at = max(now, self._list_free_at) + 1 / self._defects.number("rate-limit")
             await asyncio.sleep(self._list_free_at - now)
 
     async def before_heartbeat(self, containers: int) -> None:
-        if self._beyond("heartbeat-limit", containers) or self._beyond("node-limit", len(self._manager.store.nodes)):
-            await asyncio.sleep(1.0 + self._manager.clock.real(HEARTBEAT))
+        if self._beyond("heartbeat-limit", containers) or self._beyond("node-limit", len(self._store.nodes)):
+            await asyncio.sleep(1.0 + self._clock.real(HEARTBEAT))
 
     def skips_tick(self) -> bool:
         """Whether the scheduler skips this tick. Takes or frees the memory of defect memory-limit, too."""

@@ -43,9 +43,9 @@ class Manager:
         self.dialect = options.dialect
         self.defects = options.defects
         self.leaks = Leaks(options.defects)
-        self.limits = Limits(self)
         self.clock = Clock(options.clock_factor)
         self.store = Store()
+        self.limits = Limits(self.defects, self.store, self.clock)
         self.metrics = metrics.Metrics(options.dialect)
         self.tokens = Tokens()
         self.authority: certificates.Authority | None = None

@@ -151,7 +151,8 @@ def test_every_module_is_of_a_phase_or_known_to_be_of_none():
     no_phase = NO_PHASE | {name for name in sources if name.startswith("_")}
     assert set(sources) == set(junit.PHASE_OF) | no_phase
     assert {name for name, phase in PHASES.items() if phase.reported} <= set(junit.PHASE_OF.values())
-    assert not {name for name in no_phase if re.search(r"\brun_(phase|query)\(", sources[name])}
+    # _share sends a part of another step's calls, and that step's case fails with it.
+    assert {name for name in no_phase if re.search(r"\brun_(phase|query)\(", sources[name])} == {"_share"}
 
 
 @pytest.mark.parametrize(

@@ -287,7 +287,8 @@ def test_several_homes(stub: Stub) -> None:
 
     (stub.folder / "r").write_text(lines[0].replace("/home/dev/l", "/home/dev/r"), encoding="utf-8")
     twice = inventory(stub, lima_homes=["/l/blue", "/l/red"]).sentence
-    assert "those in /home/dev/l/warren-manager-1 and /home/dev/r/warren-manager-1: give them different names" in twice
+    assert "in /home/dev/l/warren-manager-1 and /home/dev/r/warren-manager-1 would both get the host name" in twice
+    assert ": give them different names" in twice
     apart = inventory(stub, lima_homes=["/l/blue", "/l/red"], hostname="lima_name ~ '.' ~ (lima_home | basename)")
     assert sorted(apart.hosts) == ["warren-manager-1.l", "warren-manager-1.r"]
 

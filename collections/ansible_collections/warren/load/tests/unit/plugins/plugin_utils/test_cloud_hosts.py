@@ -205,7 +205,7 @@ def test_the_table_marks_what_has_expired() -> None:
         ('Could not connect to the endpoint URL: "http', "the API cannot be reached: 1 of 6"),
         ("server limit reached (resource_limit_exceeded, x)", "a quota is reached (resource_limit_exceeded): 1 of 6"),
         ("An error occurred (RequestLimitExceeded) when", "still throttling API requests (RequestLimitExceeded)"),
-        ("limit reached (rate_limit_exceeded, x)", "or wait a few minutes"),
+        ("limit reached (rate_limit_exceeded, x)", "and wait a few minutes"),
         ("Task failed: Module failed: odd\n  thing.", "the API returned 'odd thing': 1 of 6"),
     ],
 )

@@ -319,7 +319,9 @@ def test_a_run_that_is_not_there_is_one_sentence_that_lists_what_is(tmp_path, mo
         find_run(str(tmp_path / "none"), "x")
     for number in range(7):
         keep(tmp_path, f"20261123-10000{number}-aaaa")
-    with pytest.raises(ResultsError, match=r"the folder has 20261123-100006-aaaa, .*100002-aaaa and 2 older; name"):
+    with pytest.raises(
+        ResultsError, match=r"the folder has 20261123-100006-aaaa, .*100002-aaaa and 2 older; give a run id"
+    ):
         find_run(str(tmp_path), "../../etc/passwd")
 
 

@@ -18,6 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import METH
 from warren_simulator.costs import IdealCosts
 from warren_simulator.defects import Defects
 from warren_simulator.leaks import Leaks
+from warren_simulator.limits import Limits
 from warren_simulator.manager import Manager
 from warren_simulator.metrics import Metrics
 from warren_simulator.raft import NOT_THE_LEADER, CommitError
@@ -48,6 +49,7 @@ class FakeManager:
         self.authority = None
         self.options = types.SimpleNamespace(node_id="manager-1")
         self.clock = types.SimpleNamespace(real=lambda _seconds: 0)
+        self.limits = Limits(self.defects, self.store, self.clock)
         self.replica = FakeReplica()
         self.commits = []
 

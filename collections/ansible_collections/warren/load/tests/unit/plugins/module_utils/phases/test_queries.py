@@ -81,7 +81,8 @@ def test_no_leader_and_too_few_workers_are_refused(cluster):
 def test_every_reason_against_a_run_is_named_at_once(cluster):
     cluster.add_service("theirs")
     with pytest.raises(
-        ValueError, match=r"Only 1 of the 3 .*\nThe cluster has 1 service from .*theirs.*\nwarren_load_image is"
+        ValueError,
+        match=r"Only 1 of the 3 .*\nThe cluster has 1 service that .*theirs.*\nwarren_load_image is",
     ):
         look(cluster, preflight, preflight.Options(workers=3, image="nginx"))
 
