@@ -113,7 +113,7 @@ class _Check:
         if others := [host for host in fleets if str(self.hosts[host].get("workers")) != total]:
             yield Problem(
                 f"{PREFIX}workers is the total for the group {FLEETS}, but its value on {self.reader} differs from "
-                f"its value on {some(others)}: set it for the group all, or with -e.",
+                f"its value on {some(others)}: set it for the group `all`, or with -e.",
                 True,
             )
 
@@ -131,7 +131,10 @@ class _Check:
         yield from unused.warnings(typed, reasons)
         for name, value in self.hosts["localhost"].items():
             if name in self.used and name not in typed and value != self.public.given(name):
-                yield f"{PREFIX}{name} of the inventory has no effect: the playbook sets it. To change it, use -e."
+                yield (
+                    f"{PREFIX}{name} in the inventory has no effect, because the playbook sets it. To change it, use "
+                    "-e."
+                )
         if self.playbook not in READ_ONLY:
             managers = self.variables["groups"].get("managers", [])
             yield from unused.misplaced(self.hosts, self.reader, managers, set(self.used) - set(typed))

@@ -43,7 +43,7 @@ class ActionModule(ControllerAction):
 
     def _two_sets(self, base: list[Path], new: list[Path], threshold: float) -> dict[str, t.Any]:
         if both := [path for path in base if path in new]:
-            raise ResultsError(f"Run {both[0].parent.name} is in base and in new: name it on one side only.")
+            raise ResultsError(f"Run {both[0].parent.name} is in both `base` and `new`: name it on one side only.")
         folder = new[-1].parent / f"compare-{base[0].parent.name}"
         with whole(base[0].parent.parent, new[0].parent.parent):
             sheet = two_sets.sheet(read_set(base), read_set(new), threshold)

@@ -197,7 +197,7 @@ reason:
   description: Why the fault is not possible, with the remedy. Empty if it is possible.
   returned: with O(state=queried) and O(kind)
   type: str
-  sample: "Fault cut needs root on the host: set ansible_become to true."
+  sample: "Fault `cut` needs root on the host: set ansible_become to true."
 """
 
 import dataclasses

@@ -77,7 +77,7 @@ def test_a_fault_that_cannot_be_done_here_is_one_sentence(up: Sandbox) -> None:
     run = up.play("leader-loss", **SHORT, warren_load_fault="cut", warren_load_fault_seconds=1)
     assert run.rc == 2
     said = " ".join(run.stdout.split())
-    assert "Fault cut needs separate hosts: manager-" in said
+    assert "Fault `cut` needs separate hosts: manager-" in said
     assert " uses loopback" in said
     assert "services created" not in said
     assert len(up.processes()) == before

@@ -57,7 +57,10 @@ class Options:
         if self.dimension == "nodes" and not self.hollow_command:
             raise ValueError("hollow_command: give the command that starts hollow workers, or choose another dimension")
         if self.dimension == "replicas" and self.kinds:
-            raise ValueError("kinds: they set their own replicas; leave them out, or choose another dimension")
+            raise ValueError(
+                "kinds: each kind of service sets its own number of replicas; leave this option out, or choose "
+                "another dimension"
+            )
         workload(self.kinds, self.image, self.replicas)
         parse_mix(self.methods)
         self.rows()

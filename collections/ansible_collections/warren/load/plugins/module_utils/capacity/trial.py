@@ -232,7 +232,7 @@ def _missed(cause: str, judged: Data, generator: Use | None, errors: dict[str, i
         )
     if generator is not None and saturated:
         return _failure(cause, f"{text}, while the generator used {generator.cpu:.0f} % of a core", GENERATOR)
-    return _failure(cause, f"{text}, which the generator's own delay can explain", GENERATOR)
+    return _failure(cause, f"{text}, but the generator's own delay may be the cause", GENERATOR)
 
 
 def _value(measured: t.Any, path: tuple[str, ...]) -> float | None:

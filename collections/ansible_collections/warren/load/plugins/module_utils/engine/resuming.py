@@ -50,8 +50,8 @@ def finished_steps(
         raise ValueError(f"Run {run_id} left no journal on the generator, so it cannot be resumed: start a new run.")
     if never := next((step["phase"] for step in steps if step["resume"] == "never"), None):
         raise ValueError(
-            f"Run {run_id} cannot be resumed: a scenario with a {never} step must run without interruption; start a "
-            "new run."
+            f"Run {run_id} cannot be resumed: a scenario with the phase `{never}` must run without interruption; "
+            "start a new run."
         )
     if "cleanup" in begun:
         raise ValueError(
@@ -61,7 +61,7 @@ def finished_steps(
     phases = {step["key"]: step["phase"] for step in steps}
     if other := next((key for key, event in begun.items() if phases.get(key) != event.get("phase")), None):
         raise ValueError(
-            f"Run {run_id} had a step {other}, which this scenario lacks: use the scenario that the run was started "
+            f"Run {run_id} had a step `{other}`, which this scenario lacks: use the scenario that the run was started "
             "with."
         )
     for step in (one for one in steps if one["phase"] == "create" and one["key"] in results):
@@ -92,7 +92,7 @@ def _obstacle(steps: Sequence[Mapping[str, t.Any]], begun: t.Container[str], end
             return "before all its containers ran, and their startup can be measured only once"
         once = any(step["resume"] != "again" or step["key"] in ended for step in cut)
         if once or any(step["key"] in begun for step in rest[len(group) :]):
-            return f"before step {group[0]['key']} had finished, and that step cannot be repeated"
+            return f"before step `{group[0]['key']}` had finished, and that step cannot be repeated"
         break
     return ""
 

@@ -33,7 +33,7 @@ class SlowDisk(Kind):
 
     def refusal(self, ask: Ask) -> str | None:
         if ask.bytes_per_second <= 0 and ask.iops <= 0:
-            return "Fault slow_disk needs a limit: set warren_load_fault_disk_rate or warren_load_fault_disk_iops."
+            return "Fault `slow_disk` needs a limit: set warren_load_fault_disk_rate or warren_load_fault_disk_iops."
         try:
             record = process_of(ask)
         except FaultError as error:
@@ -41,26 +41,26 @@ class SlowDisk(Kind):
         group = _control_group(record.pid)
         if group is None:
             return (
-                "Fault slow_disk needs cgroup v2, which the host lacks: boot the host with "
-                "systemd.unified_cgroup_hierarchy=1, or set warren_load_fault to pause."
+                "Fault `slow_disk` needs cgroup v2, which the host lacks: boot the host with "
+                "systemd.unified_cgroup_hierarchy=1, or set warren_load_fault to `pause`."
             )
         if not os.path.exists(os.path.join(group, "io.max")):
             return (
-                f"Fault slow_disk needs {ask.name} in a control group with io.max, which {group} lacks: use a systemd "
-                "host with IOAccounting enabled, or set warren_load_fault to pause."
+                f"Fault `slow_disk` needs {ask.name} to be in a control group that has the file io.max, but {group} "
+                "lacks that file: use a systemd host with IOAccounting enabled, or set warren_load_fault to `pause`."
             )
         if not os.access(os.path.join(group, "io.max"), os.W_OK):
-            return "Fault slow_disk needs root on the host: set ansible_become to true."
+            return "Fault `slow_disk` needs root on the host: set ansible_become to true."
         others = _others(group, record.pid)
         if others:
             return (
-                f"Fault slow_disk would also slow process {others[0]}, which shares the control group of {ask.name}: "
-                "run the node as a systemd unit, or set warren_load_fault to pause."
+                f"Fault `slow_disk` would also slow process {others[0]}, which shares the control group of "
+                f"{ask.name}: run the node as a systemd unit, or set warren_load_fault to `pause`."
             )
         if _disk(ask.path) is None:
             return (
-                f"Fault slow_disk found no disk behind {ask.path or 'no path'} (the file system is in memory, or is "
-                "an overlay): set warren_load_data_dir to a folder on a disk, or set warren_load_fault to pause."
+                f"Fault `slow_disk` found no disk behind {ask.path or 'no path'} (the file system is in memory, or is "
+                "an overlay): set warren_load_data_dir to a folder on a disk, or set warren_load_fault to `pause`."
             )
         return None
 
@@ -98,11 +98,11 @@ class ClockStep(Kind):
             return "offset is 0: give the clock offset in seconds (warren_load_fault_offset)."
         if ask.shares_kernel and not ask.anyway:
             return (
-                f"Fault clock_step needs a host with its own clock, but {ask.name} shares this machine's clock: use "
-                f"virtual machines, such as inventory lima, or {ANYWAY}."
+                f"Fault `clock_step` needs a host with its own clock, but {ask.name} shares this machine's clock: use "
+                f"virtual machines, such as those of inventories/lima, or {ANYWAY}."
             )
         if not sys.platform.startswith("linux") or os.geteuid() != 0:
-            return "Fault clock_step needs Linux and root on the host: set ansible_become to true."
+            return "Fault `clock_step` needs Linux and root on the host: set ansible_become to true."
         return None
 
     def prepare(self, ask: Ask) -> dict[str, Any]:
@@ -133,15 +133,15 @@ class MemoryPressure(Kind):
             return f"memory is {ask.memory}: give the number of MB to allocate (warren_load_fault_memory)."
         if ask.shares_kernel and not ask.anyway:
             return (
-                f"Fault memory_pressure needs a host with its own memory, but {ask.name} shares this machine's "
-                f"memory: use virtual machines, such as inventory lima, or {ANYWAY}."
+                f"Fault `memory_pressure` needs a host with its own memory, but {ask.name} shares this machine's "
+                f"memory: use virtual machines, such as those of inventories/lima, or {ANYWAY}."
             )
         free = _memory_free()
         if free is None:
-            return "Fault memory_pressure needs Linux on the host: set warren_load_fault to pause."
+            return "Fault `memory_pressure` needs Linux on the host: set warren_load_fault to `pause`."
         if ask.memory > free - MEMORY_LEFT:
             return (
-                f"Fault memory_pressure of {ask.memory} MB leaves less than {MEMORY_LEFT} MB of the {free} MB that "
+                f"Fault `memory_pressure` of {ask.memory} MB leaves less than {MEMORY_LEFT} MB of the {free} MB that "
                 "are free: lower warren_load_fault_memory."
             )
         return None

@@ -45,34 +45,37 @@ class Cut(Kind):
 
     def refusal(self, ask: Ask) -> str | None:
         if not ask.addresses:
-            return "addresses: fault cut needs the addresses of Warren's ports; list them as host:port."
+            return "addresses: fault `cut` needs the addresses of Warren's ports; list them as host:port."
         for address in ask.addresses:
             host, _colon, port = address.rpartition(":")
             if not port.isdigit():
                 return f"addresses: {address!r} is not an address: write host:port, such as 10.0.0.1:8080."
             if LOOPBACK.match(host.strip("[]")):
                 return (
-                    f"Fault cut needs separate hosts: {ask.name} uses loopback ({address}), which cannot be cut; use "
-                    "inventory netns, or set warren_load_fault to pause."
+                    f"Fault `cut` needs separate hosts: {ask.name} uses loopback ({address}), which cannot be cut; "
+                    "use inventory netns, or set warren_load_fault to `pause`."
                 )
             if port in _login_ports():
                 return (
-                    f"Fault cut on port {port} would cut off the login to this host: let Warren listen on another "
+                    f"Fault `cut` on port {port} would cut off the login to this host: let Warren listen on another "
                     "port (warren_load_api_address, warren_load_raft_address)."
                 )
         if not sys.platform.startswith("linux"):
-            return "Fault cut needs Linux on the host: set warren_load_fault to pause."
+            return "Fault `cut` needs Linux on the host: set warren_load_fault to `pause`."
         if os.geteuid() != 0:
-            return "Fault cut needs root on the host: set ansible_become to true."
+            return "Fault `cut` needs root on the host: set ansible_become to true."
         if shutil.which("ip") is None:
-            return "Fault cut needs the program ip: install iproute2 on the host, or set warren_load_fault to pause."
+            return (
+                "Fault `cut` needs the program ip: install iproute2 on the host, or set warren_load_fault to `pause`."
+            )
         # A rule that fits nothing, for a moment.
         trial = ("pref", str(RULE + 1), "ipproto", "tcp", "dport", "1", "blackhole")
         refused = _ip("rule", "add", *trial)
         if refused is not None:
             return (
-                f"Fault cut needs routing rules by port, which this kernel or iproute2 refuses ({refused}): use Linux "
-                "4.17 or newer with CONFIG_IP_MULTIPLE_TABLES, or set warren_load_fault to pause."
+                "Fault `cut` needs routing rules that match on a port, but this kernel or iproute2 rejects them "
+                f"({refused}): use Linux 4.17 or newer with CONFIG_IP_MULTIPLE_TABLES, or set warren_load_fault to "
+                "`pause`."
             )
         _ip("rule", "del", *trial)
         try:
@@ -81,8 +84,8 @@ class Cut(Kind):
             return str(error)
         if ruled:
             return (
-                f"Fault cut needs routing rule preference {RULE}, which is already in use: end the earlier fault with "
-                f"playbook cleanup, or remove the rule with ip {ruled} rule del pref {RULE}."
+                f"Fault `cut` needs routing rule preference {RULE}, which is already in use: end the earlier fault "
+                f"with playbook cleanup, or remove the rule with ip {ruled} rule del pref {RULE}."
             )
         return None
 
@@ -123,18 +126,18 @@ class PacketLoss(Kind):
         if not 0 < ask.loss <= 100:
             return f"loss is {ask.loss:g}: give a percentage above 0 and up to 100 (warren_load_fault_loss)."
         if not sys.platform.startswith("linux") or os.geteuid() != 0:
-            return "Fault packet_loss needs Linux and root on the host: set ansible_become to true."
+            return "Fault `packet_loss` needs Linux and root on the host: set ansible_become to true."
         if shutil.which("tc") is None or shutil.which("unshare") is None:
-            return "Fault packet_loss needs the programs tc and unshare: install iproute2 and util-linux on the host."
+            return "Fault `packet_loss` needs the programs tc and unshare: install iproute2 and util-linux on the host."
         refused = _run("unshare", "--net", "tc", "qdisc", "add", "dev", "lo", "root", "netem", "loss", "1%")
         if refused is not None:
             return (
-                f"Fault packet_loss needs the kernel's netem, which this kernel lacks ({refused}): load module "
-                "sch_netem, or set warren_load_fault to cut."
+                f"Fault `packet_loss` needs the kernel's netem, which this kernel lacks ({refused}): load module "
+                "sch_netem, or set warren_load_fault to `cut`."
             )
         interface = ask.interface or _interface()
         if not interface:
-            return "Fault packet_loss found no network interface: set warren_load_fault_interface."
+            return "Fault `packet_loss` found no network interface: set warren_load_fault_interface."
         shown = commands.output(["tc", "qdisc", "show", "dev", interface])
         if not shown:
             return (
@@ -143,7 +146,7 @@ class PacketLoss(Kind):
             )
         if re.search(r"\b(netem|htb|tbf|hfsc|cake)\b", shown):
             return (
-                f"Fault packet_loss would replace the existing qdisc on {interface} ({shown.split()[1]}): set "
+                f"Fault `packet_loss` would replace the existing qdisc on {interface} ({shown.split()[1]}): set "
                 "warren_load_fault_interface to another interface, or remove the qdisc."
             )
         return None

@@ -78,7 +78,7 @@ class _OfProcess(Kind):
             os.kill(record.pid, 0)
         except PermissionError:
             return (
-                f"Fault {ask.kind} needs permission to signal {ask.name} (process {record.pid}): log in as the "
+                f"Fault `{ask.kind}` needs permission to signal {ask.name} (process {record.pid}): log in as the "
                 "process's owner, or set ansible_become to true."
             )
         except ProcessLookupError:

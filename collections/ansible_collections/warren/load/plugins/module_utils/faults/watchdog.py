@@ -153,8 +153,9 @@ def busy(folder: str) -> str | None:
 
 def _two_at_once(other: State) -> str:
     return (
-        f"Another fault is active: fault {other.kind} of {other.name} (run {other.run_id}) lasts on this host until "
-        f"{_clock(other)}; wait for it, end it with playbook cleanup, or set warren_load_fault_together to true."
+        f"Another fault is active: fault `{other.kind}` on {other.name} (run {other.run_id}) is in effect on this "
+        f"host until {_clock(other)}; wait for it, end it with playbook cleanup, or set warren_load_fault_together to "
+        "true."
     )
 
 
@@ -350,9 +351,9 @@ def _undone(state: State, kind: Kind, becomes: str, undone_by: str) -> None:
 def _sentence(error: BaseException, state: State) -> str:
     if isinstance(error, OSError):
         where = f" ({error.filename})" if error.filename else ""
-        return f"Fault {state.kind} of {state.name}: {error.strerror or error}{where}."
+        return f"Fault `{state.kind}` on {state.name}: {error.strerror or error}{where}."
     if isinstance(error, MemoryError):
-        return f"Fault {state.kind} of {state.name}: there is too little memory; lower warren_load_fault_memory."
+        return f"Fault `{state.kind}` on {state.name}: there is too little memory; lower warren_load_fault_memory."
     return str(error)
 
 

@@ -160,9 +160,9 @@ def up(directory: str, name: str, wanted: Wanted, only_look: bool = False) -> Ou
     _check(name, wanted)
     if wanted.containers and "workers" in wanted.hosts.values() and not cgroup_mounts():
         raise NetnsError(
-            "Real workers (warren_load_worker_kind) run containers, which need control groups, but /sys/fs/cgroup has "
-            "no writable ones: run hosts-up where control groups are mounted (ip netns exec hides them, nsenter --net "
-            "does not), or set warren_load_worker_kind to hollow."
+            "Real workers need control groups to run containers, but /sys/fs/cgroup has no writable control group. "
+            "Run the playbook hosts-up where control groups are mounted: ip netns exec hides them, so use nsenter "
+            "--net instead. Or set warren_load_worker_kind to hollow."
         )
     with _locked(directory):
         place = _Place(directory, name)

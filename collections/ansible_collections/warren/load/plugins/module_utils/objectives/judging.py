@@ -533,7 +533,9 @@ def _more_samples(row: Row, judgement: Judgement, measured: Measured) -> str:
     value, wall, end = known
     distance, width = abs(wall - value), abs(end - value)
     if not count or not width or distance * 30 < width:
-        return f"{reason}; the value is too close to the limit for more {row.samples} to decide" if count else reason
+        return (
+            f"{reason}; the value is too close to the limit, so more {row.samples} will not help" if count else reason
+        )
     wanted = math.ceil(count * (width / distance) ** 2 * 1.1)
     more = _round_up(max(wanted - count, 1))
     return f"{reason}; needs about {more} more {row.samples}"

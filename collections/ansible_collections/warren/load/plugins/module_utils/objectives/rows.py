@@ -199,7 +199,9 @@ def load_rows(raw: t.Any, steps: t.Iterable[t.Mapping[str, t.Any]] = ()) -> list
 def compile_path(path: str) -> t.Any:
     """A compiled JMESPath expression; raises ValueError (jmespath's own text) if it is none."""
     if jmespath is None:
-        raise ObjectiveError("The Python package jmespath is missing here: install it, or run the generator role.")
+        raise ObjectiveError(
+            "The Python package jmespath is missing on this host: install it, or run the role warren.load.generator."
+        )
     try:
         return jmespath.compile(path)
     except jmespath.exceptions.JMESPathError as error:

@@ -151,7 +151,7 @@ class _Sightings:
             return None  # what fails each time for another reason may come to run
         return (
             f"{sum(ended.values())} containers exited or never started ({ATTEMPTS} attempts per requested container), "
-            "and none is running: the findings show the workers' first errors"
+            "and none is running: the report's findings list the first errors from the workers"
         )
 
     @property

@@ -361,7 +361,10 @@ def shortfall(recording: Recording, offsets: Sequence[float]) -> str:
     """A sentence where the generator offered less than ``offsets`` (s) planned, else nothing."""
     withheld = recording.refused + recording.left_out
     if recording.gave_up:
-        return f"{withheld} of {len(offsets)} planned calls were not sent, as {recording.unserved} had failed by then"
+        return (
+            f"{withheld} of {len(offsets)} planned calls were not sent, because {recording.unserved} earlier calls "
+            "had already failed"
+        )
     if withheld:
         return f"{withheld} of {len(offsets)} planned calls were not sent, for reasons unrelated to the server"
     planned = offsets[-1]

@@ -107,7 +107,7 @@ def _manager(found: Mapping[str, t.Any], options: Options) -> Choice:
     majority = len(voters) // 2 + 1
     if not alone and silent and left < majority:
         said = (
-            f"Fault {options.kind} hits {all_of(targets)}, which leaves {left} of {len(voters)} managers, but "
+            f"Fault `{options.kind}` hits {all_of(targets)}, which leaves {left} of {len(voters)} managers, but "
             f"electing a leader needs {majority}"
         )
         if fatal:
@@ -119,13 +119,14 @@ def _manager(found: Mapping[str, t.Any], options: Options) -> Choice:
             notes.append(f"{said}: nothing is written until the fault is undone.")
     if fatal and found["dialect"] == Dialect.CONTAINERS.value:
         refusals.append(
-            f"{all_of(targets)} cannot come back: in Warren v1.1 and later, a manager can neither join a cluster nor "
-            f"start on a used data directory; set warren_load_fault to pause, or {ANYWAY}."
+            f"{all_of(targets)} could not be restarted after the fault: in Warren v1.1 and later, a manager can "
+            "neither join a cluster nor start on a used data directory; set warren_load_fault to `pause`, or "
+            f"{ANYWAY}."
         )
     elif fatal and not alone:
         notes.append(
-            f"{all_of(targets)} cannot start again on its data: it has to join again with an empty directory, and "
-            "unless it keeps its name, Raft still counts its old entry as a voter."
+            f"{all_of(targets)} cannot start again on its data: it must rejoin the cluster with an empty data "
+            "directory. If it rejoins under another name, Raft still counts the old name as a voter."
         )
     if options.role == "leader" and silent and found["workers_ready"]:
         notes.append(
@@ -152,7 +153,7 @@ def _worker(found: Mapping[str, t.Any], options: Options) -> Choice:
     left = len(held) - len(targets)
     if options.kind in SILENCING and left < WORKERS_LEFT:
         refusals.append(
-            f"Not enough workers are left: fault {options.kind} hits {all_of(targets)}, which leaves {left} of "
+            f"Not enough workers are left: fault `{options.kind}` hits {all_of(targets)}, which leaves {left} of "
             f"{len(held)}, so the containers cannot be rescheduled; start more workers (-e workers=N), or {ANYWAY}."
         )
     if len(held) > 1 and held[targets[0]] == sum(held.values()) > 0:

@@ -72,7 +72,10 @@ class Options(CallOptions):
         if self.concurrency < 0:
             raise ValueError(f"concurrency: {self.concurrency} is less than 0")
         if self.concurrency and len(self.generators) > 1:
-            raise ValueError("generators: a closed loop has no schedule to share, so set concurrency to 0")
+            raise ValueError(
+                "generators: a closed loop has no schedule to share between several generators; set concurrency to 0 "
+                "to use an open loop"
+            )
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:

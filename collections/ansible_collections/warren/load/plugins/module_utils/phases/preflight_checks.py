@@ -232,10 +232,9 @@ def _memory(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
     if there and there["available"] < there["needed"]:
         yield (
             f"{there['name']} has {there['available']} MB of memory left, and {wanted.containers} containers of "
-            f"{wanted.container_memory:g} MB each, all of which Warren v1.6.0 would place there, need "
-            f"{there['needed']} MB: lower warren_load_services or warren_load_replicas, or set "
-            "warren_load_container_memory to the memory that one container of this image needs, including its "
-            f"shim.{_if_spread(found, wanted)}"
+            f"{wanted.container_memory:g} MB each need {there['needed']} MB. Warren v1.6.0 would place all of them on "
+            "that worker. Lower warren_load_services or warren_load_replicas, or set warren_load_container_memory to "
+            f"the memory that one container of this image needs, including its shim.{_if_spread(found, wanted)}"
         )
 
 
@@ -281,8 +280,8 @@ def _managers_seen(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
     ]
     if wanted.listed and outside:
         yield (
-            f"The cluster has {many(len(outside), 'manager')} more than the inventory ({some(outside)}). To measure "
-            "the memory of such a manager, add it to the inventory's group managers."
+            f"The cluster has {many(len(outside), 'manager')} that the inventory does not list ({some(outside)}). To "
+            "measure the memory of such a manager, add it to the inventory's group managers."
         )
     for manager in found["managers"]:
         if manager["name"] == found.get("leader") and not manager["listed"]:

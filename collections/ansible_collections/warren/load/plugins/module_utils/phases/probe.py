@@ -78,7 +78,7 @@ class Options:
         if self.least_outage < 2 / self.rate:
             raise ValueError(
                 f"least_outage: {self.least_outage:g} s is shorter than two probe intervals at {self.rate:g}/s; raise "
-                "either value"
+                "least_outage or the probe rate"
             )
 
 

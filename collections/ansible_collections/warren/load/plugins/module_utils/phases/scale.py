@@ -62,7 +62,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         for one in await rollout.services()
     ]
     if all(one.replicas == one.before for one in targets):
-        raise ValueError(f"to: scaling to {options.to} changes no service, so there is nothing to measure")
+        raise ValueError(
+            f"to: scaling to {options.to} changes no service's number of replicas, so there is nothing to measure"
+        )
     request = message("UpdateServiceRequest")
     return await rollout.run(
         targets, SCALE, lambda one: request(id=one.id, replicas=one.replicas), options.stop_timeout

@@ -228,8 +228,8 @@ def nothing_grew(processes: Mapping[str, Sequence[Profile]], *, ours: str = "", 
     whose = f" of {listed(names)}" if 0 < len(names) <= NAMED else f" of {len(names)} processes" if names else ""
     return Remark(
         "profile-no-growth",
-        f"Nothing in the heap{whose} grew by more than sampling noise; a leak of {kind.text(least)} in one function, "
-        "unless offset by a decrease elsewhere, would be detected in 95 of 100 runs.",
+        f"Nothing in the heap{whose} grew by more than sampling noise. A leak of {kind.text(least)} in one function "
+        "would be detected in 95 of 100 runs, unless a decrease elsewhere offsets it.",
         f"Go samples one allocation per {kind.text(period)}; {finer or f'GODEBUG=memprofilerate={FINE}'} samples "
         "more, but uses more CPU."
         if period > FINE

@@ -163,7 +163,10 @@ def _candidates(subject: Subject, shares: Shares, in_new: set[str], notes: list[
         if not parts or statistics.fmean(part.amount for part in parts) <= total * LEAST_SHARE / 2:
             continue
         if min(len(share.base), len(share.new)) < 2:
-            notes.append(f"Too few profiles cover calls of {share.method} to compare their {subject[0]}.")
+            notes.append(
+                f"The {subject[0]} of {share.method} calls cannot be compared, because too few profiles contain such "
+                "calls."
+            )
             continue
         replaced = sum(_rate(other.base) for other in gone if other.method == share.method)
         yield _Candidate(subject, share, total, 0.0 if _rate(share.base) else replaced)

@@ -69,7 +69,7 @@ def sheet(base: RunSet, new: RunSet, threshold: float, *, error: str = "", same_
         found.data["functions"] = [{"function": gain.function, "kind": gain.kind} for gain in gains.gains]
         found.notes += gains.notes
     elif gate.verdict == SLOWER:
-        found.notes.append("To see which functions gained CPU or allocations, run both with -e profile=true.")
+        found.notes.append("To see which functions gained CPU or allocations, run both sides with -e profile=true.")
     return found
 
 

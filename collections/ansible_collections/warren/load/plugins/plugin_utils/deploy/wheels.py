@@ -235,7 +235,7 @@ class Source:
 
 def _silent() -> str:
     return (
-        "The load engine's libraries cannot be fetched, since this machine reaches no package index: set "
+        "The load engine's libraries cannot be fetched, because this machine cannot reach a package index: set "
         "PIP_INDEX_URL (UV_DEFAULT_INDEX for uv) to a reachable index, or set warren_load_wheels to a folder of "
         "wheels."
     )

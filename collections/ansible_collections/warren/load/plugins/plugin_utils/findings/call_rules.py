@@ -190,7 +190,7 @@ def throughput(evidence: Evidence) -> Iterator[Finding]:
             "throughput",
             "note" if limit == "server" else "warning",
             f"The server answered up to {highest_rate_text(evidence.get('throughput'))}",
-            f"Latency objectives judge open-loop calls at half of that rate, not the closed-loop calls. {_OMISSION}",
+            f"Latency objectives use open-loop calls sent at half of that rate, not the closed-loop calls. {_OMISSION}",
         )
 
 

@@ -718,8 +718,8 @@ def _missing(target: sampling.Target, row: dict[str, Any]) -> list[str]:
     told = []
     if row["source"] == "metrics":
         told.append(
-            f"Only the metrics page {target.metrics_url} is available for {{}}: its CPU share, threads, crashes and "
-            "log are unknown. To measure them, list its host in the inventory."
+            f"Only the metrics page {target.metrics_url} is available for {{}}: the process's CPU share, threads, "
+            "crashes and log are unknown. To measure them, list the process's host in the inventory."
         )
     elif row["log"] is None and target.kind != "other":
         told.append(

@@ -167,7 +167,7 @@ warren_load_costs=measured"""
 
 def test_the_playbook_wins_over_the_inventory(check):
     (found,) = check(inventory=f"{SANDBOX}warren_load_scale=large", warren_load_scale="small")
-    assert found.startswith("warning: warren_load_scale of the inventory has no effect")
+    assert found.startswith("warning: warren_load_scale in the inventory has no effect")
 
 
 def test_the_environment_is_not_read(check, monkeypatch):

@@ -59,7 +59,7 @@ def test_armed_renewed_queried_and_undone(run):
 def test_what_the_host_cannot_do_is_told_beforehand(run):
     asked = run(state="queried", kind="cut", addresses=["127.0.0.1:8080"])
     assert asked["possible"] is False
-    assert asked["reason"].startswith("Fault cut needs separate hosts: ")
+    assert asked["reason"].startswith("Fault `cut` needs separate hosts: ")
     refused = run(kind="cut", run_id=RUN, addresses=["127.0.0.1:8080"])
     assert refused["failed"] is True
     assert refused["msg"] == asked["reason"]
@@ -100,5 +100,5 @@ def test_a_host_that_has_a_fault_says_so_beforehand_and_whom_it_means(run, tmp_p
     run(kind="pause", run_id=RUN)
     asked = run(state="queried", kind="pause")
     assert asked["possible"] is False
-    assert asked["reason"].startswith("Another fault is active: fault pause of worker-1 ")
+    assert asked["reason"].startswith("Another fault is active: fault `pause` on worker-1 ")
     assert run(state="queried", kind="pause", together=True)["possible"] is True

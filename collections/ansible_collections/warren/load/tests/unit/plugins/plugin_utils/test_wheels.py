@@ -173,7 +173,7 @@ def test_an_index_that_cannot_be_reached(tmp_path: Path, monkeypatch: pytest.Mon
     settings = {"INDEX_URL": "http://127.0.0.1:1/simple", "RETRIES": "1", "FIND_LINKS": "", "CONFIG_FILE": "/dev/null"}
     for name, value in settings.items():
         monkeypatch.setenv(f"PIP_{name}", value)
-    with pytest.raises(WheelsError, match=r"since this machine reaches no package index: set PIP_INDEX_URL "):
+    with pytest.raises(WheelsError, match=r"because this machine cannot reach a package index: set PIP_INDEX_URL "):
         Source(["pure"], tmp_path / "packed").packed(f"3.12 x86_64 {DEBIAN}")
 
 

@@ -138,7 +138,7 @@ def test_a_host_is_cut_off_on_warrens_ports_alone_and_reached_again(two_hosts):
     assert asked(two_hosts, 1, "10.99.0.1", 7946) == "TimeoutError"
     assert asked(two_hosts, 1, "10.99.0.1", 2222) == "ping"  # such as SSH
     assert asked(two_hosts, 0, "127.0.0.1", 7946) == "ping"  # itself
-    assert two_hosts(0, PYTHON, "-c", CUT, "refuse").startswith("Fault cut needs routing rule preference 1913")
+    assert two_hosts(0, PYTHON, "-c", CUT, "refuse").startswith("Fault `cut` needs routing rule preference 1913")
     assert two_hosts(0, PYTHON, "-c", CUT, "undo") == "manager-1 reaches the others again"
     assert asked(two_hosts, 1, "10.99.0.1", 7946) == "ping"
     assert two_hosts(0, PYTHON, "-c", CUT, "undo") == "manager-1 was already reconnected"
@@ -166,11 +166,11 @@ def test_what_the_host_asks_of_others_is_cut_off_too(two_hosts):
 @pytest.mark.parametrize(
     ("addresses", "sentence"),
     [
-        ([], "addresses: fault cut needs the addresses"),
+        ([], "addresses: fault `cut` needs the addresses"),
         (["10.0.0.1"], "addresses: '10.0.0.1' is not an address"),
-        (["127.0.0.1:8080"], "Fault cut needs separate hosts: worker-1 uses loopback"),
-        (["10.0.0.1:22"], "Fault cut on port 22 would cut off the login"),
-        (["10.0.0.1:2200"], "Fault cut on port 2200 would cut off the login"),
+        (["127.0.0.1:8080"], "Fault `cut` needs separate hosts: worker-1 uses loopback"),
+        (["10.0.0.1:22"], "Fault `cut` on port 22 would cut off the login"),
+        (["10.0.0.1:2200"], "Fault `cut` on port 2200 would cut off the login"),
     ],
 )
 def test_a_cut_that_cannot_be_is_a_sentence(addresses, sentence, monkeypatch):
@@ -196,7 +196,7 @@ def test_packet_loss_says_what_it_lacks(monkeypatch):
     monkeypatch.setattr(network_faults, "_run", lambda *words: None)
     monkeypatch.setattr(commands, "output", lambda words: "qdisc netem 8001: root limit 1000 delay 1ms")
     assert refusal("packet_loss", loss=5, interface="eth0").startswith(
-        "Fault packet_loss would replace the existing qdisc on eth0 (netem)"
+        "Fault `packet_loss` would replace the existing qdisc on eth0 (netem)"
     )
     monkeypatch.setattr(commands, "output", lambda words: "")
     assert refusal("packet_loss", loss=5, interface="eth9").startswith("interface: there is no eth9")
@@ -317,13 +317,15 @@ def test_what_is_shared_with_other_hosts_is_refused(monkeypatch):
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setattr(host_faults, "_memory_free", lambda: 500)
     assert refusal("clock_step", offset=5, shares_kernel=True).startswith(
-        "Fault clock_step needs a host with its own clock"
+        "Fault `clock_step` needs a host with its own clock"
     )
     assert refusal("clock_step", offset=5, shares_kernel=True, anyway=True) is None
     assert refusal("memory_pressure", memory=5, shares_kernel=True, anyway=True) is None
     assert "warren_load_fault_anyway" in refusal("clock_step", offset=5, shares_kernel=True)
     assert "warren_load_fault_anyway" in refusal("memory_pressure", memory=5, shares_kernel=True)
-    assert refusal("memory_pressure", memory=5, shares_kernel=True).startswith("Fault memory_pressure needs a host wi")
+    assert refusal("memory_pressure", memory=5, shares_kernel=True).startswith(
+        "Fault `memory_pressure` needs a host wi"
+    )
     assert refusal("clock_step").startswith("offset is 0: ")
     assert refusal("memory_pressure").startswith("memory is 0: ")
 
@@ -331,9 +333,9 @@ def test_what_is_shared_with_other_hosts_is_refused(monkeypatch):
 def test_memory_that_is_not_there_is_a_sentence(monkeypatch):
     monkeypatch.setattr(host_faults, "_memory_free", lambda: 500)
     assert refusal("memory_pressure", memory=436) is None
-    assert refusal("memory_pressure", memory=437).startswith("Fault memory_pressure of 437 MB leaves less than 64 MB")
+    assert refusal("memory_pressure", memory=437).startswith("Fault `memory_pressure` of 437 MB leaves less than 64 MB")
     monkeypatch.setattr(host_faults, "_memory_free", lambda: None)
-    assert refusal("memory_pressure", memory=1).startswith("Fault memory_pressure needs Linux")
+    assert refusal("memory_pressure", memory=1).startswith("Fault `memory_pressure` needs Linux")
 
 
 @pytest.fixture
@@ -395,10 +397,10 @@ def test_a_slow_disk_gets_the_limit_of_its_whole_disk_and_the_old_one_back(slow)
 @pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
 def test_a_disk_that_cannot_be_slowed_is_a_sentence(slow, monkeypatch, tmp_path):
     group, options = slow
-    assert refusal("slow_disk", **options).startswith("Fault slow_disk needs a limit: ")
+    assert refusal("slow_disk", **options).startswith("Fault `slow_disk` needs a limit: ")
     limited = {**options, "iops": 20}
     (group / "cgroup.procs").write_text(f"{os.getpid()}\n")
-    assert refusal("slow_disk", **limited).startswith(f"Fault slow_disk would also slow process {os.getpid()}")
+    assert refusal("slow_disk", **limited).startswith(f"Fault `slow_disk` would also slow process {os.getpid()}")
     (group / "cgroup.procs").write_text("")
     assert "found no disk behind /proc" in refusal("slow_disk", **{**limited, "path": "/proc"})
     (group / "io.max").unlink()
@@ -435,7 +437,7 @@ def test_what_another_user_runs_is_a_sentence(tmp_path, monkeypatch):
         raise PermissionError
 
     monkeypatch.setattr(os, "kill", refuse)
-    assert refusal("kill", pid_file=str(tmp_path / "pid.json")).startswith("Fault kill needs permission to signal")
+    assert refusal("kill", pid_file=str(tmp_path / "pid.json")).startswith("Fault `kill` needs permission to signal")
 
 
 def test_a_kind_that_does_not_exist_is_a_sentence():

@@ -276,7 +276,7 @@ def test_a_killed_process_stays_dead(folder, sleeper):
 
 def test_two_faults_at_once_are_a_sentence_unless_asked_for(folder, sleeper):
     arm(folder, ask(sleeper))
-    with pytest.raises(FaultError, match=r"^Another fault is active: fault pause of manager-1 .* cleanup, or set "):
+    with pytest.raises(FaultError, match=r"^Another fault is active: fault `pause` on manager-1 .* cleanup, or set "):
         arm(folder, ask(sleeper, "kill"), fault_id="two", run_id="20261124-000000-bbbb")
     assert supervision.running_record(sleeper)
     assert arm(folder, ask(sleeper))[1] is False  # the very same
@@ -391,7 +391,7 @@ def test_an_undo_that_fails_is_said_and_can_be_tried_again(folder, sleeper, monk
 
     with monkeypatch.context() as patched:
         patched.setattr(process_faults, "send", refuse)
-        with pytest.raises(FaultError, match=r"^Fault pause of manager-1: Operation not permitted"):
+        with pytest.raises(FaultError, match=r"^Fault `pause` on manager-1: Operation not permitted"):
             faults.undo(folder)
     assert faults.read(f"{folder}/one").going
     assert faults.undo(folder)[0].error == ""
@@ -424,7 +424,7 @@ def test_who_cannot_say_that_the_fault_is_done_undoes_it(place, counted, monkeyp
     watchdog = faults.Watchdog(recorded(place))
     with monkeypatch.context() as patched:
         patched.setattr(sys, "stdout", Full())
-        with pytest.raises(FaultError, match=r"^Fault counted of manager-1: No space left on device\."):
+        with pytest.raises(FaultError, match=r"^Fault `counted` on manager-1: No space left on device\."):
             watchdog.run()
     assert counted.done == ["applied", "undone"]
     assert faults.read(f"{place}/one").state == "failed"
@@ -455,7 +455,7 @@ def test_a_full_disk_keeps_cleanup_from_no_other_fault(place, counted, full_disk
     recorded(place, "one")
     recorded(place, "two")
     full_disk()
-    with pytest.raises(FaultError, match=r"^Fault counted of manager-1: No space left on device \(.*/fault.json\)"):
+    with pytest.raises(FaultError, match=r"^Fault `counted` on manager-1: No space left on device \(.*/fault.json\)"):
         faults.undo(place)
     assert counted.done == ["undone", "undone"]
 

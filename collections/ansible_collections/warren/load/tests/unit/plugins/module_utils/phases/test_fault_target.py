@@ -69,7 +69,9 @@ def test_one_manager_is_refused(kind, until):
 
 def test_a_quorum_that_would_be_lost_for_good_is_refused():
     (refused,) = choose(found(dead=["manager-3"]), Options("leader", "kill")).refusals
-    assert refused.startswith("Fault kill hits manager-2, which leaves 1 of 3 managers, but electing a leader needs 2")
+    assert refused.startswith(
+        "Fault `kill` hits manager-2, which leaves 1 of 3 managers, but electing a leader needs 2"
+    )
     assert "killed managers remain voters" in refused
     (refused,) = choose(found(managers=2), Options("leader", "kill")).refusals
     assert "leaves 1 of 2 managers" in refused
@@ -86,7 +88,8 @@ def test_a_quorum_that_comes_back_is_a_note():
 def test_where_no_manager_can_join_again_none_is_killed():
     (refused,) = choose(found(dialect="containers"), Options("leader", "kill")).refusals
     assert refused.startswith(
-        "manager-2 cannot come back: in Warren v1.1 and later, a manager can neither join a cluster"
+        "manager-2 could not be restarted after the fault: in Warren v1.1 and later, a manager can neither join "
+        "a cluster"
     )
     assert choose(found(dialect="containers"), Options("leader", "pause")).refusals == []
 
@@ -115,7 +118,7 @@ def test_the_worker_that_holds_most_is_hit_first():
 
 def test_workers_that_are_not_enough():
     (refused,) = choose(found(workers={"worker-1": 6}), Options("worker", "kill")).refusals
-    assert refused.startswith("Not enough workers are left: fault kill hits worker-1, which leaves 0 of 1")
+    assert refused.startswith("Not enough workers are left: fault `kill` hits worker-1, which leaves 0 of 1")
     assert choose(found(workers={"worker-1": 6}), Options("worker", "slow_disk")).refusals == []
     with pytest.raises(ValueError, match="a fault on 3 workers needs that many ready workers, but there are 2"):
         choose(found(workers={"worker-1": 6, "worker-2": 1}), Options("worker", "kill", count=3))
@@ -131,7 +134,7 @@ def test_who_was_hit_is_hit_no_more():
     choice = choose(found(workers=nowhere), Options("worker", "kill", hit=["worker-1"]))
     assert (choice.targets, choice.refusals, choice.notes) == (["worker-2"], [], [])
     (refused,) = choose(found(workers=workers), Options("worker", "kill", hit=["worker-1", "worker-3"])).refusals
-    assert refused.startswith("Not enough workers are left: fault kill hits worker-2, which leaves 0 of 1")
+    assert refused.startswith("Not enough workers are left: fault `kill` hits worker-2, which leaves 0 of 1")
     # Who was paused goes on again.
     choice = choose(found(workers=workers), Options("worker", "pause", hit=["worker-1", "worker-3"]))
     assert (choice.targets, choice.refusals) == (["worker-2"], [])
@@ -148,7 +151,9 @@ def test_a_later_turn_is_a_followers_of_who_leads_by_then():
     # It does not matter whether the one that was killed is said to answer.
     later = found(managers=5, leader="manager-3", dead=["manager-4"])
     (refused,) = choose(later, Options("follower", "kill", hit=["manager-1"])).refusals
-    assert refused.startswith("Fault kill hits manager-2, which leaves 2 of 5 managers, but electing a leader needs 3")
+    assert refused.startswith(
+        "Fault `kill` hits manager-2, which leaves 2 of 5 managers, but electing a leader needs 3"
+    )
     assert choose(later, Options("follower", "pause", hit=["manager-1", "manager-2"])).targets == ["manager-5"]
     with pytest.raises(ValueError, match="manager-2 has 0 besides manager-1 and manager-3: start"):
         choose(found(), Options("follower", "pause", hit=["manager-1", "manager-3"]))

@@ -164,8 +164,9 @@ def test_memory_of_real_containers() -> None:
     assert refusals(cluster(), wanted) == []
     assert memory_needed(cluster(), wanted) == {"name": "worker-1", "needed": 750, "available": 1000}
     (found,) = refusals(cluster(), dataclasses.replace(wanted, container_memory=10.0))
-    assert found.startswith("worker-1 has 1000 MB of memory left, and 150 containers of 10 MB each, all of which")
-    assert "need 1500 MB: lower warren_load_services or warren_load_replicas, or set warren_load_container_mem" in found
+    assert found.startswith("worker-1 has 1000 MB of memory left, and 150 containers of 10 MB each need ")
+    assert "need 1500 MB. Warren v1.6.0 would place all of them on that worker. " in found
+    assert "Lower warren_load_services or warren_load_replicas, or set warren_load_container_mem" in found
     assert "spreads" not in found  # half of them are too many for worker-2
     roomy = dataclasses.replace(wanted, container_memory=10.0, hosts=[hosts[0], worker("worker-2", 1000)])
     assert (
@@ -215,7 +216,8 @@ def test_an_address_alone_is_compared_with_nothing() -> None:
         (
             {"managers": [manager(1), manager(2)]},
             {},
-            "The cluster has 1 manager more than the inventory (manager-3). To measure the memory of such a manager",
+            "The cluster has 1 manager that the inventory does not list (manager-3). To measure the memory of such "
+            "a manager",
         ),
         ({"workers_ready": ["worker-1", "worker-2", "x"]}, {}, "3 workers are ready, 1 more than the inventory"),
         ({}, {"hosts": [host("manager-1", memory=200)]}, "manager-1 has 200 MB of memory left, which is low for 1"),

@@ -136,7 +136,7 @@ def test_where_nothing_grew_it_is_told_what_would_have_been_seen():
     (remark,) = of_growth([AFTER, AFTER])
     assert remark.id == "profile-no-growth"
     assert (
-        "a leak of 328 KB in one function, unless offset by a decrease elsewhere, would be detected in 95 of 100 runs"
+        "A leak of 328 KB in one function would be detected in 95 of 100 runs, unless a decrease elsewhere offsets it"
         in remark.sentence
     )
     assert remark.because.startswith("Go samples one allocation per 16 KB; ")
@@ -148,7 +148,7 @@ def test_where_nothing_grew_it_is_told_what_would_have_been_seen():
 def test_processes_in_which_nothing_grew_share_a_sentence():
     remark = nothing_grew({"m2": [AFTER, AFTER], "m1": [AFTER, AFTER]})
     assert remark.sentence.startswith(
-        "Nothing in the heap of m1 and m2 grew by more than sampling noise; a leak of 328 KB in"
+        "Nothing in the heap of m1 and m2 grew by more than sampling noise. A leak of 328 KB in"
     )
     assert nothing_grew({f"m{number}": [AFTER] * 2 for number in range(9)}).sentence.startswith(
         "Nothing in the heap of 9 processes grew"

@@ -180,7 +180,7 @@ def journal(state, finished, running=None):
         (2, None, None),
         (3, "before", None),
         (6, "after", None),
-        (2, "mine", "before step mine had finished"),
+        (2, "mine", "before step `mine` had finished"),
         (4, "grow", "before all its containers ran"),
         (5, None, "before all its containers ran"),
     ],
