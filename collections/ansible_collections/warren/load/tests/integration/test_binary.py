@@ -70,7 +70,7 @@ def test_refused_before_anything_is_started(sandbox: Sandbox, program: Path) -> 
     run = sandbox.play("cluster-up", warren_load_binary=str(program), warren_load_managers=3)
     assert run.rc == 2
     assert (
-        "A cluster of 3 managers cannot be started in dialect containers: in that dialect `manager join` never "
+        "A cluster of 3 managers cannot be started in the dialect `containers`: in that dialect `manager join` never "
         "succeeds and can make the first manager lose its quorum." in " ".join(run.stdout.split())
     )
     assert "Traceback" not in run.stdout

@@ -127,7 +127,7 @@ def test_in_check_mode_it_says_what_it_would_do(lima: Lima) -> None:
 REFUSED: dict[str, dict[str, Any]] = {
     "lima_hosts_image is 'ubuntu': choose one of ubuntu-24.04, ubuntu-26.04, debian-12": {"lima_hosts_image": "ubuntu"},
     "of memory, but only ": {"lima_hosts_memory": "9000GiB"},
-    "The size '2 gigs' (lima_hosts_memory, lima_hosts_disk) cannot be read": {"lima_hosts_memory": "2 gigs"},
+    "The size '2 gigs' in lima_hosts_memory or lima_hosts_disk cannot be parsed": {"lima_hosts_memory": "2 gigs"},
     "of disk, but only ": {"lima_hosts_disk_used": "900TiB"},
     "There is no no-limactl here: install Lima 1.0 or later": {"lima_hosts_limactl": "no-limactl"},
 }

@@ -102,7 +102,8 @@ def containers_died(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "deaths-unnoticed",
             "problem",
-            f"Warren reported {many(unnoticed, 'container')} as running more than 10 s after exit",
+            f"Warren reported {many(unnoticed, 'container')} as still running more than 10 s after the container had "
+            "exited",
             "In v1.6.0 a worker checks its containers every 5 s, and reports them every 5 s.",
         )
 
@@ -191,8 +192,8 @@ def clocks(evidence: Evidence) -> Iterator[Finding]:
             "warning",
             f"{many(impossible, 'container time')} cannot be right: the time is negative, or longer than the run "
             "waited",
-            "Check whether a clock was set during the run, and whether the managers timestamp their records. The "
-            "remaining times can fail an objective but not pass it.",
+            "Check whether a clock was set during the run, and whether the managers timestamp their records. An "
+            "objective that is judged on the remaining times can fail but not pass.",
         )
 
 

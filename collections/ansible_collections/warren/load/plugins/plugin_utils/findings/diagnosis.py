@@ -276,7 +276,7 @@ def memory_in_limits(picture: Picture) -> t.Iterator[Finding]:
             },
             f"{{who}} uses more memory than the load testing guide's {limit >> 20} MB for a {kind}.",
             f"{{count}} {kind}s use more memory than the load testing guide's {limit >> 20} MB: {{who}}.",
-            "Leaked container records are the usual reason: run playbook cleanup to remove them.",
+            "Leaked container records are the usual reason: run the playbook `cleanup` to remove them.",
         )
 
 
@@ -321,14 +321,14 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
             "placement",
             f"All {sum(counts)} containers are on one node.",
             "In v1.6.0 the scheduler breaks ties by choosing the smallest node id.",
-            "Check how the scheduler breaks ties, or expect all containers to run on one node.",
+            "Check how the scheduler breaks ties. Until that changes, expect all containers to run on one node.",
         )
     if cluster.get("orphans"):
         yield Finding(
             "orphans",
             f"{cluster['orphans']} container records belong to services that are deleted.",
             "In v1.6.0 DeleteService does not remove container records.",
-            "Playbook cleanup removes them.",
+            "The playbook `cleanup` removes them.",
         )
     ended = cluster.get("ended", {})
     explained = False
@@ -408,7 +408,7 @@ def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
         "Stopped containers pile up on {who}.",
         "Stopped containers pile up on {count} hosts: {who}.",
         "v1.6.0 never deletes a container that exited on its own. Many stopped containers suggest an image that exits "
-        "early. Playbook cleanup removes the containers of load tests.",
+        "early. The playbook `cleanup` removes the containers of load tests.",
     )
     unknown, missing = {}, {}
     groups = [([host], [nodes[host]]) for host in sorted(told.keys() & nodes.keys())]
@@ -429,10 +429,10 @@ def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
     yield from _alike(
         "orphans",
         unknown,
-        "{who} runs containers that Warren does not know.",
-        "{count} hosts run containers that Warren does not know: {who}.",
-        "A worker forgets its containers when it restarts. Playbook cleanup removes the containers of load tests; add "
-        "-e orphans=remove to remove all unknown containers.",
+        "{who} runs containers of which Warren has no record.",
+        "{count} hosts run containers of which Warren has no record: {who}.",
+        "A worker forgets its containers when it restarts. The playbook `cleanup` removes the containers of load "
+        "tests; add -e orphans=remove to remove all unknown containers.",
     )
     yield from _alike(
         "containers",

@@ -42,7 +42,7 @@ def outages(evidence: Evidence) -> Iterator[Finding]:
         yield Finding("write-outage", "note", sentence)
     later = evidence.value("failover.later_outage")
     if later and later >= 1:
-        sentence = f"A later write outage of {later:.2f} s is not explained by the fault itself"
+        sentence = f"A later write outage of {later:.2f} s cannot be attributed to the fault itself"
         yield Finding("later-outage", "warning", sentence)
     if evidence.count("failover.wrong_target"):
         yield Finding(
@@ -70,7 +70,8 @@ def moved(evidence: Evidence) -> Iterator[Finding]:
                 "warning",
                 f"The leader changed unexpectedly, from {' to '.join(leaders[:5])}, {words}",
                 "Check the leader's CPU and disk for stalls. In v1.6.0, a stall of 250 ms triggers an election, and "
-                "workers stay with the former leader, so lost workers may not be due to the fault.",
+                "workers stay connected to the former leader. Workers may therefore have gone down because of the "
+                "election, not the fault.",
             )
 
 

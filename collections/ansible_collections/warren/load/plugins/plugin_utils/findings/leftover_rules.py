@@ -109,7 +109,7 @@ def containers_left(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "image-cold",
             "note",
-            f"The image was not on {', '.join(cold[:MOST_DEATHS])} before the load",
+            f"The image had not been pulled on {', '.join(cold[:MOST_DEATHS])} before the load began",
             "Start times include the pull, so the next run may be faster.",
         )
 

@@ -11,8 +11,8 @@ def resumed(finished: list[str], when: str) -> list[str]:
     if not finished:
         return []
     return [
-        f"The run was killed after {finished[-1]}, and resumed at {when[:19]} UTC. Resource use was sampled only "
-        "after that time."
+        f"The run was killed after `{finished[-1]}` had finished, and resumed at {when[:19]} UTC. Resource use was "
+        "sampled only after the run resumed."
     ]
 
 

@@ -160,8 +160,8 @@ def _from_inventory(public: Public, cloud: Provider, around: Around) -> tuple[st
     path = next((each for source in around.sources for each in _files(source, cloud.file, around)), "")
     if not path:
         public.errors.append(
-            f"The inventory has no file that ends in {cloud.file}, which sets the location and name of the hosts: use "
-            f"-i inventories/{public.get('provider')}, or a copy of it."
+            f"The inventory has no file that ends in {cloud.file}. Such a file is needed to set the location and name "
+            f"of the hosts: use -i inventories/{public.get('provider')}, or a copy of it."
         )
         return "", ""
     content = around.read(path)

@@ -84,7 +84,8 @@ def size(text: t.Any) -> int:
     found = re.fullmatch(r"(\d+(?:\.\d+)?)\s*([KMGT])(i?)B", str(text).strip())
     if not found:
         raise LimactlError(
-            f"The size {str(text)!r} (lima_hosts_memory, lima_hosts_disk) cannot be read: write it like 2GiB or 512MiB."
+            f"The size {str(text)!r} in lima_hosts_memory or lima_hosts_disk cannot be parsed: write it like 2GiB or "
+            "512MiB."
         )
     number, unit, binary = found.groups()
     return int(float(number) * (1024 if binary else 1000) ** ("KMGT".index(unit) + 1))

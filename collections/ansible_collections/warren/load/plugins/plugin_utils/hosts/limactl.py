@@ -146,7 +146,7 @@ class Limactl:
         if version is not None and version < OLDEST:
             raise LimactlError(
                 f"{self.program} is Lima {'.'.join(map(str, version))}, which is too old: install Lima 1.0 or later, "
-                "or give the path of a newer program in the option limactl.",
+                "or give the path of a newer program in the option `limactl`.",
                 everywhere=True,
             )
         return done.stdout.strip()
@@ -236,7 +236,7 @@ def find_limactl(program: str) -> str:
         return found
     raise LimactlError(
         f"There is no {program} here: install Lima 1.0 or later (https://lima-vm.io), or give the path of the program "
-        "in the option limactl.",
+        "in the option `limactl`.",
         everywhere=True,
     )
 

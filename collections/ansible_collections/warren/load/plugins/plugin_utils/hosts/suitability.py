@@ -120,7 +120,11 @@ def _check_managers(count: int, dialect: str, found: Findings) -> None:
         )
     elif count > 1 and dialect != "tasks":
         found.lines.append(
-            ("Warren", f"version not checked (warren_load_binary); {count} managers need a Warren older than v1.1")
+            (
+                "Warren",
+                f"version not checked (it cannot be read from warren_load_binary); {count} managers need a Warren "
+                "older than v1.1",
+            )
         )
 
 

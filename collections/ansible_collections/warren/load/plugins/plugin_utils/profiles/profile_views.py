@@ -86,7 +86,7 @@ def answer(question: Question) -> tuple[list[Line], list[dict[str, t.Any]]]:
         lines = [[("Nothing changed.", "")]]
     elif not rows:
         where = (
-            f" in functions that match {question.function!r}: to list the function names, use the view top"
+            f" in functions that match {question.function!r}: to list the function names, use the view `top`"
             if question.function
             else ""
         )
@@ -246,7 +246,8 @@ def _value(edge: dict[str, t.Any], scale: Scale, bars: _Bars) -> str:
 def _check(question: Question) -> None:
     if not question.file:
         raise ProfileError(
-            "Which profile? Give its path in the option file, such as results/latest/profiles/manager-1-load-cpu.pb.gz."
+            "Which profile? Give its path in the option `file`, such as "
+            "results/latest/profiles/manager-1-load-cpu.pb.gz."
         )
     if question.base and question.diff_base:
         raise ProfileError(
@@ -254,7 +255,9 @@ def _check(question: Question) -> None:
             "between the profiles; with diff_base, they are relative to the base profile."
         )
     if question.view in OF_A_FUNCTION and not question.function:
-        raise ProfileError(f"View {question.view} needs a function: set the option function to a regular expression.")
+        raise ProfileError(
+            f"The view `{question.view}` needs a function: set the option `function` to a regular expression."
+        )
     if question.rows < 0:
         raise ProfileError(f"rows is {question.rows}: it must be 0 (all rows) or more.")
 

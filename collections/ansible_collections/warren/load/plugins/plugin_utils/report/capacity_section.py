@@ -49,7 +49,10 @@ def entries(document: Mapping[str, t.Any]) -> Iterator[Entry]:
     if predicted := search["prediction"]:
         kind = "extrapolated" if predicted["extrapolated"] else "interpolated"
         estimates = "; ".join(_estimate(name, predicted[name]) for name in PREDICTED if predicted[name])
-        estimates = estimates or f"unknown, because fewer than {FEWEST_SIZES} sizes that held have these figures"
+        estimates = (
+            estimates
+            or f"unknown, because these figures were measured at fewer than {FEWEST_SIZES} of the sizes that held"
+        )
         yield fact(f"At {size_text(predicted['size'], search['dimension'])} ({kind})", estimates)
     rows = tuple(
         (str(row["size"]), *("–" if row[name] is None else number(row[name]) for name in COLUMNS), outcome(row))

@@ -34,7 +34,7 @@ _DISTURBED = ("audit-void", "less-offered", "send-lag", "manager-disturbed", "ho
 _NEXT = {
     "invalid": "Run again on an idle host, or give the generator a host of its own.",
     "inconclusive": (
-        "Run again with more samples: raise warren_load_latency_calls (latency) or warren_load_hold (trend)."
+        "Run again with more samples: raise warren_load_latency_calls for latency, or warren_load_hold for growth."
     ),
 }
 _MORE_CAPACITY = "Give the managers their own hosts, or raise warren_load_capacity_budget if the time ran out."

@@ -27,7 +27,7 @@ WORST_RESOLUTION = "create_to_running_resolution_max"  # older results lack it
 MEANING = {
     "commit": "the create is sent, committed and acknowledged",
     "scheduler tick": "the service waits for the next scheduler tick",
-    "assignment": "the scheduler places the containers ahead in the queue",
+    "assignment": "the scheduler first places other queued containers",
     "worker poll": "the worker asks for its containers",
     "start": "the image is pulled and the process starts",
     "heartbeat": "the worker reports the container as running",

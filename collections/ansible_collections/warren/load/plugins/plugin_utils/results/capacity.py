@@ -8,7 +8,13 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.capacity.answer import HOLLOW, OF_WORKERS, WARREN, Failure, concluded
+from ansible_collections.warren.load.plugins.module_utils.capacity.answer import (
+    HOLLOW,
+    OF_WORKERS,
+    WARREN,
+    Failure,
+    concluded,
+)
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
 from ansible_collections.warren.load.plugins.module_utils.units import quantity
 
@@ -33,7 +39,9 @@ def measured(measurements: Data, resources: Mapping[str, t.Any], clocks: Mapping
     for row in search["sizes"]:
         window = row["started"], row["ended"]
         seen = {
-            "memory": [max(value for _at, value in one) / MEGABYTE for one in _within(resources, "rss", window, clocks)],
+            "memory": [
+                max(value for _at, value in one) / MEGABYTE for one in _within(resources, "rss", window, clocks)
+            ],
             "cpu": [
                 100 * (one[-1][1] - one[0][1]) / (one[-1][0] - one[0][0])
                 for one in _within(resources, "cpu", window, clocks)
@@ -52,7 +60,7 @@ def measured(measurements: Data, resources: Mapping[str, t.Any], clocks: Mapping
         sizes.append(row | added | {"failures": failures + beyond})
     found = {"capacity": concluded(search | {"sizes": sizes})}
     if own := measurements.get("resources"):
-        note = {"unjudged": "the peak includes sizes beyond the limit; the search judges each size"}
+        note = {"unjudged": "the peak includes sizes that failed; the capacity search judges each size separately"}
         found["resources"] = own | {name: own[name] | note for name in PEAKS if own.get(name)}
     return found
 

@@ -35,7 +35,10 @@ MEMORY_SHARE = 0.8  # of a real worker's free memory that containers may take
 def step_settings(own: Mapping[str, t.Any]) -> dict[str, t.Any]:
     """What the step carries of the run's settings, for the plan. Raises ValueError if they contradict each other."""
     if own["capacity_dimension"] == "replicas" and own["kinds"]:
-        raise ValueError("warren_load_services_file sets the replicas: remove it, or choose another dimension.")
+        raise ValueError(
+            "warren_load_services_file sets the replicas: remove that setting, or choose another "
+            "warren_load_capacity_dimension."
+        )
     if own["capacity_start"] and own["capacity_max"] and own["capacity_start"] > own["capacity_max"]:
         raise ValueError("warren_load_capacity_start is above warren_load_capacity_max: lower it.")
     if own["capacity_budget"] < 2 * own["latency_seconds"]:

@@ -209,7 +209,7 @@ class _Services:
     def account(self, entry: Entry, step: Step) -> None:
         if phase_of(step).needs_services and not self._live:
             raise self._scenario.error(
-                entry.source, None, f"{entry.phase} needs services: add a create step before it."
+                entry.source, None, f"`{entry.phase}` needs services: add a `create` step before it."
             )
         covered = self._live
         if entry.phase == "await":
@@ -226,7 +226,8 @@ class _Services:
         elif entry.phase == "hold" and own.get("churn"):
             if self._rolled_out:
                 problem = (
-                    f"churn would undo the {self._rolled_out} step before it: put the hold first, or set churn: 0."
+                    f"churn would undo the earlier `{self._rolled_out}` step: put the `hold` step first, or set "
+                    "`churn: 0`."
                 )
                 raise self._scenario.error(entry.source, None, problem)
             interval = own["churn_interval"]
@@ -253,7 +254,7 @@ class _Services:
     def _roll_out(self, entry: Entry, own: Settings) -> dict[str, t.Any]:
         if self._awaited < len(self._live):
             raise self._scenario.error(
-                entry.source, None, f"{entry.phase} needs running containers: add an await step before it."
+                entry.source, None, f"`{entry.phase}` needs running containers: add an `await` step before it."
             )
         try:
             return self._replicas.roll_out(entry.phase, own)

@@ -123,8 +123,8 @@ def settle(options: Options) -> Lines:
     if rounds < 3:
         yield (
             NOTE,
-            "One round shows only a difference. Telling a leak from noise needs at least two rounds, preferably three "
-            "(warren_load_rounds).",
+            "One round shows only a before-and-after difference. Telling a leak from noise needs at least two rounds, "
+            "preferably three (warren_load_rounds).",
         )
 
 
@@ -171,9 +171,9 @@ def _calls(options: Options, what: str, *, planned: bool) -> Lines:
     elif seconds < TOLERANCE * options["latency_window"]:
         yield (
             NOTE,
-            f"API latency p99 can fail but not pass: {_time(seconds)} of calls are too short. Raise "
+            f"API latency p99 can fail but not pass: measuring for {_time(seconds)} is too short. Raise "
             f"warren_load_latency_seconds to {_time(options['latency_window'])} to cover four cycles of each of "
-            "Warren's timers, at their assumed periods.",
+            "Warren's timers. The run assumes the timers' periods and does not measure them.",
         )
     if "hold" not in options["phases"] and seconds < STEADY:
         yield _no_trend("soak.yml holds a load for any duration.")

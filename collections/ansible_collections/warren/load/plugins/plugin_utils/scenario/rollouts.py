@@ -91,7 +91,7 @@ class Replicas:
 def _update(settings: Settings) -> dict[str, t.Any]:
     if settings.get("simulated") and settings.get("dialect") == Dialect.TASKS:
         raise RolloutError(
-            f"the simulator has no RPC {UPDATE} in dialect tasks, and a rolling update needs it: set "
+            f"the simulator has no RPC {UPDATE} in the dialect `tasks`, and a rolling update needs it: set "
             "warren_load_dialect=containers and warren_load_managers=1."
         )
     if settings.get("dialect") == Dialect.TASKS:
@@ -160,8 +160,8 @@ def update_lines(options: Options) -> Lines:
     if not (options["update_image"] or options["retag"]):
         yield (
             NOTE,
-            "The rolling update redeploys the same image, since workers must be able to pull it. This assumes that "
-            "Warren replaces the replicas anyway. To change the image, set warren_load_update_image.",
+            "The rolling update redeploys the same image, since the workers may be unable to pull another. The run "
+            "assumes that Warren still replaces the replicas. To change the image, set warren_load_update_image.",
         )
 
 

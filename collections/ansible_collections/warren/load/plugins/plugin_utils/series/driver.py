@@ -79,7 +79,7 @@ class Driver:
             worked = any(one.side == side and not one.error for one in series.attempts)
             if failed[side] >= IN_A_ROW - (not worked):
                 runs = f"{side} runs".strip()
-                return f"Stopped after {failed[side]} {runs} in a row ended with an error: {attempt.error}"
+                return f"Stopped because {failed[side]} {runs} in a row ended with an error: {attempt.error}"
         return ""
 
     def _one(self, progress: Progress) -> tuple[Attempt, str]:

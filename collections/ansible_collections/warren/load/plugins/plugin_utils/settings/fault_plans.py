@@ -191,8 +191,8 @@ def unfair(fault: dict[str, t.Any], generator: str) -> t.Iterator[str]:
     names = [one["name"] for one in fault["candidates"] if one["host"] == generator]
     if names and fault["kind"] in OF_THE_HOST and not fault["anyway"]:
         yield (
-            f"The load is sent from the host of {' and '.join(names)}, which fault {fault['kind']} would hit as well: "
-            f"put another host into the group generators, or {ANYWAY}."
+            f"The load is sent from the host of {' and '.join(names)}, which the fault `{fault['kind']}` would hit as "
+            f"well: put another host into the group `generators`, or {ANYWAY}."
         )
 
 
@@ -200,17 +200,18 @@ def _refusals(role: str, kind: str, there: int, count: int) -> t.Iterator[str]:
     if role == "worker":
         if there <= count:
             yield (
-                f"Not enough workers are left: fault {kind} hits {count}, which leaves {there - count} of {there}, so "
-                f"the containers cannot be rescheduled; start more workers (-e workers=N), or {ANYWAY}."
+                f"Not enough workers are left: the fault `{kind}` hits {count} of {there} workers, which leaves "
+                f"{there - count}, so the containers cannot be rescheduled; start more workers (-e workers=N), or "
+                f"{ANYWAY}."
             )
     elif there == 1:
         yield (
-            f"The cluster has one manager, so no other manager can take over after fault {kind}: start 3 managers (-e "
-            f"managers=3, or warren_load_managers in the sandbox), or {ANYWAY}."
+            f"The cluster has one manager, so no other manager can take over after the fault `{kind}`: start 3 "
+            f"managers (-e managers=3, or warren_load_managers in the sandbox), or {ANYWAY}."
         )
     elif kind in FATAL and there - count < there // 2 + 1:
         yield (
-            f"Fault {kind} hits {count}, which leaves {there - count} of {there} managers, but electing a leader "
-            f"needs {there // 2 + 1}: the cluster would never accept writes again, because killed managers remain "
-            f"voters; start more managers, or {ANYWAY}."
+            f"The fault `{kind}` hits {count} of {there} managers, which leaves {there - count}, but electing a "
+            f"leader needs {there // 2 + 1}: the cluster would never accept writes again, because killed managers "
+            f"remain voters; start more managers, or {ANYWAY}."
         )

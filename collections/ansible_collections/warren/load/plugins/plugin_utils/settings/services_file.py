@@ -160,7 +160,7 @@ def _checked(entry: Entry, path: str) -> Entry:
         try:
             if key == "name":
                 raise ValueError(
-                    "the key name is not allowed: the run names its services itself so that the cleanup can find "
+                    "the key `name` is not allowed: the run names its services itself so that the cleanup can find "
                     "them; remove the key."
                 )
             if key not in KEYS:
@@ -190,7 +190,7 @@ def _env(value: t.Any, name: str) -> dict[str, str]:
     for key in value:
         if not key or "=" in key or not key.isprintable():
             shown = _shown(re.sub(r"(?s)=.+", "=…", key))
-            raise ValueError(f"{name} has the name {shown}: that is not a valid variable name; correct it.")
+            raise ValueError(f"{name} contains {shown}, which is not a valid variable name: correct it.")
     return {key: _text(one, f"{name}.{key}") for key, one in value.items()}
 
 

@@ -204,9 +204,9 @@ class Cluster:
             )
         if self.dialect == "containers" and len(self.hosts) > 1:
             yield (
-                f"A cluster of {len(self.hosts)} managers cannot be started in dialect containers: in that dialect "
-                "`manager join` never succeeds and can make the first manager lose its quorum. Set "
-                "warren_load_managers=1, or use a Warren before v1.1 (dialect tasks)."
+                f"A cluster of {len(self.hosts)} managers cannot be started in the dialect `containers`: in that "
+                "dialect `manager join` never succeeds and can make the first manager lose its quorum. Set "
+                "warren_load_managers=1, or use a Warren before v1.1 (dialect `tasks`)."
             )
 
     def _differences(self) -> t.Iterator[str]:

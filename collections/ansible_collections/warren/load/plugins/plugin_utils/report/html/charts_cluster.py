@@ -199,8 +199,8 @@ def containers(run: Run) -> Iterator[Chart]:
     yield Chart(
         "containers",
         base.marked(run, "Containers", "simulator", "hollow"),
-        "The number of the run's containers, as seen by polling. Each container counts until its service is deleted; "
-        f"{outcome}{_missed(run)}.",
+        "The number of the run's containers, as seen by polling. Each container is included until its service is "
+        f"deleted; {outcome}{_missed(run)}.",
         base.over_time(run, data, base.axis("containers"), 290),
         base.table(["Containers", "Peak", "Reached at (s)"], [(k, int(y), float(x)) for k, (x, y) in peaks.items()]),
     )

@@ -65,7 +65,7 @@ def test_a_death_between_await_and_cleanup():
     assert "1 container on w1 ended with exit code 1, 38 s after it began." in sentences
     because = "Warren replaced it after 12.5 s. Warren's records showed the exit after 7 s."
     assert because in [finding.because for finding in found]
-    assert "Warren reported 1 container as running more than 10 s after exit." in sentences
+    assert "Warren reported 1 container as still running more than 10 s after the container had exited." in sentences
 
 
 def test_an_image_that_ends_at_once_never_ran():

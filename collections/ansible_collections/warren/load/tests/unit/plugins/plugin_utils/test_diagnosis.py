@@ -176,7 +176,7 @@ CASES: dict[str, tuple[Any, str, str, str]] = {
     "containers that nobody knows": (
         lambda p: p["hosts"]["w1"].update(containers={"running": 10, "stopped": 0}),
         "orphans",
-        "w1 runs containers that Warren does not know",
+        "w1 runs containers of which Warren has no record",
         "orphans=remove",
     ),
     "containers that do not run": (

@@ -45,15 +45,15 @@ def test_creates_surround_the_fault():
     [
         (
             {"there": 1},
-            "The cluster has one manager, so no other manager can take over after fault kill: start 3 managers",
+            "The cluster has one manager, so no other manager can take over after the fault `kill`: start 3 managers",
         ),
         (
             {"role": "follower", "there": 3, "count": 2},
-            "Fault kill hits 2, which leaves 1 of 3 managers, but electing a leader needs 2",
+            "The fault `kill` hits 2 of 3 managers, which leaves 1, but electing a leader needs 2",
         ),
         (
             {"role": "worker", "there": 2, "count": 2},
-            "Not enough workers are left: fault kill hits 2, which leaves 0 of 2",
+            "Not enough workers are left: the fault `kill` hits 2 of 2 workers, which leaves 0",
         ),
         ({"endpoint": "10.0.0.1:8080"}, "A fault needs access to the target hosts"),
         (
@@ -112,7 +112,9 @@ def test_a_fault_that_would_hit_the_load_as_well():
     plan["candidates"] = [{"name": "m1", "host": "m1"}, {"name": "m2", "host": "m2"}]
     assert list(unfair(plan, "gen")) == []
     (sentence,) = unfair(plan, "m1")
-    assert sentence.startswith("The load is sent from the host of m1, which fault cut would hit as well: put another")
+    assert sentence.startswith(
+        "The load is sent from the host of m1, which the fault `cut` would hit as well: put another"
+    )
     assert list(unfair({**plan, "kind": "kill"}, "m1")) == []
     assert list(unfair({**plan, "anyway": True}, "m1")) == []
 

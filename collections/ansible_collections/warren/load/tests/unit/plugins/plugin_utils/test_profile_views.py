@@ -149,11 +149,11 @@ def test_every_view_of_a_cpu_profile(view):
         ({"file": "/nowhere.pb.gz"}, "/nowhere.pb.gz cannot be read: No such file or directory."),
         ({"base": "/nowhere.pb.gz"}, "/nowhere.pb.gz cannot be read: No such file or directory."),
         ({"base": BEFORE, "diff_base": BEFORE}, "base and diff_base are both given"),
-        ({"view": "list"}, "View list needs a function: set the option function"),
+        ({"view": "list"}, "The view `list` needs a function: set the option `function`"),
         ({"view": "peek", "function": "["}, "regular expression"),
         (
             {"view": "list", "function": "nobody"},
-            "in functions that match 'nobody': to list the function names, use the view top.",
+            "in functions that match 'nobody': to list the function names, use the view `top`.",
         ),
         ({"base": CPU}, "give two of the same kind."),
         ({"sample_type": "mutex"}, "The profile holds no mutex: it has alloc_objects"),

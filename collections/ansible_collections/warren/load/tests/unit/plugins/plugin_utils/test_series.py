@@ -89,7 +89,7 @@ def test_a_failed_run_is_named_and_not_repeated(tmp_path):
 
 def test_a_program_that_never_works_stops_the_series(tmp_path):
     bench = Bench(tmp_path, runs=10, failing=["new"])
-    assert bench.run() == "Stopped after 2 new runs in a row ended with an error: Port in use."
+    assert bench.run() == "Stopped because 2 new runs in a row ended with an error: Port in use."
     assert len(bench.given) <= 4
 
 

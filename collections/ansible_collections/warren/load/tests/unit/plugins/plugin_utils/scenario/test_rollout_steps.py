@@ -40,8 +40,8 @@ def test_a_tag_is_made_up_only_if_no_worker_pulls_it(run):
 @pytest.mark.parametrize(
     ("text", "line", "said"),
     [
-        ("steps:\n- phase: scale\n", 2, "add a create step before it"),
-        ("steps:\n- phase: create\n- phase: rolling_update\n", 3, "add an await step before it"),
+        ("steps:\n- phase: scale\n", 2, "add a `create` step before it"),
+        ("steps:\n- phase: create\n- phase: rolling_update\n", 3, "add an `await` step before it"),
         (f"{RUNNING}- phase: scale\n  with:\n    scale_to: 0\n", 6, "Warren takes 0 to mean no change"),
         (f"{RUNNING}- {{phase: scale, with: {{scale_to: 2.5}}}}\n", 4, "give a number of replicas"),
         (f"{RUNNING}- {{phase: scale, with: {{scale_to: false}}}}\n", 4, "give a number of replicas"),
