@@ -19,11 +19,12 @@ description:
     error. An objective that was not judged or is inconclusive is reported as skipped. Case names are the same in every
     run.
   - The file is rewritten after every change, so even an interrupted run has a report. Until the playbook ends, the
-    report contains a placeholder error, so that an unfinished run cannot look like a pass. That error stays if a load
-    test ends without a verdict because C(--limit), C(--tags) or C(--start-at-task) skipped the load.
-  - A load test writes C(junit.xml) in the top-level results folder (C(warren_load_results_dir)) from the first task on,
-    so there is always a report. It also writes C(junit.xml) in the run's own folder, as soon as M(warren.load.plan) or
-    M(warren.load.report) has returned that folder's path.
+    report contains a placeholder error, so that an unfinished run cannot look like a pass. If C(--limit), C(--tags) or
+    C(--start-at-task) skips the load, the load test ends without a verdict, and the placeholder error stays in the
+    report.
+  - From the first task of a load test onwards, the callback writes C(junit.xml) in the top-level results folder,
+    C(warren_load_results_dir), so there is always a report. The callback also writes C(junit.xml) in the run's own
+    folder, as soon as M(warren.load.plan) or M(warren.load.report) has returned that folder's path.
   - Secrets are masked. Masking covers every host variable whose name suggests a secret, such as C(ansible_password),
     and anything that looks like a password, a token or a private key.
   - In check mode nothing is written.

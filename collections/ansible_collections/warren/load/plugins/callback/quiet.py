@@ -13,10 +13,11 @@ short_description: Show only changes, failures and messages
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Hides Ansible's routine output, so that the plan, progress lines and summary of a load test stand out. Action
-    plugins print those.
-  - On a terminal, each running step has one line that updates in place. Steps print a plain line every 15 s instead if
-    E(NO_COLOR), E(CI) or C(TERM=dumb) is set, if ansible-runner runs the playbook, or if the output is a pipe.
+  - Hides Ansible's routine output, so that the plan, progress lines and summary of a load test stand out. That output
+    comes from action plugins, not from this callback.
+  - On a terminal, each running step has one line that updates in place. If E(NO_COLOR), E(CI) or C(TERM=dumb) is set,
+    each step prints a plain line every 15 s instead. The same applies if ansible-runner runs the playbook, or if the
+    output is a pipe.
   - Once enabled, the callback needs no further configuration. The callback hides skipped tasks and the warning about a
     discovered Python interpreter.
   - With C(-v), or with E(ANSIBLE_STDOUT_CALLBACK=default), everything is shown as Ansible usually does.

@@ -15,7 +15,7 @@ description:
   - Enters the network, mount, pid, ipc and uts namespaces of a host that P(warren.load.netns#module) created, and runs
     commands there. The plugin works like Ansible's local connection, but runs each command with C(nsenter). A task
     therefore takes no longer than on the controller.
-  - Needs root. The inventory P(warren.load.netns#inventory) sets all of its options.
+  - Needs root. The inventory plugin P(warren.load.netns#inventory) sets all options of this connection plugin.
 options:
   host:
     description: The host's name.
@@ -36,13 +36,13 @@ options:
     vars:
       - name: ansible_netns_network
   become_success_timeout:
-    description: Seconds to wait for become to succeed.
+    description: Seconds to wait for privilege escalation with C(become) to succeed.
     type: int
     default: 10
     vars:
       - name: ansible_local_become_success_timeout
   become_strip_preamble:
-    description: Whether to strip the output that become prints before the output of the command.
+    description: Whether to strip the output that C(become) prints before the output of the command.
     type: bool
     default: true
     vars:

@@ -40,7 +40,7 @@ options:
   window:
     description:
       - How many seconds a measurement must last to cover four cycles of the server's periodic work.
-      - The p99 of a shorter measurement can fail an objective, but not pass it.
+      - If the measurement is shorter, a p99 objective can fail but cannot pass.
     type: float
     default: 60.0
   clock_factor:

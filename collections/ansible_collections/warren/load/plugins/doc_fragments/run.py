@@ -18,7 +18,7 @@ options:
   work_dir:
     description:
       - The run's folder on the host that runs the module.
-      - The module keeps C(status.json) there, appends to C(journal.jsonl), and writes its samples.
+      - In that folder, the module updates C(status.json), appends to C(journal.jsonl), and writes its samples.
       - If the file C(lease) exists there, the module stops when that file has not been touched for 90 s. The module
         also stops if the file C(lease) names a local process that has exited.
     type: path
@@ -29,7 +29,8 @@ options:
     default: 300.0
   step:
     description:
-      - The name of this step in the journal, and of its file of samples. By default the name of the phase.
+      - The name of this step. It identifies the step in the journal, and is part of the name of the step's samples
+        file. By default the name of the phase.
       - If several tasks use the same module, give each a different step name. Otherwise each task overwrites the
         samples of the previous one.
     type: str

@@ -14,7 +14,8 @@ description:
   - Each host gets all its SSH settings as variables. Ansible never uses the SSH connection that carries Lima's port
     forwards, so C(meta=reset_connection) does not break them.
   - An instance that Lima cannot read is skipped with a warning.
-  - Lima lists a VM as I(Running) before the VM accepts SSH connections. Use M(ansible.builtin.wait_for_connection).
+  - Lima lists a VM as I(Running) before the VM accepts SSH connections. To wait for SSH, use
+    M(ansible.builtin.wait_for_connection).
   - The name of the inventory file must end in C(lima.yml) or C(lima.yaml).
 extends_documentation_fragment:
   - ansible.builtin.constructed
@@ -41,7 +42,7 @@ options:
       - name: WARREN_LOAD_LIMACTL
   lima_homes:
     description:
-      - The directories that Lima keeps its instances in. The instances of all of them are listed.
+      - The directories that Lima keeps its instances in. The plugin lists the instances in all of these directories.
       - Defaults to E(LIMA_HOME), or else C(~/.lima).
       - If one of several directories cannot be listed, it is skipped with a warning.
     type: list
@@ -106,7 +107,7 @@ options:
     default: true
   connect_with:
     description:
-      - V(direct) sets address, port, user and key, and ignores the user's SSH configuration.
+      - V(direct) sets the SSH address, port, user and key as host variables, and ignores the user's SSH configuration.
       - V(ssh_config) uses the SSH configuration file that Lima writes, without connection sharing. Choose V(ssh_config)
         if you need other options from that file.
     type: str

@@ -10,15 +10,18 @@ version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Derives the number, types, location, owner and expiry of the hosts that C(hosts_up) creates in a cloud, and which of
-    them are missing. It reads the public C(warren_load_*) variables and the inventory file.
+  - Derives the number, types, location, owner and expiry time of the cloud hosts that the playbook C(hosts_up) creates.
+    Also determines which of those hosts do not exist yet. It reads the public C(warren_load_*) variables and the
+    inventory file.
   - Changes nothing and makes no API calls.
 options:
   _terms:
     description: This lookup takes no terms.
     required: false
   machines:
-    description: The result of the cloud's info module. If it is given, the result lists the missing hosts.
+    description: >-
+      The result of the cloud's info module. If this option is given, the lookup also returns the hosts that do not
+      exist yet.
     type: list
     elements: dict
   pricing:
@@ -34,7 +37,7 @@ options:
     elements: str
   refused:
     description: >-
-      An error message from a cloud module. The lookup explains the error in the key C(sentence) of its result.
+      An error message from a cloud module. The lookup returns an explanation of the error in the key C(sentence).
     type: str
   where:
     description: The region or project that was searched, as text for messages.

@@ -10,8 +10,8 @@ version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Reads the C(warren_load_*) variables, and returns which hosts C(hosts_up) creates and with which provider. Also
-    returns the ownership mark, a label that identifies the hosts as belonging to this inventory.
+  - Reads the C(warren_load_*) variables, and returns the hosts that the playbook C(hosts_up) creates and the provider
+    that it uses. Also returns the ownership mark, a label that identifies the hosts as belonging to this inventory.
   - Changes nothing and contacts no host.
 options:
   _terms:

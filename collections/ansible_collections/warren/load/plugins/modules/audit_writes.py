@@ -51,9 +51,10 @@ measurements:
       more than once. C(resurrected) counts services that exist although their create was refused. C(unasked) counts
       services that exist although no create was sent. C(examples) names the first few services with each kind of
       violation.
-    - C(ambiguous) counts creates with an unknown outcome, which are not violations. C(ambiguous_present) counts those
-      whose service exists, and C(ambiguous_absent) the others. C(resent_doubled) counts duplicates that may come from a
-      retry after an unknown outcome, so they cannot be blamed on Warren.
+    - C(ambiguous) counts creates with an unknown outcome, which are not violations. C(ambiguous_present) counts the
+      ambiguous creates whose service exists, and C(ambiguous_absent) counts the other ambiguous creates.
+      C(resent_doubled) counts duplicates that may have been caused by retrying a create whose outcome was unknown.
+      These duplicates are not violations.
     - If the journal has damaged lines, C(unreadable) counts them. C(broken) is then a dictionary, with the count in
       C(value) and with C(complete=false).
   returned: always

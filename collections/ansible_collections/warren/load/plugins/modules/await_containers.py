@@ -59,9 +59,9 @@ options:
     default: 1
   probes:
     description:
-      - Unless this option is V(0), two probe services are created as soon as all containers are running. The second is
-        created right after the first is placed, to measure the longest wait for the scheduler. See
-        O(warren.load.latency#module:probes).
+      - Unless this option is V(0), two probe services are created as soon as all containers are running. The second
+        probe service is created right after the first is placed, so that it measures the longest wait for the
+        scheduler. See O(warren.load.latency#module:probes).
     type: int
     default: 0
   probe_image:

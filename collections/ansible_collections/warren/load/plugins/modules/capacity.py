@@ -13,10 +13,12 @@ short_description: Find the largest load that a cluster holds
 version_added: 0.2.0
 author: warren.load contributors (@warren-load)
 description:
-  - Grows one dimension of the load until an objective fails, then bisects until the limit is known to within 10 %.
-  - At each size the module waits until all containers run, times calls and probe services, and judges the results.
-    After a size has failed, it returns to the largest size that held and checks that the cluster has recovered.
-  - The services of the last size stay on the cluster. M(warren.load.cleanup) removes them.
+  - Increases one dimension of the load, such as the number of services, until an objective fails. Each value that the
+    module tries is called a size. The module then bisects until it has found the cluster's limit to within 10 %.
+  - At each size the module waits until all containers run, measures the latency of API calls and probe services, and
+    judges the results. After a size has failed, the module goes back to the largest size that held, and checks that the
+    cluster has recovered.
+  - The services of the last size that was tried stay on the cluster. M(warren.load.cleanup) removes them.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -24,32 +26,39 @@ extends_documentation_fragment:
   - warren.load.run
 options:
   dimension:
-    description: What to grow. V(replicas) is the replica count of each service, and V(rate) is API calls per second.
+    description: >-
+      The quantity to increase. V(replicas) is the replica count of each service, and V(rate) is API calls per second.
     type: str
     choices: [services, replicas, nodes, rate]
     default: services
   budget:
-    description: Time limit of the search, in seconds. Set O(deadline) higher.
+    description: Time limit of the search, in seconds. Set O(deadline) to a higher value than this option.
     type: float
     default: 1800.0
   start:
-    description: The first size. Defaults to O(services), O(replicas), 25 nodes or 200 calls per second.
+    description: >-
+      The first size to try. Depending on O(dimension), the default is O(services), O(replicas), 25 nodes or 200 calls
+      per second.
     type: int
   max_size:
-    description: The largest size. Defaults to 20000 services, 2000 replicas, 5000 nodes or 50000 calls per second.
+    description: >-
+      The largest size to try. Depending on O(dimension), the default is 20000 services, 2000 replicas, 5000 nodes or
+      50000 calls per second.
     type: int
   max_containers:
     description: The search tries no size that needs more containers than this.
     type: int
   predict:
-    description: A size for which to estimate the memory and CPU of a manager.
+    description: >-
+      A size in the chosen O(dimension), such as a number of services. The module estimates how much memory and CPU a
+      manager would use at that size.
     type: int
   services:
-    description: Number of services, unless that is the dimension.
+    description: Number of services. With O(dimension=services), the search varies this number.
     type: int
     default: 50
   replicas:
-    description: Replicas of each service, unless that is the dimension.
+    description: Number of replicas of each service. With O(dimension=replicas), the search varies this number.
     type: int
     default: 3
   image:
@@ -61,22 +70,23 @@ options:
     type: str
     default: ""
   rate:
-    description: Timed calls per second, unless that is the dimension.
+    description: Calls per second while latency is measured. With O(dimension=rate), the search sets the rate instead.
     type: float
     default: 50.0
   seconds:
-    description: How long calls are timed at each size.
+    description: How many seconds to measure latency at each size.
     type: float
     default: 20.0
   methods:
-    description: The RPCs to time, as in M(warren.load.latency).
+    description: The RPCs whose latency is measured, as in M(warren.load.latency).
     type: list
     elements: str
     default: [ListServices]
   objectives:
     description:
       - Objectives in the format of M(warren.load.judge).
-      - Each size is judged by those that read C(latency), C(await.scheduling_latency) or C(resources.manager_rss_max).
+      - Each size is judged only against the objectives that use the measurements C(latency),
+        C(await.scheduling_latency) or C(resources.manager_rss_max).
     type: list
     elements: dict
     required: true
@@ -86,7 +96,7 @@ options:
     choices: [small, medium, large, massive, custom]
     default: small
   fail_at:
-    description: The mildest level at which an objective fails.
+    description: An objective fails at this level and at any worse level.
     type: str
     choices: [acceptable, missed, critical]
     default: missed
@@ -95,10 +105,14 @@ options:
     type: float
     default: 1.0
   hollow_workers:
-    description: Pid file of the hollow workers on this host. C(stats.json) beside it counts their failed heartbeats.
+    description: >-
+      Pid file of the hollow workers on this host. The module reads the number of their failed heartbeats from the file
+      C(stats.json) in the same folder.
     type: path
   hollow_command:
-    description: The simulator's C(hollow-workers start) with its connection flags. Required for O(dimension=nodes).
+    description: >-
+      The command line that starts hollow workers, which is the simulator's command C(hollow-workers start) with the
+      flags for connecting to the cluster. Required for O(dimension=nodes).
     type: list
     elements: str
     default: []
@@ -142,9 +156,9 @@ EXAMPLES = r"""
 RETURN = r"""
 measurements:
   description:
-    - C(holds) is the largest size that held, and C(fails_at) the smallest at which Warren failed.
-    - C(gave_out) is V(warren), V(generator), V(hollow-workers) or V(shared-cpu). Unless it is V(warren), C(holds) is a
-      lower bound and C(fails_at) is null.
+    - C(holds) is the largest size that held, and C(fails_at) is the smallest size at which Warren failed.
+    - C(gave_out) names the bottleneck, and is V(warren), V(generator), V(hollow-workers) or V(shared-cpu). If the
+      bottleneck is not V(warren), C(holds) is only a lower bound on Warren's capacity, and C(fails_at) is null.
     - C(cause) and C(evidence) describe the failure, and C(sizes) has the figures of every size.
     - C(ended) says why the search stopped early, and is empty if the search finished.
   returned: always
@@ -157,12 +171,12 @@ measurements:
     cause: heartbeats
     summary: "holds 420 services, fails at 460: the heartbeat of worker-1 took longer than its deadline 3 times"
 audit:
-  description: Empty. The generator's delay is part of the verdict on each size.
+  description: Always empty, because the module checks the generator's own delay when it judges each size.
   returned: always
   type: dict
   sample: {}
 stopped:
-  description: Why the phase ended early, or what it could not write.
+  description: A message that says why the phase ended early, or which file the phase could not write.
   returned: always
   type: str
   sample: the deadline of 300 s has passed
@@ -173,7 +187,7 @@ problems:
   elements: str
   sample: []
 retries:
-  description: Number of retried calls, by error message.
+  description: The number of calls that were retried, for each error message.
   returned: always
   type: dict
   sample: {}

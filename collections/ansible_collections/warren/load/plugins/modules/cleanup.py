@@ -53,8 +53,8 @@ options:
     default: false
   losses_judged:
     description:
-      - Set this option if another module, such as M(warren.load.audit_writes), reports the services that Warren lost or
-        somebody else deleted. If V(false), such missing services make this task fail.
+      - Whether another module, such as M(warren.load.audit_writes), already reports missing services. A service is
+        missing if Warren lost it or somebody else deleted it. If V(false), a missing service makes this task fail.
     type: bool
     default: false
   outstanding:
@@ -126,8 +126,8 @@ containers:
       deleted. A service's C(running) is a time series of how many of its containers were running.
     - C(running) at the top level has the containers that Warren reported as running at C(time), before any service was
       deleted.
-    - In C(records), C(came) says when each container record appeared, C(ended) when the container had ended, and C(ran)
-      when it was last seen running.
+    - C(records) has three times for each container. C(came) is when its record appeared, C(ended) is when the container
+      had ended, and C(ran) is when it was last seen running.
     - Times are Unix times, or null if unknown. C(unreadable) counts the damaged lines of the run's journal.
   returned: with O(tell_containers)
   type: dict

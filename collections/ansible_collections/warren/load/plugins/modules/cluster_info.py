@@ -51,8 +51,8 @@ options:
     default: false
   watch_claims:
     description:
-      - Whether to wait 90 s before ignoring an expired claim of another controller, in case that controller renews the
-        claim. A claim can look expired just because a clock was changed.
+      - Whether to wait 90 s if another controller's claim has expired. The claim is then ignored only if that
+        controller does not renew it. A claim can look expired just because a clock was changed.
       - If V(false), a claim is ignored as soon as its expiry time has passed.
     type: bool
     default: false
@@ -215,8 +215,9 @@ container_ids:
   sample: {20261122-101010-00aa: [0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e], "": []}
 ended:
   description:
-    - Age in seconds of the containers that ended or never started, by id. Only the latest 50 such containers are
-      listed, and only if their service still exists.
+    - A dictionary of the containers that ended or never started. It maps each container id to the seconds since that
+      container's record was created. Only the latest 50 such containers are listed, and only if their service still
+      exists.
   returned: success
   type: dict
   sample: {0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e: 4.2}

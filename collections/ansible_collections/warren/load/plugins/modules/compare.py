@@ -14,10 +14,11 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Prints the measurements of two runs side by side, with their changes. Also lists any differences in settings and
-    environment that make the runs incomparable. The same comparison is written as Markdown to the folder of O(new).
-  - With one run on each side, any change may be chance, so there is no verdict unless you give O(threshold).
+    environment that prevent a fair comparison. The same comparison is written as Markdown to the folder of O(new).
+  - With one run on each side, any change may be due to chance, so there is no verdict unless you give O(threshold).
   - With several runs on a side, the module tests each measurement for a significant change and returns a verdict. It
-    writes text, Markdown, HTML and JUnit reports to a subfolder in the results of the last run in O(new).
+    writes text, Markdown, HTML and JUnit reports to a subfolder of a run's results folder. That run is the last of the
+    runs in O(new).
   - The task succeeds whatever the verdict is, so check RV(green).
   - Runs on the controller and needs no cluster.
 extends_documentation_fragment:
@@ -47,8 +48,8 @@ options:
     type: raw
   results_dir:
     description: >-
-      The top-level results folder. In a checkout, the default is the folder C(results) next to the playbooks. Elsewhere
-      it is C(results) in the current directory.
+      The top-level results folder. Defaults to C(results) in the root of the checkout. If the collection is installed
+      outside a checkout, the default is C(results) in the current directory.
     type: path
 """
 

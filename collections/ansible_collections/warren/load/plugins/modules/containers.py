@@ -24,8 +24,7 @@ options:
     type: path
   doing:
     description: >-
-      Whether to report how far containerd has got with starting Warren's containers. If V(true), no containers are
-      removed.
+      Whether to report containerd's progress in starting Warren's containers. If V(true), no containers are removed.
     type: bool
     default: false
   pull:

@@ -19,7 +19,8 @@ description:
   - Each create is written to the journal before it is sent, and again when it is acknowledged.
   - During the creates, the module also measures the latency of ListServices on the leader. It sends 25 calls per
     second, or fewer on a large cluster. If the creates finish in less than a second and a ListServices call took over
-    50 ms, the ListServices calls continue for a full second. This keeps a single stall from determining their median.
+    50 ms, the ListServices calls continue for a full second. Otherwise a single stall could determine the median
+    latency of those calls.
   - The module polls the containers about once a second. M(warren.load.await_containers) later uses those polls and
     continues polling.
 extends_documentation_fragment:

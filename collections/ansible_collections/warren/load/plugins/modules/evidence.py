@@ -14,7 +14,7 @@ description:
   - Inspects a host's Warren processes, including their logs and HTTP endpoints. Also checks Warren's fixed ports, and
     the host's memory and disk.
   - With O(fetch_to), copies logs, metrics, goroutines and disk state to the controller as one archive. Secrets are
-    masked, and the archive names no processes other than those in O(processes).
+    masked, and the archive contains information only about the processes in O(processes).
 extends_documentation_fragment:
   - warren.load.attributes
 options:
@@ -28,7 +28,8 @@ options:
     type: path
     required: true
   fetch_to:
-    description: The archive on the controller to write, such as C(results/diagnosis/manager-1.tar.gz).
+    description: >-
+      The path on the controller to which the archive is written, such as C(results/diagnosis/manager-1.tar.gz).
     type: path
   only_logs:
     description: Whether the archive contains only logs.

@@ -11,9 +11,9 @@ version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - O(state=armed) starts a watchdog process on the host, which injects the fault. The watchdog reverts the fault on
-    request, after O(seconds), or after O(lease) seconds without a renewal. Reverting needs neither Ansible nor a
-    connection to the controller.
+  - O(state=armed) starts a watchdog process on the host, which injects the fault. The watchdog reverts the fault when a
+    task requests it, when O(seconds) have passed, or when the lease has not been renewed for O(lease) seconds.
+    Reverting needs neither Ansible nor a connection to the controller.
   - Before the fault is injected, the data needed to revert it is saved in a file that only the task's user can read.
     O(state=undone) therefore works even if the watchdog was killed. Reverting is idempotent.
   - A process is identified by its pid and start time, so another process that reuses the pid is never touched.
@@ -26,7 +26,7 @@ options:
     description:
       - V(armed) injects the fault.
       - V(renewed) renews the lease on the faults of O(run_id), so that it expires O(lease) seconds from now.
-      - V(undone) reverts the faults of O(run_id), or only the one named by O(id). If neither O(run_id) nor O(id) is
+      - V(undone) reverts the faults of O(run_id), or only the fault that O(id) names. If neither O(run_id) nor O(id) is
         set, all faults are reverted.
       - V(queried) lists the recorded faults. With O(kind), it also checks whether this host supports that fault.
     type: str
@@ -71,7 +71,7 @@ options:
     default: false
   pid_file:
     description:
-      - The pid file of the process, as M(warren.load.process) keeps it. Required for V(kill), V(pause) and
+      - The pid file of the process, as written by M(warren.load.process). Required for V(kill), V(pause) and
         V(slow_disk).
     type: path
   pid:

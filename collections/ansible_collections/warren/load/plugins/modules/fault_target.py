@@ -32,7 +32,7 @@ options:
     type: str
     required: true
   count:
-    description: Number of targets. Workers with the most containers come first.
+    description: Number of targets. The workers with the most containers are chosen first.
     type: int
     default: 1
   hit:

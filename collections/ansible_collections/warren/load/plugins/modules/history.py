@@ -13,7 +13,7 @@ short_description: Chart load test results over time and find change points
 version_added: 0.2.0
 author: warren.load contributors (@warren-load)
 description:
-  - Groups the runs in a results folder that have the same scenario, scale, settings and hosts. In each group, the
+  - Reads the runs in a results folder, and groups them by scenario, scale, settings and hosts. In each group, the
     module finds change points, which are lasting changes in a measurement.
   - The output names the Warren program that was tested before and after each change point. A change point does not fail
     the task.
@@ -30,8 +30,9 @@ attributes:
 options:
   results_dir:
     description: >-
-      The top-level results folder, or the results folder of one A/B comparison. In a checkout, the default is the
-      folder C(results) next to the playbooks. Elsewhere it is C(results) in the current directory.
+      The top-level results folder, or the results folder of one A/B comparison. Defaults to C(results) in the root of
+      the checkout. If the collection is installed outside a checkout, the default is C(results) in the current
+      directory.
     type: path
 """
 

@@ -14,7 +14,8 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Checks every few seconds, for O(seconds), that all services and containers of the run are present.
-  - With O(churn), the module replaces that percentage of the services every O(churn_interval), the oldest first.
+  - With O(churn), the module replaces that percentage of the services every O(churn_interval). The oldest services are
+    replaced first.
   - Each check lists all services and containers. The checks are spaced so that they take at most 2 % of the time.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -23,7 +24,7 @@ extends_documentation_fragment:
   - warren.load.run
 options:
   seconds:
-    description: How many seconds to hold the load. Set O(deadline) a few minutes higher.
+    description: How many seconds to hold the load. Set O(deadline) to a few minutes more than this value.
     type: float
     required: true
   replicas:
@@ -31,7 +32,7 @@ options:
     type: int
     required: true
   image:
-    description: The container image of the services that churn creates.
+    description: The container image of the replacement services that each churn cycle creates.
     type: str
     default: registry.k8s.io/pause:3.9
   kinds:
@@ -82,10 +83,10 @@ measurements:
   description:
     - C(running_least) is the lowest percentage of the expected containers that were running at any check, and
       C(short_looks) counts the checks at which a service lacked a container.
-    - A service that churn created is not checked until its containers run. If those containers take more than 60 s to
-      start, the service is counted in C(slow).
-    - A service that churn deleted is ignored during its purge (120 s at most) and for 60 s more. After that, all
-      containers of the service count as missing until its replacement is created.
+    - A replacement service is not checked until its containers run. If those containers take more than 60 s to start,
+      the service is counted in C(slow).
+    - A service that was deleted in a churn cycle is ignored during its purge (120 s at most) and for 60 s more. After
+      that, all containers of the service count as missing until its replacement is created.
     - C(churn) is null if churn is disabled. C(churn.records_left) counts the container records that Warren did not
       remove after their service was deleted. C(churn.late) counts the cycles that took longer than the interval.
     - C(ticks) is a time series of at most 120 rows. Each row covers a period, and has the minimum number of services,

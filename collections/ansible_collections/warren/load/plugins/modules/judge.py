@@ -18,17 +18,17 @@ description:
     V(inconclusive), V(invalid) and V(not judged).
   - The level says where the measured value lies relative to the objective's limits. A value that is worse than
     acceptable but not yet critical is V(missed).
-  - The verdict compares the confidence interval of the value with the limit at which the level O(fail_at) begins. The
-    objective passes if the whole interval is within that limit, fails if the whole interval is beyond it, and is
-    V(inconclusive) otherwise.
+  - To reach the verdict, the module compares the confidence interval of the value with one limit. That limit is the
+    boundary between the level in O(fail_at) and the next better level. The objective passes if the whole interval is
+    within that limit, fails if the whole interval is beyond it, and is V(inconclusive) otherwise.
   - An objective is V(invalid) if subtracting the generator's own possible delay would change its verdict, or if less
-    load was sent than planned. If the server alone is too slow, the objective fails, no matter how busy the generator
-    was.
+    load was sent than planned. If the value still misses its limit after that delay is subtracted, the objective fails,
+    no matter how busy the generator was.
   - An objective is also V(invalid) if a time or rate misses its limit only because a manager waited for a CPU that
     other programs used. The key C(starved) of a measurement is the share of the measured value that could be due to
     this wait for a CPU. Calls that Warren refused always count as failures.
-  - If managers or hollow workers were short of CPU during a phase, the phase has the measurement C(cpu_shortage). An
-    objective about work that such a phase did not finish is V(invalid).
+  - If managers or hollow workers were short of CPU during a phase, the phase has the measurement C(cpu_shortage). If
+    such a phase did not finish its work, the objectives that depend on the unfinished work are V(invalid).
   - The module measures nothing and sends nothing. A failed objective does not fail the task; check RV(green).
 extends_documentation_fragment:
   - warren.load.attributes
@@ -68,8 +68,8 @@ options:
   changes:
     description:
       - Overrides for O(objectives), matched by C(id). An override needs only the keys that change. Each limit in an
-        override replaces only the matching limit of the objective. A limit that names no scale applies to every scale
-        for which the override gives no specific limit.
+        override replaces only the matching limit of the objective. A limit that is given without a scale applies to all
+        scales, except those for which the override has a separate limit.
       - C(disabled=true) switches an objective off, and it is reported as not judged. A new C(id) adds an objective. The
         run is not green if an added objective cannot be judged.
     type: raw
@@ -92,8 +92,8 @@ options:
     default: []
   absent:
     description: >-
-      Keys of O(measurements) that no step provides. An objective is skipped if it uses one of these keys and is
-      restricted to certain C(scenarios).
+      Keys of O(measurements) that no step provides. An objective is skipped if it uses one of these keys and also has a
+      list of C(scenarios).
     type: list
     elements: str
     default: []

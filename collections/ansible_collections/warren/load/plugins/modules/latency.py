@@ -48,8 +48,8 @@ options:
     default: 0
   generators:
     description:
-      - The names of the hosts that share the planned calls, this host first. Role C(load) sets this, and runs the other
-        hosts. Leave it empty in a task of your own.
+      - The names of the hosts that share the planned calls, starting with this host. The role C(load) sets this option,
+        and starts the load on the other hosts. Leave this option empty if you call the module from your own task.
     type: list
     elements: str
     default: []
@@ -77,18 +77,19 @@ measurements:
     - C(window) says how many cycles of the server's timers the calls covered.
     - C(stalls) describes periodic stalls. It has their period in seconds, their duration, and how many times slower
       calls were during a stall. It also has the time of the first stall, in seconds after C(started).
-    - C(calibration) has the times of calls to a dummy server on the generator, and the share of that time in which the
-      generator was stalled. C(warm_up) has the warm-up calls, which are excluded from the other figures.
+    - C(calibration) has the latency of calls to a dummy server on the generator. It also has the share of the
+      calibration period in which the generator was stalled. C(warm_up) has the warm-up calls, which are excluded from
+      the other figures.
     - If the rate rose, C(rates) has the figures for each method in each of five equal periods of the measurement.
     - C(probes) has the results of the probe services, or null if there were none. If a probe service was never placed,
-      C(probes.scheduling_latency) uses the time that the run waited for it as its latency. C(probes.create_rate) is the
-      rate that sequential creates would reach if each took as long as the create of a probe service.
-      C(probes.scheduler_period) is estimated from the placement timestamps, and its value is null if those timestamps
-      show no regular period.
+      the time that the run waited for that service is used as its latency in C(probes.scheduling_latency).
+      C(probes.create_rate) is the rate that sequential creates would reach if each took as long as the create of a
+      probe service. C(probes.scheduler_period) is estimated from the placement timestamps, and its value is null if
+      those timestamps show no regular period.
     - C(replies) says how many replies were checked and how many were wrong, with examples. A call with a wrong reply
       counts as failed.
     - C(answers) records when calls were answered. The report uses that record to compute the server's cost per call.
-    - With several generators, C(generators) has the calls, response times, audit and clock offset of each.
+    - With several generators, C(generators) has the calls, response times, audit and clock offset of each generator.
   returned: always
   type: dict
   sample:

@@ -15,7 +15,7 @@ author: warren.load contributors (@warren-load)
 description:
   - Creates and starts VMs with C(limactl), one at a time, or removes those that the same inventory created.
   - Repairs a VM that is incomplete, stopped or I(Broken). A running VM is left unchanged.
-  - Does not wait for SSH. Use M(ansible.builtin.wait_for_connection).
+  - Does not wait for SSH. To wait for SSH, use M(ansible.builtin.wait_for_connection).
   - Runs on the controller.
 extends_documentation_fragment:
   - warren.load.attributes

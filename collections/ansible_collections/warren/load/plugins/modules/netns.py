@@ -11,8 +11,8 @@ version_added: 0.1.0
 author:
   - warren.load contributors (@warren-load)
 description:
-  - Each host has its own network, mount, pid, ipc and uts namespaces. Its address is on a bridge that has no route out
-    of the machine.
+  - Each host has its own network, mount, pid, ipc and uts namespaces. The host is attached to a network bridge that has
+    no route out of the machine.
   - Each host has its own C(/run), C(/var/lib/warren), C(/var/lib/containerd), C(/var/lib/warren-load/host),
     C(/etc/hosts) and C(/etc/hostname). It shares the rest of the file system with the machine.
   - One call creates all hosts and repairs incomplete ones.
@@ -74,11 +74,11 @@ options:
     elements: str
     default: []
   latency:
-    description: Milliseconds by which each host delays what it sends. Needs the kernel's netem.
+    description: Delay in milliseconds that is added to every packet that a host sends. Needs the kernel's netem.
     type: float
     default: 0
   loss:
-    description: Percent of its packets that each host loses. Needs the kernel's netem.
+    description: Percentage of outgoing packets that are dropped on each host. Needs the kernel's netem.
     type: float
     default: 0
   containers:

@@ -15,8 +15,8 @@ author: warren.load contributors (@warren-load)
 description:
   - Fails if C(--limit), C(--tags) or C(--skip-tags) exclude the plays that send the load. The playbook would otherwise
     test nothing and exit with code 0.
-  - Removes the link C(latest) and the previous C(junit.xml) from the results folder, so that they cannot be mistaken
-    for the results of this run if it is refused. The folders of earlier runs are kept.
+  - Removes the link C(latest) and the previous C(junit.xml) from the results folder. If this run is refused, those
+    files could otherwise be mistaken for its results. The folders of earlier runs are kept.
   - Runs on the controller.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -28,8 +28,8 @@ attributes:
 options:
   results_dir:
     description: >-
-      The top-level results folder. The default is the same as for the run itself, the folder C(results) next to the
-      playbooks.
+      The top-level results folder. Defaults to C(results) in the root of the checkout. If the collection is installed
+      outside a checkout, the default is C(results) in the current directory.
     type: path
   tag:
     description: The tag of the plays that send the load.

@@ -33,7 +33,8 @@ options:
   work_dir:
     description:
       - The run's folder on the generator. If this option is set, the plan is saved as C(begun.json) in the run's
-        results folder until the results are written. M(warren.load.render) needs that file to report a killed run.
+        results folder. The file stays there until the results are written. M(warren.load.render) needs that file to
+        report a killed run.
     type: str
   results_dir:
     description: The top-level results folder. This run's results go to a subfolder named after its id.
@@ -76,7 +77,7 @@ options:
     elements: str
     default: []
   workers:
-    description: How many workers are, or will be, ready.
+    description: How many workers are ready, or will be ready when the run starts.
     type: int
     default: 0
   generator:
@@ -202,7 +203,7 @@ options:
     description: Whether all worker hosts already have the image. Omit this option if you do not know.
     type: bool
   heartbeats:
-    description: Whether heartbeats of the workers carry all their containers, or only changes.
+    description: Whether each heartbeat of a worker reports all of its containers, or only the changes.
     type: str
     choices: [full, changes]
     default: full

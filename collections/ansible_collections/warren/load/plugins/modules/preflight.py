@@ -221,8 +221,8 @@ time:
   sample: 1795430462.1
 memory:
   description: >-
-    The real worker on which Warren will place the containers, with the MB needed and available there. Empty if workers
-    are hollow or their hosts are unknown.
+    The real worker on which Warren will place the containers, with the memory that the containers need and the memory
+    that the worker has available, both in MB. Empty if workers are hollow or their hosts are unknown.
   returned: success
   type: dict
   sample: {name: worker-1, needed: 2250, available: 7310}

@@ -72,8 +72,8 @@ measurements:
       which is its precision in seconds. The precision is the longest gap between probes around the outage.
     - C(longest_outage) runs from the last answer before the outage to the first answer after it. The lower bound of
       C(longest_outage) is that duration minus twice the precision.
-    - Periods in which the generator sent nothing are not outages. An ongoing outage has no C(end), and C(recovered) is
-      false.
+    - Periods in which the generator sent nothing are not outages. If an outage was still going on when the phase ended,
+      it has no C(end), and C(recovered) is false.
     - C(terms) says which manager acknowledged writes in which period. C(views) says when each manager first reported a
       new leader.
   returned: always

@@ -65,7 +65,7 @@ options:
     type: path
   identity:
     description: >-
-      Extra text, such as a checksum, that identifies the program. A change in this text is treated like a change in
+      Extra text that identifies the program, such as its checksum. A change in this text is treated like a change in
       O(argv).
     type: str
     default: ""
@@ -115,8 +115,8 @@ options:
     default: []
   wipe_labels:
     description:
-      - If the program was started with all of these labels, the directories in O(unused) are also deleted when the
-        program is stopped, or is restarted after it died.
+      - If the program was started with all of these labels, the module also deletes the directories in O(unused). It
+        does so when it stops the program, and when it restarts a program that has died.
     type: dict
     default: {}
   free_ports:
@@ -145,7 +145,7 @@ options:
     type: str
     default: ""
   ready_pattern:
-    description: Regular expression that the log shows when the program is ready.
+    description: A regular expression. The program is not ready until its log contains a match.
     type: str
   ready_ports:
     description:

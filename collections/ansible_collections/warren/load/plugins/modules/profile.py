@@ -36,8 +36,8 @@ options:
     required: true
   run_id:
     description: >-
-      The run that profiles are taken for. Required for V(started). If it is omitted with V(stopped), no profiles are
-      returned.
+      The id of the run that the profiles belong to. Required for V(started). If this option is omitted with V(stopped),
+      no profiles are returned.
     type: str
   processes:
     description: >-

@@ -62,7 +62,8 @@ options:
   earlier:
     description:
       - A folder with earlier heap and goroutine profiles of the same processes, to compare with. If you give a
-        top-level results folder, its latest run or capture is used. An empty value disables the comparison.
+        top-level results folder, the module uses the profiles of the latest run or profile capture in that folder. An
+        empty value disables the comparison.
     type: path
     default: ""
   show:
@@ -94,8 +95,8 @@ profiles:
   sample: {captures: [], overhead: [], findings: [], pages: [], unavailable: []}
 goroutine_stacks:
   description:
-    - Up to 50 stacks whose number of goroutines rose. Each has its C(process), its C(function), and the function in
-      which the goroutines started (C(begun)).
+    - Up to 50 call stacks for which the number of goroutines increased. Each has its C(process), its C(function), and
+      the function in which the goroutines started (C(begun)).
     - C(counts) is the number of goroutines at each capture, and C(per_service) is the growth for each service that was
       created and deleted. C(grew) is true if the growth is a leak.
   returned: always

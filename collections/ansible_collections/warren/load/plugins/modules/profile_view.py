@@ -75,8 +75,8 @@ EXAMPLES = r"""
 RETURN = r"""
 rows:
   description:
-    - All rows of the view, as integers in the unit of the sample type. For heaps, C(low) and C(high) are the interval
-      of C(flat) or C(value), and C(cum_low) and C(cum_high) are the interval of C(cum).
+    - All rows of the view, as integers in the unit of the sample type. For heaps, C(low) and C(high) are the bounds of
+      the confidence interval of C(flat) or C(value). C(cum_low) and C(cum_high) are the same bounds for C(cum).
     - When two live heaps are compared, C(significant) says whether C(flat) grew by more than sampling error. In the
       view V(stacks), rows also have the goroutines' C(labels).
   returned: success

@@ -14,8 +14,8 @@ description:
   - Copies the program for the host's architecture, unless the host already has an identical copy. Detects the program's
     features.
   - The module refuses to run a program that was built for another architecture or has the wrong checksum.
-  - The module can also create the cluster's folder and check for a running node. Doing that in one task saves time on
-    slow hosts.
+  - The module can also create the cluster's folder and check for a running node. Combining these actions in one task
+    saves time on slow hosts.
 extends_documentation_fragment:
   - warren.load.attributes
 options:
@@ -44,7 +44,9 @@ options:
     type: path
 attributes:
   check_mode:
-    description: In check mode nothing is copied, and the capabilities of a missing program are not detected.
+    description: >-
+      In check mode nothing is copied, so the program's features are not detected if the host does not have the program
+      yet.
     support: full
   action:
     description: Has an action plugin that copies the program.
@@ -107,8 +109,8 @@ version:
   sample: warren version v1.6.0
 writes:
   description: >-
-    Sockets outside the cluster's folder that this program's managers create. A manager exits at once if it lacks
-    permission to create them.
+    The sockets that a manager running this program creates outside the cluster's folder. A manager exits at once if it
+    lacks permission to create them.
   returned: when the program is on the host
   type: list
   elements: str

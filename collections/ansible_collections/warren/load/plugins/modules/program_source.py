@@ -26,7 +26,8 @@ attributes:
 options:
   source:
     description:
-      - A file on the controller, or an C(https) or C(http) URL of a program or of a C(.tar.gz) that holds one.
+      - A file on the controller, or an C(https) or C(http) URL. The URL can point to the program itself or to a
+        C(.tar.gz) archive that contains the program.
       - V({arch}) in the path or URL is replaced by the architecture, V(amd64) or V(arm64).
     type: str
     required: true

@@ -16,8 +16,8 @@ description:
   - Reads C(results.json) of a run, writes C(report.html), C(report.txt) and C(report.md) beside it, and prints a
     summary. With C(-v), it prints all of C(report.txt).
   - The verdict comes from the stored results. Nothing is measured or judged again.
-  - If a run was killed before it wrote its results, the module builds them from the run's journal and samples on the
-    task's host. Such results are marked as incomplete, with the verdict V(error).
+  - If a run was killed before it wrote its results, the module builds them from the run's journal and samples, which
+    must be on the task's host. Such results are marked as incomplete, with the verdict V(error).
   - An existing C(junit.xml) is not overwritten, because the file that the run wrote has more information, such as
     unreachable hosts.
   - Runs on the controller and needs no cluster. If the run may have been killed, delegate the task to the generator.
@@ -37,8 +37,8 @@ options:
     default: latest
   results_dir:
     description: >-
-      The top-level results folder. In a checkout, the default is the folder C(results) next to the playbooks. Elsewhere
-      it is C(results) in the current directory.
+      The top-level results folder. Defaults to C(results) in the root of the checkout. If the collection is installed
+      outside a checkout, the default is C(results) in the current directory.
     type: path
 """
 

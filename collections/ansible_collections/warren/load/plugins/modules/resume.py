@@ -34,7 +34,7 @@ options:
     type: path
     required: true
   lock_file:
-    description: The lock of the cluster, as for M(warren.load.run_lock).
+    description: The cluster's lock file, as in M(warren.load.run_lock).
     type: path
     required: true
   scenario:
@@ -76,7 +76,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 phases:
-  description: The result of each step that had finished, by its name.
+  description: The result of each step that had finished, by step name.
   returned: success
   type: dict
   sample: {create: {measurements: {services: 50, created: 50}}, await: {measurements: {running: 150}}}

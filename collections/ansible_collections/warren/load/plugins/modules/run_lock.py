@@ -42,8 +42,8 @@ options:
     default: 3600
   silence:
     description: >-
-      If the lock's owner is on another host and shows no activity for this many seconds, it is considered dead. Allow
-      for long tasks such as image pulls.
+      An owner of the lock that runs on another host is considered dead after this many seconds without activity. Choose
+      a value that is longer than slow tasks, such as image pulls.
     type: float
     default: 600
   force:
@@ -85,7 +85,8 @@ EXAMPLES = r"""
 
 RETURN = r"""
 note:
-  description: Whose lock was taken over or removed, and why. Empty if there was none.
+  description: >-
+    A message that says whose lock was taken over or removed, and why. Empty if no lock was taken over or removed.
   returned: always
   type: str
   sample: "The lock of run 20261123-110000-aaaa was taken over: its owner root@host:4711 has ended."

@@ -78,7 +78,7 @@ options:
           - The log file of the process. Defaults to the file that its standard output goes to.
         type: path
       stats_file:
-        description: The C(--stats-file) of a process with hollow workers.
+        description: For a process that runs hollow workers, the file that was passed to it as C(--stats-file).
         type: path
       transient:
         description: Whether the process starts and exits with the phases of a run, so that its exit is not a crash.
@@ -178,8 +178,8 @@ rows:
     - C(open_files), C(threads) and C(goroutines) are the last sampled values. Their peaks have the suffix C(_peak).
       C(restarts) counts restarts, and C(ended) says whether the process has exited.
     - C(log) has the number of log lines of each kind since the sampler started, and the first line of each kind. The
-      kinds are C(error), C(warning) and C(refused). C(refused) lines are errors about writes that a manager attempted
-      while it was not the leader.
+      kinds are C(error), C(warning) and C(refused). A line of the kind C(refused) is an error that a manager logged
+      because it attempted a write while it was not the leader.
     - C(growth), C(open_files_growth) and C(goroutines_growth) are the growth per minute of memory, files and goroutines
       under steady load, or null if the steady load was too short.
     - Managers also have C(metrics), with the C(start), C(end) and C(max) value of each metric.

@@ -17,12 +17,14 @@ description:
   - The test starts with two closed loops, in which each caller waits for a reply before its next call. One loop makes
     O(calls) calls on one connection, O(concurrency) at a time, like the guide's command C(ab -n 1000 -c 10). The other
     makes O(calls_each) sequential calls on each of O(clients) connections, like the shell loop in the guide.
-  - One or two more loops follow with a higher concurrency, as long as that increases the rate. Each of those loops
-    lasts 5 s, one period of Warren's scheduler, because a server can briefly exceed its sustained rate. The result is
-    the highest sustained rate and its bottleneck.
-  - Finally the module sends calls on a fixed schedule at half the highest rate, for O(seconds) on one connection.
-  - A closed loop sends less while the server stalls, so its times hide the stall (coordinated omission). The closed
-    loops' times are reported, but objectives judge the response times of the scheduled calls.
+  - The module then runs one or two more loops with a higher concurrency. It stops raising the concurrency when the rate
+    no longer increases. Each of those loops lasts 5 s, one period of Warren's scheduler, because a server can briefly
+    exceed its sustained rate. The result is the highest sustained rate and its bottleneck.
+  - Finally the module sends calls on a fixed schedule at half the highest rate. These calls use one connection and last
+    for O(seconds).
+  - A closed loop sends fewer calls while the server stalls, so its measured latency hides the stall. This effect is
+    known as coordinated omission. The closed loops' times are reported, but objectives judge the response times of the
+    scheduled calls.
   - Failed calls are counted by error message, and excluded from rates and percentiles.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -41,7 +43,7 @@ options:
     type: int
     default: 10
   clients:
-    description: How many connections call at the same time.
+    description: Number of connections in the second closed loop. They all send calls at the same time.
     type: int
     default: 10
   calls_each:
@@ -60,8 +62,8 @@ options:
     type: int
   generators:
     description:
-      - The names of the hosts that share the planned calls, this host first. Role C(load) sets this, and runs the other
-        hosts. Leave it empty in a task of your own.
+      - The names of the hosts that share the planned calls, starting with this host. The role C(load) sets this option,
+        and starts the load on the other hosts. Leave this option empty if you call the module from your own task.
     type: list
     elements: str
     default: []

@@ -5,8 +5,8 @@ argument_specs:
     description:
       - Lists the hosts that do not exist yet and what they will cost, asks for confirmation, and creates them with
         their network and firewall rules.
-      - The settings (see role P(warren.load.cluster#role)) and the inventory file determine the number, type, location
-        and expiry time of the hosts.
+      - The settings and the inventory file determine the number, type, location and expiry time of the hosts. Role P(warren.load.cluster#role) describes the
+        settings.
     options: {}
   list:
     short_description: Show all hosts

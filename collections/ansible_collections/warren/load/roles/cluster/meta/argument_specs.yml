@@ -8,8 +8,8 @@ argument_specs:
     short_description: Check the settings
     description:
       - Fails if a setting is invalid, and warns if one has no effect. The other roles read the same settings.
-      - A duration is written as V(90s), V(15m), V(1h30m), V(1.5h) or V(500ms). A number without a unit is read in the
-        unit that the setting's description gives.
+      - A duration is written as V(90s), V(15m), V(1h30m), V(1.5h) or V(500ms). A duration without a unit has the unit that is named in the setting's
+        description.
       - Some settings also have a short name, which works only with C(-e) on the command line.
     options:
       # Cluster and program
@@ -42,16 +42,15 @@ argument_specs:
         type: raw
       warren_load_worker_kind:
         description: >-
-          What runs on hosts in the group C(workers). V(real) runs C(warren_load_binary), which needs containerd and
-          runc. V(hollow) runs a stand-in that registers with the name and address of the host and runs no containers.
-          The kind can be set for each host. With the simulator all workers are hollow. One of V(real), V(hollow).
+          The kind of worker that runs on the hosts in the group C(workers). V(real) runs C(warren_load_binary), which needs containerd and runc. V(hollow) runs
+          a stand-in that registers with the name and address of the host and runs no containers. The kind can be set for each host. With the simulator all
+          workers are hollow. One of V(real), V(hollow).
         type: str
         default: real
       warren_load_install_runtime:
         description: >-
-          Whether to install the distribution's C(containerd) and C(runc) packages on real workers that lack them. The
-          default is true on hosts that C(hosts_up) created, and false on all others. The playbook C(cluster_down) does
-          not uninstall the packages. Boolean.
+          Whether to install the distribution's C(containerd) and C(runc) packages on real workers that lack them. The default is true on hosts that the
+          playbook C(hosts_up) created, and false on all others. The playbook C(cluster_down) does not uninstall the packages. Boolean.
         type: raw
       warren_load_missing_workers:
         description: >-
@@ -69,20 +68,18 @@ argument_specs:
         default: false
       warren_load_managers:
         description: >-
-          Number of managers, V(1), V(3) or V(5). In the sandbox the default is the number of managers already running.
-          If none are running, C(warren_load_scale) sets the default. Elsewhere the default is all managers of the
-          inventory. Integer, 1 or more.
+          Number of managers, V(1), V(3) or V(5). In the sandbox the default is the number of managers already running. If none are running,
+          C(warren_load_scale) sets the default. Outside the sandbox, the default is the number of managers in the inventory. Integer, 1 or more.
         type: raw
       warren_load_workers:
         description: >-
-          Number of hollow workers. In the sandbox, C(warren_load_scale) sets the default. Elsewhere the default is 0.
-          The workers run on the generator, or are divided evenly among the hosts of the group C(hollow_workers).
-          Integer, 0 or more.
+          Number of hollow workers. In the sandbox, C(warren_load_scale) sets the default. Outside the sandbox, the default is 0. The workers run on the
+          generator, or are divided evenly among the hosts of the group C(hollow_workers). Integer, 0 or more.
         type: raw
       warren_load_provider:
         description: >-
-          The provider with which C(hosts_up) creates hosts: V(lima), V(netns), V(aws) or V(hetzner). Each provider's
-          inventory sets this variable.
+          The provider that the playbook C(hosts_up) uses to create hosts: V(lima), V(netns), V(aws) or V(hetzner). Each provider's inventory sets this
+          variable.
         type: str
       warren_load_netns_name:
         description: Name of the network that connects the network namespace hosts. The inventory file sets it.
@@ -95,16 +92,15 @@ argument_specs:
         default: /var/lib/warren-load-netns
       warren_load_wheels:
         description: >-
-          A folder of wheels with the load generator's Python libraries, for a controller without a package index. See
-          role C(generator).
+          A folder that contains the load generator's Python libraries as wheels. Set it if the controller cannot reach a package index. See role C(generator).
         type: path
       # Creating hosts
       warren_load_manager_hosts:
-        description: Number of manager hosts that C(hosts_up) creates. Integer, 1 or more. Short name C(managers).
+        description: Number of manager hosts that the playbook C(hosts_up) creates. Integer, 1 or more. Short name C(managers).
         type: raw
         default: 3
       warren_load_worker_hosts:
-        description: Number of worker hosts that C(hosts_up) creates. Integer, 0 or more. Short name C(workers).
+        description: Number of worker hosts that the playbook C(hosts_up) creates. Integer, 0 or more. Short name C(workers).
         type: raw
         default: 2
       warren_load_netns_range:
@@ -119,13 +115,13 @@ argument_specs:
         type: raw
         default: 0
       warren_load_netns_loss:
-        description: Percentage of packets that each host in a network namespace loses. Needs netem in the kernel. Number, 0 to 100.
+        description: Percentage of outgoing packets that are dropped on each network namespace host. Needs netem in the kernel. Number, 0 to 100.
         type: raw
         default: 0
       warren_load_generator_hosts:
         description: >-
-          Number of load generator hosts that C(hosts_up) creates in a cloud or in network namespaces, where a single
-          one is the controller. Integer, 0 or more. Short name C(generators).
+          Number of load generator hosts that the playbook C(hosts_up) creates in a cloud or in network namespaces. In network namespaces, V(1) creates no host,
+          and the controller acts as the generator. Integer, 0 or more. Short name C(generators).
         type: raw
         default: 1
       warren_load_machine_types:
@@ -194,12 +190,11 @@ argument_specs:
         default: small
       warren_load_services:
         description: >-
-          Number of services to create. By default the scale sets it. Integer, 1 or more. Short name C(services).
+          Number of services to create. The default depends on C(warren_load_scale). Integer, 1 or more. Short name C(services).
         type: raw
       warren_load_replicas:
         description: >-
-          Number of containers for each service. By default the scale sets it. Integer, 1 or more. Short name
-          C(replicas).
+          Number of containers for each service. The default depends on C(warren_load_scale). Integer, 1 or more. Short name C(replicas).
         type: raw
       warren_load_scenario_file:
         description: >-
@@ -228,9 +223,9 @@ argument_specs:
         default: 8
       warren_load_image_archive:
         description: >-
-          An image archive on the controller, as written by C(docker save), C(podman save) or C(ctr images export). Real
-          workers pull the images under names such as C(127.0.0.1:5000/nginx:alpine). If the archive has only one image,
-          you can omit O(warren_load_image).
+          An image archive on the controller, as written by C(docker save), C(podman save) or C(ctr images export). Each real worker pulls the archive's images
+          from a registry on its own host, where they have names such as C(127.0.0.1:5000/nginx:alpine). If the archive has only one image, you can omit
+          O(warren_load_image).
         type: str
       # Connection and folders
       warren_load_dialect:
@@ -246,15 +241,14 @@ argument_specs:
         default: auto
       warren_load_ca_file:
         description: >-
-          The CA certificate of the cluster, a file on the generator. If no CA is given, each manager's certificate is
-          trusted on first use, and pinned.
+          Path of the cluster's CA certificate on the generator. If no CA is given, each manager's certificate is trusted on first use, and pinned.
         type: str
       warren_load_tls_name:
         description: The host name in the certificates of the managers.
         type: str
         default: localhost
       warren_load_client_cert_file:
-        description: A client certificate, a file on the generator. Warren does not need one.
+        description: Path of a client certificate on the generator. Warren does not require a client certificate.
         type: str
       warren_load_client_key_file:
         description: The key of the client certificate.
@@ -280,8 +274,8 @@ argument_specs:
       # Objectives
       warren_load_fail_at:
         description: >-
-          An objective at this level or a worse one fails the run. An objective without a critical limit fails at
-          V(missed) even if this setting is V(critical). One of V(acceptable), V(missed), V(critical).
+          The run fails if an objective is at this level or at a worse level. An objective without a critical limit fails at V(missed) even if this setting is
+          V(critical). One of V(acceptable), V(missed), V(critical).
         type: str
         default: missed
       warren_load_all_targets:
@@ -328,24 +322,21 @@ argument_specs:
         type: raw
       warren_load_latency_seconds:
         description: >-
-          How long to measure latency. By default 60 s at scale V(small) and 120 s otherwise, divided by
-          C(warren_load_clock_factor). 60 s cover four cycles of Warren's 15 s metrics timer, and 120 s cover four
-          cycles of its 30 s health check. A shorter measurement can miss periodic stalls, so its p99 can fail an
-          objective but cannot pass one. Duration in seconds, 1 or more.
+          How long to measure latency. By default 60 s at scale V(small) and 120 s otherwise, divided by C(warren_load_clock_factor). 60 s cover four cycles of
+          Warren's 15 s metrics timer, and 120 s cover four cycles of its 30 s health check. A shorter measurement can miss periodic stalls, so a p99 objective
+          can then fail but cannot pass. Duration in seconds, 1 or more.
         type: raw
       warren_load_latency_rate:
         description: >-
-          Planned calls per second while latency is measured. You can set the rate instead of either
-          C(warren_load_latency_calls) or C(warren_load_latency_seconds). By default it is the number of calls divided
-          by the duration. If C(warren_load_latency_arrivals) is V(ramp) or V(steps), this is the final rate. The
-          playbook C(api_throughput) determines the rate itself. Number, 0.001 or more.
+          Planned calls per second while latency is measured. You can set the rate in place of one of the two settings C(warren_load_latency_calls) and
+          C(warren_load_latency_seconds). By default the rate is the number of calls divided by the duration. If C(warren_load_latency_arrivals) is V(ramp) or
+          V(steps), this is the final rate. The playbook C(api_throughput) determines the rate itself. Number, 0.001 or more.
         type: raw
       warren_load_latency_arrivals:
         description: >-
-          How the measured calls are spaced in time. V(poisson) sends calls at random times, as independent users would.
-          V(constant) spaces the calls evenly. V(ramp) raises the rate steadily up to C(warren_load_latency_rate), and
-          V(steps) raises it in five equal steps. With these two values, the report shows the latency at each rate. That
-          latency is not judged, because the limits assume a constant rate. One of V(poisson), V(constant), V(ramp),
+          How the measured calls are spaced in time. V(poisson) sends calls at random times, as independent users would. V(constant) spaces the calls evenly.
+          V(ramp) raises the rate steadily up to C(warren_load_latency_rate), and V(steps) raises it in five equal steps. With V(ramp) or V(steps), the report
+          shows the latency at each rate. That latency is not judged, because the limits assume a constant rate. One of V(poisson), V(constant), V(ramp),
           V(steps).
         type: raw
         default: poisson
@@ -391,9 +382,8 @@ argument_specs:
       # Permissions
       warren_load_follow_unlisted:
         description: >-
-          Whether to send the load to a leader that is not in the inventory, or not at C(warren_load_endpoint). The
-          certificate of such a leader is trusted on first use, but only if the first contact happens before the load
-          starts. Boolean.
+          Whether to send the load to the leader even if that manager is neither in the inventory nor at the address in C(warren_load_endpoint). The certificate
+          of such a leader is trusted on first use, but only if the first contact happens before the load starts. Boolean.
         type: raw
         default: false
       warren_load_allow_foreign:
@@ -427,8 +417,8 @@ argument_specs:
             many bytes. V(0) keeps the default of Go, 512 KB.
           - V(4096) finds much smaller leaks than the default, but costs CPU, so do not use it to measure latency.
             V(65536) is a compromise that costs little. C(docs/figures.md) has the measured costs.
-          - C(leak_detection) uses V(4096) for a sandbox that it starts. The setting has no effect on a cluster that is
-            already running. Integer, 0 or more.
+          - If the playbook C(leak_detection) starts the sandbox itself, it uses V(4096). The setting has no effect on a cluster that is already running.
+            Integer, 0 or more.
         type: raw
         default: 0
       # Scaling and rolling updates
@@ -447,31 +437,38 @@ argument_specs:
       # Capacity search
       warren_load_capacity_dimension:
         description: >-
-          What C(capacity) grows. V(replicas) is the replica count of each service, and V(rate) is API calls per second. One of V(services), V(replicas),
-          V(nodes), V(rate). Short name C(dimension).
+          The quantity that the playbook C(capacity) increases to find the cluster's limit. V(replicas) is the replica count of each service, and V(rate) is API
+          calls per second. One of V(services), V(replicas), V(nodes), V(rate). Short name C(dimension).
         type: str
         default: services
       warren_load_capacity_budget:
-        description: Time limit of the search. The cleanup comes after it. Duration in seconds, 1 or more. Short name C(budget).
+        description: Time limit of the capacity search. The cleanup does not count towards this limit. Duration in seconds, 1 or more. Short name C(budget).
         type: raw
         default: 1800
       warren_load_capacity_start:
         description: >-
-          The first size of the search. Defaults to the services or replicas of the scale, 25 nodes, or 200 calls per second. Integer, 1 or more.
+          The first size that the capacity search tries. The default depends on the dimension. It is the run's number of services, the run's number of replicas,
+          25 nodes, or 200 calls per second. Integer, 1 or more.
         type: raw
       warren_load_capacity_max:
-        description: The largest size of the search. Defaults to 20000 services, 2000 replicas, 5000 nodes, or 50000 calls per second. Integer, 1 or more.
+        description: >-
+          The largest size that the capacity search tries. Depending on the dimension, the default is 20000 services, 2000 replicas, 5000 nodes, or 50000 calls
+          per second. Integer, 1 or more.
         type: raw
       warren_load_capacity_predict:
-        description: A size for which the report estimates the memory and CPU of a manager. Integer, 1 or more. Short name C(predict).
+        description: >-
+          A size in the dimension of the capacity search, such as a number of services. The report estimates how much memory and CPU a manager would use at that
+          size. Integer, 1 or more. Short name C(predict).
         type: raw
       # Soak and leak detection
       warren_load_hold:
-        description: How long C(soak) holds the load. Duration in seconds, 1 or more. Short name C(hold).
+        description: How long the playbook C(soak) holds the load. Duration in seconds, 1 or more. Short name C(hold).
         type: raw
         default: 3600
       warren_load_churn:
-        description: Percentage of services that C(soak) replaces every C(warren_load_churn_interval), the oldest first. Number, 0 to 100. Short name C(churn).
+        description: >-
+          Percentage of services that the playbook C(soak) replaces every C(warren_load_churn_interval). The oldest services are replaced first. Number, 0 to
+          100. Short name C(churn).
         type: raw
         default: 0
       warren_load_churn_interval:
@@ -486,22 +483,22 @@ argument_specs:
         default: true
       warren_load_settle:
         description: >-
-          How long C(leak_detection) waits between deleting services and counting what is left. The value is the total
-          for all rounds. Duration in seconds, 1 or more. Short name C(settle).
+          How long the playbook C(leak_detection) waits between deleting services and counting what is left. The value is the total for all rounds. Duration in
+          seconds, 1 or more. Short name C(settle).
         type: raw
         default: 1800
       warren_load_rounds:
         description: >-
-          How many times C(leak_detection) creates and deletes its services. A confidence interval needs at least two
-          rounds. More rounds find smaller leaks. Integer, 1 or more. Short name C(rounds).
+          How many times the playbook C(leak_detection) creates and deletes its services. A confidence interval needs at least two rounds. More rounds find
+          smaller leaks. Integer, 1 or more. Short name C(rounds).
         type: raw
         default: 6
       # Faults
       warren_load_fault:
         description: >-
-          Fault that C(leader_loss) and C(worker_loss) inject. V(cut) takes the node off the network. V(packet_loss),
-          V(slow_disk), V(clock_step) and V(memory_pressure) each need their own C(warren_load_fault_*) setting. One of
-          V(kill), V(pause), V(cut), V(packet_loss), V(slow_disk), V(clock_step), V(memory_pressure).
+          The fault that the playbooks C(leader_loss) and C(worker_loss) inject. V(cut) takes the node off the network. V(packet_loss), V(slow_disk),
+          V(clock_step) and V(memory_pressure) each need their own C(warren_load_fault_*) setting. One of V(kill), V(pause), V(cut), V(packet_loss),
+          V(slow_disk), V(clock_step), V(memory_pressure).
         type: str
         default: kill
       warren_load_fault_target:
@@ -524,8 +521,8 @@ argument_specs:
         default: 20
       warren_load_fault_count:
         description: >-
-          Number of followers or workers on which the fault is injected, one after another. Workers with the most
-          containers come first. Integer, 1 or more.
+          Number of followers or workers on which the fault is injected, one after another. The workers with the most containers are chosen first. Integer, 1 or
+          more.
         type: raw
         default: 1
       warren_load_fault_together:
@@ -549,7 +546,7 @@ argument_specs:
           host's only interface.
         type: str
       warren_load_fault_offset:
-        description: Time by which fault V(clock_step) changes the clock. Duration in seconds, -1000000 or more.
+        description: How far the fault V(clock_step) shifts the host's clock. Duration in seconds, -1000000 or more.
         type: raw
         default: 0
       warren_load_fault_memory:
@@ -587,16 +584,15 @@ argument_specs:
         type: str
       warren_load_confirm:
         description: >-
-          Whether to skip confirmation prompts, such as those before hosts are removed or a cluster under test is
-          stopped. Boolean. Short name C(confirm).
+          Whether to skip confirmation prompts. For example, the playbooks ask before they remove hosts or stop a cluster that is under test. Boolean. Short
+          name C(confirm).
         type: raw
         default: false
       warren_load_image_pull:
         description: >-
-          How the image is pulled on real workers. With V(by-warren), Warren pulls the image for all containers in
-          parallel, so the first run on a host takes longer. With V(before), the run pulls the image once, before the
-          measurement. If a host cannot pull the image then, the run ends before anything is created. One of
-          V(by-warren), V(before).
+          How the image is pulled on real workers. With V(by-warren), Warren pulls the image for all containers in parallel, so the first run on a host takes
+          longer. With V(before), the run pulls the image once, before the measurement. If that pull fails on a host, the run ends before anything is created.
+          One of V(by-warren), V(before).
         type: str
         default: by-warren
       warren_load_left_containers:
@@ -667,8 +663,8 @@ argument_specs:
         type: str
       warren_load_host_id:
         description: >-
-          The id under which this host's SSH key is pinned. An id is needed because clouds reuse addresses. The cloud
-          inventories set this variable.
+          The id under which this host's SSH host key is pinned. The key is not pinned by address, because clouds reuse addresses. The cloud inventories set
+          this variable.
         type: str
   status:
     short_description: Print tables of managers, leader, nodes and containers
@@ -693,15 +689,15 @@ argument_specs:
   claims:
     short_description: Look for runs in progress
     description:
-      - Reads the claims, with which runs mark the cluster as under test. C(cluster_claimed.in_use) is set while a run
-        is in progress.
+      - Reads the cluster's claims. A claim is a service that a run creates to mark the cluster as under test. C(cluster_claimed.in_use) is set while a run is
+        in progress.
     options: {}
   manager_lock:
     short_description: Take or release the lock on the first manager
     description:
-      - Passes the keys C(state), C(run_id), C(expiry) and C(force) of the variable C(cluster_locking) to
-        M(warren.load.run_lock) on the first manager.
-      - Fails if another run holds the lock, unless the key C(refuse) of that variable is false.
+      - Runs M(warren.load.run_lock) on the first manager. The module's options C(state), C(run_id), C(expiry) and C(force) come from the dictionary
+        C(cluster_locking).
+      - Fails if another run holds the lock, unless C(cluster_locking.refuse) is false.
     options: {}
   unused:
     short_description: Confirm stopping a cluster that is under test

@@ -4,7 +4,7 @@ argument_specs:
     short_description: Start the hollow workers
     description:
       - Starts one process with C(warren_load_workers) hollow workers and waits until all have registered.
-      - If the inventory has a group C(hollow_workers), it starts only this host's share of them.
+      - If the inventory has a group C(hollow_workers), the workers are divided among the hosts of that group, and the role starts only this host's share.
     options:
       hollow_workers_for_run:
         description: Set to V(yes) if the workers are started for only one run. That run stops the workers when it ends.

@@ -12,11 +12,11 @@ argument_specs:
     options:
       lima_hosts_limactl:
         description: >-
-          The C(limactl) program, as a path or a name. As in the inventory, it defaults to E(WARREN_LOAD_LIMACTL), or
-          else C(limactl).
+          The C(limactl) program, as a path or a name. Defaults to E(WARREN_LOAD_LIMACTL), or to C(limactl) if that variable is not set. The Lima inventory has
+          the same default.
         type: str
       lima_hosts_prefix:
-        description: The prefix of the VM names. It must match the inventory file.
+        description: The prefix of the VM names. The inventory file must use the same prefix.
         type: str
         default: warren-
       lima_hosts_image:

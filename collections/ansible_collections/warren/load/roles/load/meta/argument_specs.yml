@@ -47,20 +47,22 @@ argument_specs:
   companions:
     short_description: Add an inventory host for each step that runs concurrently with another
     description: >-
-      The new hosts are inventory aliases of the generator. Run the entry point C(phases) on all of them in a play with
-      the free strategy.
+      Adds inventory aliases of the generator, so that steps can run concurrently. Run the entry point C(phases) on all of these aliases in a play with the
+      strategy C(free).
     options: {}
   generator:
     short_description: Prepare a generator other than the first
-    description: Installs the libraries and removes the files of earlier runs. Entry point C(prepare) refuses the run if this fails.
+    description: Installs the libraries and removes the files of earlier runs. If either task fails, the entry point C(prepare) later refuses the run.
     options: {}
   shares:
     short_description: Send this generator's share of the planned calls
-    description: Run it on the group C(warren_load_sharers), in the same play as C(phases) and with the free strategy.
+    description: >-
+      Run this entry point on the hosts of the group C(warren_load_sharers). It must be in the same play as the entry point C(phases), and that play must use
+      the strategy C(free).
     options: {}
   shares_removed:
     short_description: Remove what earlier runs left on a generator other than the first
-    description: Removes the generator's samples and journals. An engine that still runs there stops.
+    description: Removes the generator's samples and journals. If a load engine is still running on that generator, removing the files stops the engine.
     options: {}
   loading:
     short_description: Run this host's steps (alias of phases)
@@ -117,7 +119,7 @@ argument_specs:
   ended:
     short_description: Check that no run is in progress
     description:
-      - Fails if a run is in progress. Otherwise it removes the lock of a dead run and stops its load engine.
+      - Fails if a run is in progress. If a run has died, this entry point removes that run's lock and stops that run's load engine.
     options: {}
   unwatched:
     short_description: Stop this host's sampler
@@ -132,7 +134,7 @@ argument_specs:
   captured:
     short_description: Report the profiles of all hosts
     description:
-      - Prints the captured profiles and their location. Fails if there are none.
+      - Lists the captured profiles and says where they are stored. Fails if there are none.
     options: {}
   undone:
     short_description: Revert this host's faults
@@ -152,8 +154,7 @@ argument_specs:
   owners:
     short_description: Look for the owners of unknown containers
     description:
-      - If the entry point C(swept) found containers of unknown origin, reads the cluster's container records again to
-        find their owners.
+      - Reads the cluster's container records again, to find the owners of any unknown containers that the entry point C(swept) found.
     options: {}
   orphans:
     short_description: Report or remove orphaned containers
@@ -164,5 +165,5 @@ argument_specs:
   leftovers:
     short_description: Remove what earlier runs left in the cluster
     description:
-      - Removes services whose name contains a run id, and their container records. Run entry point C(ended) first.
+      - Removes every service whose name contains a run id, together with its container records. Run entry point C(ended) first.
     options: {}
