@@ -18,13 +18,18 @@ GROWTH = math.sqrt(2)  # a small overshoot is quick to recover from, and two bis
 PRECISION = 1.1  # the ratio between the ends of a finished bracket
 
 
-def next_size(holds: int, fails_at: int | None, least: int, most: int, landmarks: Iterable[int] = ()) -> int | None:
+def next_size(
+    holds: int, fails_at: int | None, least: int, most: int, landmarks: Iterable[int] = (), *, near: bool = False
+) -> int | None:
     """The next size, or None if the search is done. ``holds`` is 0 until a size has held.
 
     ``landmarks`` are sizes that objectives name. One inside the final bracket is tried too, so that it can be judged.
+    ``near``: the size that held last was close to a limit. The next step is then small enough to need no bisection,
+    because an overload can leave Warren slower for good.
     """
     if fails_at is None:
-        return None if holds >= most else min(most, max(holds + 1, _rounded(holds * GROWTH)))
+        larger = math.floor(holds * PRECISION) if near else _rounded(holds * GROWTH)
+        return None if holds >= most else min(most, max(holds + 1, larger))
     if not holds:
         return None if fails_at <= least else max(least, fails_at // 2)
     if fails_at > max(holds + 1, PRECISION * holds):

@@ -676,6 +676,8 @@ def _summary(verdict: str, judgements: t.Sequence[Judgement], counts: dict[str, 
     shown = some([_failure(entry) for entry in worst], 3, "; ")
     if verdict == "invalid":
         return f"invalid: something other than Warren may have affected the result: {shown}"
+    if verdict == "inconclusive" and all(causes.family(entry) == "capacity" for entry in worst):
+        return f"inconclusive: the search did not find Warren's limit closely enough: {shown}"
     if verdict == "inconclusive":
         return f"inconclusive: more samples are needed: {shown}"
     return f"{verdict}: {shown}"

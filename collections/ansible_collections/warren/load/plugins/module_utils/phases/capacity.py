@@ -107,6 +107,7 @@ class _Search:
                 self._least,
                 self.most,
                 self._landmarks(),
+                near=self._trials.near,
             )
         return ""
 

@@ -198,6 +198,8 @@ def clocks(evidence: Evidence) -> Iterator[Finding]:
 
 
 def heartbeats(evidence: Evidence) -> Iterator[Finding]:
+    if evidence.get("capacity"):  # a search overloads the cluster on purpose, and reports where heartbeats failed
+        return
     if missed := evidence.count("hollow.missed_deadlines"):
         yield Finding(
             "heartbeats-missed",

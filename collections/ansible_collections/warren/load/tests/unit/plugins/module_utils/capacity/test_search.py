@@ -27,6 +27,11 @@ def test_every_limit_is_bracketed_within_a_tenth(first):
         assert limit < first or sum(size > limit for size in tried) <= 4  # each failure costs a recovery
 
 
+def test_a_step_near_a_limit_needs_no_bisection():
+    for holds in range(1, 3000):
+        assert next_size(holds, next_size(holds, None, 1, 10_000, near=True), 1, 10_000) is None
+
+
 def test_growth_stops_at_the_largest_size():
     assert search(1000, 50, most=120) == (120, None, [50, 71, 100, 120])
 
