@@ -84,13 +84,9 @@ def test_install_from_git_and_init(tmp_path):
     assert "WARNING" not in plan
     assert "TASK [" not in plan
 
-    named = set()
-    for page in (README, *DOCS.glob("*.md")):
-        text = page.read_text(encoding="utf-8")
-        typed = "\n".join(re.findall(r"ansible-playbook .*", text))
-        paths = re.findall(r"(?<![\w/])(?:playbooks/[\w-]+\.yml|inventories/\w+|examples/[\w-]+\.yml)", typed)
-        # The reader writes this inventory from a listing on the same page.
-        named |= {path for path in paths if path != "inventories/ours" or f"\n# {path}/hosts.yml\n" not in text}
+    pages = "".join(page.read_text(encoding="utf-8") for page in (README, *DOCS.glob("*.md")))
+    typed = "\n".join(re.findall(r"ansible-playbook .*", pages))
+    named = set(re.findall(r"(?<![\w/])(?:playbooks/[\w-]+\.yml|inventories/\w+|examples/[\w-]+\.yml)", typed))
     assert {"inventories/lima", "playbooks/hosts-up.yml"} <= named
     assert [name for name in named if not (project / name).exists()] == []
 
