@@ -9,7 +9,7 @@ import subprocess
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_run_id, node_prefix
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import claim_name, new_run_id, node_prefix
 from ansible_collections.warren.load.plugins.module_utils.phases import cleanup
 from ansible_collections.warren.load.tests.support.phases import run_phase
 from ansible_collections.warren.load.tests.support.searches import CLOCK_FACTOR, hollow_command, search
@@ -19,9 +19,10 @@ from ansible_collections.warren.load.tests.support.worlds import World, python_e
 UNTIMED = [{"id": name, "disabled": True} for name in ("api-latency-p50", "api-latency-p99", "scheduler-latency")]
 
 
-def limited(tmp_path, *flags, **options):
+def limited(tmp_path, *flags, other="", **options):
     with World(simulator(Dialect.TASKS, CLOCK_FACTOR, *flags), 1) as world, world.fleet(2) as fleet:
         fleet.wait_registered()
+        world.api.write("CreateService", name=other or claim_name(new_run_id()), image="none", replicas=0)
         found = search(world, fleet, tmp_path, **{"changes": UNTIMED, "seconds": 1.0, "services": 2} | options)
         return found, [node.id for node in world.api.read("ListNodes").nodes]
 
@@ -41,6 +42,11 @@ def test_added_nodes_are_removed(tmp_path):
     found, nodes = limited(tmp_path, dimension="nodes", start=5, max_size=7)
     assert [row["nodes"] for row in found["sizes"]] == [5, 7]
     assert (found["summary"], nodes) == ("holds at least 7 nodes; nothing failed", ["worker-1", "worker-2"])
+
+
+def test_no_nodes_are_added_beside_foreign_services(tmp_path):
+    with pytest.raises(ValueError, match="containers of shop to the added hollow nodes"):
+        limited(tmp_path, other="shop", dimension="nodes")
 
 
 def test_the_budget_ends_a_search_without_a_failure(tmp_path):

@@ -14,6 +14,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import claiming_run
 from ansible_collections.warren.load.plugins.module_utils.capacity.answer import (
     TARGETS,
     WARREN,
@@ -46,7 +47,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
     """Search; measurements as M(capacity) documents them. The services of the last size are left to the cleanup."""
     started, observer, retries = time.monotonic(), Observer(cluster), Retries(reporter)
     nodes = len(ready_workers(await retries(observer.nodes)))
-    if options.dimension == "nodes" and (others := foreign(await retries(observer.services))):
+    others = [name for name in foreign(await retries(observer.services)) if not claiming_run(name)]
+    if options.dimension == "nodes" and others:
         raise ValueError(
             f"dimension: Warren could move the containers of {some(others)} to the added hollow nodes, where they "
             "would not run; use a cluster without other services, or choose another dimension"
