@@ -46,7 +46,9 @@ class Failure(t.TypedDict):
 def ranked(row: Mapping[str, t.Any]) -> list[Failure]:
     """The failures of a size, the deciding one first. A manager that was starved of CPU is not blamed."""
     failures: list[Failure] = sorted(row["failures"], key=lambda one: CAUSES.index(one["cause"]))
-    if (waited := row.get("cpu_wait") or 0.0) > CPU_WAIT_LIMIT:
+    # The wait is summed over threads, so a manager that uses several cores loses only its share of it on each.
+    waited = (row.get("cpu_wait") or 0.0) / max(1.0, (row.get("cpu") or 0.0) / 100)
+    if waited > CPU_WAIT_LIMIT:
         excuse = f", while a manager waited {waited:.0f} % of the time for a CPU that other programs used"
         failures = [
             Failure(cause=one["cause"], of=CPU, evidence=one["evidence"] + excuse)

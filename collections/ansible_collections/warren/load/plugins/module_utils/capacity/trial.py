@@ -39,7 +39,7 @@ Data = dict[str, t.Any]
 STANDSTILL, HOPELESS = NODE_DOWN_WITHIN, 4 * HEARTBEAT
 SHORTEST_WAIT = 4.0  # real seconds: a clock factor speeds up neither processes nor the network
 RECOVERY_FACTOR = 2  # times as long as STANDSTILL, after a size has failed
-NEAR = 0.5  # share of the first size's headroom below a limit, from which on a size is near that limit
+NEAR = 0.7  # share of a limit from which on a value is close to it
 POLL_PAUSE = 10  # times as long as a poll took, so that polling is not the load
 # The cause that an objective stands for, by the measurements that it reads.
 READS = {"resources": "memory", "await": "scheduler", "latency": "calls"}
@@ -72,7 +72,6 @@ class Trials:
     def __init__(self, cluster: Cluster, options: Options, load: Load, fleets: Fleets, vitals: Vitals) -> None:
         self.memory_limit: float | None = None
         self.near = False
-        self._first: dict[str, float] = {}  # the first value of each objective
         self._cluster = cluster
         self._options = options
         self._load = load
@@ -211,8 +210,7 @@ class Trials:
                 if row.path == "resources.manager_rss_max" and one["limit"] is not None and not row.advisory:
                     self.memory_limit = convert(one["limit"], row.unit, "MB")
                 if one["direction"] == "below" and one["value"] is not None:
-                    first = self._first.setdefault(one["id"], one["value"])
-                    self.near |= one["value"] > first + NEAR * (one["limit"] - first)
+                    self.near |= one["value"] > NEAR * one["limit"]
                 if one["failing"] or one["verdict"] == "invalid":
                     failures.append(_missed(cause, one, generator, timed["errors"]))
                     certain |= one["verdict"] == "fail"

@@ -66,6 +66,11 @@ def test_what_is_not_warrens_gives_a_lower_bound(failed, gave_out):
     assert (rows["services"], green) == ("inconclusive", False)
 
 
+@pytest.mark.parametrize(("cpu", "gave_out"), [(30.0, "shared-cpu"), (100.0, "shared-cpu"), (400.0, "warren")])
+def test_a_wait_for_a_cpu_counts_per_core_that_the_manager_uses(cpu, gave_out):
+    assert answer(size(400), size(440, SLOW, cpu=cpu, cpu_wait=45.0))["gave_out"] == gave_out
+
+
 def test_a_busy_host_does_not_excuse_memory():
     assert answer(size(400), size(440, SLOW | {"cause": "memory"}, SLOW, cpu_wait=45.0))["gave_out"] == "warren"
 
