@@ -33,7 +33,9 @@ def test_a_search_finds_the_limit_and_judges_the_target(sandbox, tmp_path):
     assert all(row["memory"] > 10 for row in found["sizes"])
     assert (measured["cleanup"]["services_left"], measured["cleanup"]["containers_left"]) == (0, 0)
     assert "holds 130 services, fails at 140" in (latest / "report.txt").read_text(encoding="utf-8")
-    assert "Manager memory against size" in (latest / "report.html").read_text(encoding="utf-8")
+    page = (latest / "report.html").read_text(encoding="utf-8")
+    assert "<b>Capacity:</b> holds 130 services" in page
+    assert "Manager memory against size" in page
     cases = ET.parse(latest / "junit.xml").iter("testcase")
     failed = [case.get("name").partition(":")[0] for case in cases if case.find("failure") is not None]
     assert failed == ["capacity-services"]

@@ -62,6 +62,8 @@ def decided_text(entry: t.Mapping[str, t.Any]) -> str:
 def audit_text(document: t.Mapping[str, t.Any]) -> str:
     """Whether the generator was fit to measure, in one line that every report has."""
     found = (document.get("audit") or {}).get("generator")
+    if (document.get("measurements") or {}).get("capacity"):
+        return "audited at each size; the result of the search says if the generator was the limit"
     if not isinstance(found, dict):
         killed = (document.get("run") or {}).get("incomplete")
         return f"not audited, as {'the run was killed' if killed else 'no call was measured'}"

@@ -171,7 +171,7 @@ def _missed(run: Run) -> str:
 def containers(run: Run) -> Iterator[Chart]:
     """The containers that were asked for, that have a node, and that run."""
     services, ended = _services(run)
-    if not services:
+    if not services or run.get("measurements.capacity"):  # a search keeps no samples of its containers
         return
     changes: dict[str, Points] = {"created": [], "scheduled": [], "running": []}
     for service in services:
