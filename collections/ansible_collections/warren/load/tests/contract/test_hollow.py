@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import collections
+import contextlib
 import signal
 import time
 
@@ -86,9 +87,12 @@ def test_heartbeats_with_changes_only(world: World) -> None:
     """The seed lets the first container fail and all others run: it is replaced, stopped, reported and deleted."""
     prefix = "changes-"
     flags = ("--prefix", prefix, "--heartbeats", "changes", "--fail-fraction", "0.3", "--seed", "91")
-    with world.fleet(2, *flags) as fleet, world.service(3) as service:
-        fleet.wait_registered()
-        world.eventually(lambda: ("running", "failed") in states(world, service.id), 5 + 3 + 5, "one fails")
+    with world.fleet(2, *flags) as fleet, contextlib.ExitStack() as stack:
+        fleet.wait_registered()  # first: the seed is for the node with the smaller id
+        service = stack.enter_context(world.service(3))
+        # The reconciler can turn the failed record before a poll sees it.
+        failed = {("running", "failed"), ("shutdown", "failed"), ("shutdown", "complete")}
+        world.eventually(lambda: failed & states(world, service.id).keys(), 5 + 3 + 5, "one fails")
         world.eventually(
             lambda: states(world, service.id).get(("running", "running")) == 3, 5 + 3 + 5 + 5, "another takes its place"
         )

@@ -18,7 +18,7 @@ def test_a_search_finds_the_limit_and_judges_the_target(sandbox, tmp_path):
         services=100,
         replicas=1,
         predict=1000,
-        warren_load_clock_factor=10,
+        warren_load_clock_factor=5,
         warren_load_latency_seconds=1,
         warren_load_latency_rate=50,
         warren_load_defects="service-limit=135",

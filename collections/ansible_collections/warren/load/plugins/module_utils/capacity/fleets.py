@@ -77,7 +77,9 @@ class Fleets:
         with (self._folder / "hollow-workers.log").open("ab") as log:
             # The pipe closes when this process ends, however it ends, and that stops the workers.
             argv = [*self._command, *words, "--stats-file", str(stats_file), "--until-eof"]
-            process = subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=log, stderr=log)
+            process = subprocess.Popen(  # pylint: disable=ansible-bad-function
+                argv, stdin=subprocess.PIPE, stdout=log, stderr=log
+            )
         node_ids = frozenset(f"{self._prefix}{number}" for number in range(self._next, self._next + count))
         self._added.append(_Added(process, count, stats_file, node_ids))
         self._next += count

@@ -39,7 +39,7 @@ def against_size(run: Run) -> Iterator[Chart]:
     things, curves = DIMENSIONS[search["dimension"]], fits(search["sizes"])
     rows = sorted((row for row in search["sizes"] if not row["recovery"]), key=lambda row: row["size"])
     for title, unit, figures in CHARTS:
-        name = next(iter(figures))
+        name, *_others = figures
         if not (measured := [row for row in rows if row[name] is not None]):
             continue
         data = [
