@@ -105,17 +105,19 @@ class Fleets:
     def gave_out(self, before: Snapshot, after: Snapshot) -> str:
         """How the hollow workers themselves fell short between two snapshots; empty if they did not."""
         if any(one.process.poll() is not None for one in self._added):
-            return f"a process of hollow workers has exited (see {self._folder / 'hollow-workers.log'})"
+            return f"a process that runs hollow workers has exited (see {self._folder / 'hollow-workers.log'})"
         for path, now in after.items():
             if time.time() - now["time"] > STALE:
-                return f"a process of hollow workers has been silent for {time.time() - now['time']:.0f} s"
+                return f"a process that runs hollow workers has been silent for {time.time() - now['time']:.0f} s"
             if (then := before.get(path)) is None or now["time"] <= then["time"]:
                 continue
             late, sent = (sum(now[kind][key] - then[kind][key] for kind in CALLS) for key in ("late", "sent"))
             cpu = 100 * (now["cpu_seconds"] - then["cpu_seconds"]) / (now["time"] - then["time"])
             if cpu >= BUSY or late >= max(FEWEST_LATE, LATE_SHARE * sent):
                 workers = many(now["nodes"], "hollow worker")
-                return f"a process of {workers} used {cpu:.0f} % of a core, and sent {late} of {sent} calls late"
+                return (
+                    f"the process that runs {workers} used {cpu:.0f} % of a core, and sent {late} of {sent} calls late"
+                )
         return ""
 
 

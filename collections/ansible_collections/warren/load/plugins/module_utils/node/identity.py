@@ -134,7 +134,10 @@ def find(
             return None, f"{len(found)} processes on the host match"
         if alike:
             owner = " and ".join(sorted(map(state_folder.user_name, process_table.users(alike[0]))))
-            return None, f"process {alike[0]} matches, but belongs to {owner}, not to root or the login user"
+            return None, (
+                f"process {alike[0]} has the expected command line, but belongs to {owner}, "
+                "not to root or the login user"
+            )
         if port and process_table.hidden_listener(int(port), host):
             return None, f"the login user cannot see which process listens on {listens}: log in as root"
         return None, "no such process is running on the host"

@@ -207,7 +207,7 @@ def leader_there(picture: Picture) -> t.Iterator[Finding]:
     if picture.cluster.get("leader") is None:
         yield Finding(
             "leader",
-            "The cluster has no leader, so nothing is created or deleted.",
+            "The cluster has no leader, so it cannot create or delete anything.",
             f"{len(answering)} of {len(voters)} voters answer, and none leads.",
             "A majority of the voters must run and reach each other on port 7946; if the majority is lost for good, "
             "run cluster-down -e wipe=true, then cluster-up.",
