@@ -55,8 +55,8 @@ def finished_steps(
         )
     if "cleanup" in begun:
         raise ValueError(
-            f"Run {run_id} was killed while removing its services, so it cannot be resumed: start a new run. Playbook "
-            f"report shows what it measured (-e run={run_id})."
+            f"Run {run_id} was killed while removing its services, so it cannot be resumed: start a new run. To see "
+            f"what the killed run measured, run the playbook `report` with -e run={run_id}."
         )
     phases = {step["key"]: step["phase"] for step in steps}
     if other := next((key for key, event in begun.items() if phases.get(key) != event.get("phase")), None):
