@@ -11,8 +11,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
     adding_run,
-    probing_run,
-    run_id_of,
+    owning_run,
     service_name,
 )
 from ansible_collections.warren.load.plugins.module_utils.phases import added_nodes, create
@@ -110,7 +109,7 @@ class Load:
         options = self._options
 
         def owns(name: str) -> bool:
-            return options.run_id in (run_id_of(name), probing_run(name)) and name not in self.replicas
+            return owning_run(name) == options.run_id and name not in self.replicas
 
         limited = reporter.part(reporter.step, seconds=REMOVAL_TIMEOUT)
         return Cleanup(self._cluster, _Removal(owns, 0.5 / options.clock_factor), limited, silent=True)
