@@ -2,19 +2,22 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Hollow workers: they register, heartbeat and obey like Warren's workers, but run nothing. Many fit in one process.
+"""Hollow workers: simulated Warren workers that register, poll and send heartbeats, but run no containers.
 
-Where they differ from a real worker (facts/warren.md 4.4), and why:
+One process can host many hollow workers. They differ from real workers as follows:
 
-- A real worker reports `complete` only if a heartbeat falls into the 2 s before it forgets a stopped container, so six
-  of ten stopped records stay for ever. A hollow one reports until the manager has acknowledged it, and also for records
-  it does not know (it was restarted), so that Warren can delete them. Defect ``leaked-shutdown`` brings the loss back.
-- It forgets containers whose record is gone. A real one goes on reporting them, which the manager ignores.
-- It believes a record that says `failed` of what it runs, which only a cleanup writes. A real one reports `running`
-  again, which undoes the purge of records until it happens to lose that race.
-- It retries a refused registration, at the leader if ``managers`` names its API address. A real one exits.
+- A real worker reports `complete` only if it sends a heartbeat in the 2 s before it forgets a stopped container, so six
+  in ten stopped records are never deleted. A hollow worker reports `complete` until the manager acknowledges it, even
+  for containers from before a restart, so that Warren can delete the records. The ``leaked-shutdown`` defect restores
+  the real behaviour.
+- A hollow worker forgets a container once its record is deleted. A real worker keeps reporting the container, and the
+  manager ignores the reports.
+- If the record of a running container says `failed`, which only a cleanup writes, a hollow worker adopts that state. A
+  real worker reports `running` again, which undoes the purge until the purge happens to win the race.
+- A hollow worker retries a rejected registration, with the leader if ``managers`` has the leader's API address. A real
+  worker exits.
 
-As a real one, it never fails over afterwards: its heartbeats go to the manager it registered with.
+Like a real worker, a hollow worker never fails over: it sends all heartbeats to the manager it registered with.
 """
 
 from __future__ import annotations
@@ -46,28 +49,32 @@ from ansible_collections.warren.load.plugins.module_utils.files import replacing
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
-# Seconds, as in Warren's worker; the clock factor divides them.
+# The timers of Warren's worker, in simulated seconds (divide by the clock factor to get real seconds).
 CALL_DEADLINE = 5.0
 REGISTER_DEADLINE = 10.0
 STOPPED_KEPT = 2.0
 
-SHORTEST_DEADLINE = 1.0  # real seconds: a clock factor makes timers fast, not the network
-CHUNK = 800  # statuses in one heartbeat of mode `changes`
-LATE_SHARE = 0.1  # a timer that fires later than this share of its interval is late
-QUIET_FOR = 60.0  # real seconds after the last request: who asked may have been killed
+SHORTEST_DEADLINE = 1.0  # real seconds; the clock factor speeds up timers, but not the network
+CHUNK = 800  # maximum container statuses per heartbeat in `changes` mode
+LATE_SHARE = 0.1  # a timer counts as late if it is delayed by more than this fraction of its interval
+QUIET_FOR = 60.0  # real seconds until quiet mode expires, in case the process that requested it was killed
 STATS_INTERVAL = 1.0  # real seconds
 REGISTER_PAUSE = 0.5
 REGISTERING_AT_ONCE = 16
-ERROR_TEXTS = 50  # different texts kept; the rest is counted together
+ERROR_TEXTS = 50  # maximum distinct error messages to count; further ones are counted as "other errors"
 
 PENDING, RUNNING, FAILED, COMPLETE = "pending", "running", "failed", "complete"
 DEFECTS = ("leaked-shutdown", "pull-failure", "complete-respawn", "left-tasks", "unnoticed-death")
-_EXITS_AT_ONCE = frozenset(("alpine", "busybox", "hello-world"))
+_SHORT_LIVED_IMAGES = frozenset(("alpine", "busybox", "hello-world"))
 
 
 @dataclasses.dataclass(frozen=True)
 class Behaviour:
-    """What the containers do: ``start_delay`` (clock s), ``fail_fraction`` (0 to 1), ``heartbeats`` full, changes."""
+    """The settings that control how a worker's simulated containers behave and are reported.
+
+    ``start_delay`` is in simulated seconds, ``fail_fraction`` is between 0 and 1, and ``heartbeats`` is `full` or
+    `changes`.
+    """
 
     start_delay: float = 0.0
     fail_fraction: float = 0.0
@@ -76,13 +83,13 @@ class Behaviour:
 
 
 def has_registry(image: str) -> bool:
-    """Whether containerd would find a registry in ``image``: `nginx:latest` has none, docker.io/library/nginx has."""
+    """Return whether ``image`` names a registry: true for `docker.io/library/nginx`, false for `nginx:latest`."""
     host, slash, _rest = image.partition("/")
     return bool(slash) and ("." in host or ":" in host or host == "localhost")
 
 
 class Beat(t.NamedTuple):
-    """One heartbeat to send: the encoded request, and the states it reports (container id: state)."""
+    """A heartbeat to send: the encoded request, and the states that it reports by container id."""
 
     request: bytes
     states: dict[str, str]
@@ -90,9 +97,10 @@ class Beat(t.NamedTuple):
 
 @dataclasses.dataclass
 class Held:
-    """A container as its worker holds it; ``stopped``: its shutdown was asked for; ``reported``: the manager knows.
+    """A worker's local state for one container.
 
-    ``stopping``: it is a real one, and its end takes a while.
+    ``stopped``: the container was shut down at the manager's request. ``stopping``: a real container is still shutting
+    down. ``reported``: the manager has acknowledged the current state.
     """
 
     state: str
@@ -103,10 +111,10 @@ class Held:
 
 
 class HollowWorker:
-    """One worker's view of its containers; no I/O. Times are clock seconds from any fixed start."""
+    """The container states of one worker. Does no I/O; times are simulated seconds from an arbitrary origin."""
 
     check_every: float | None = None
-    """Clock seconds between two calls of check(); None where containers do not end by themselves."""
+    """The simulated seconds between calls to check(), or None if containers never exit on their own."""
 
     def __init__(self, node_id: str, behaviour: Behaviour, seed: int = 0) -> None:
         self.node_id = node_id
@@ -114,14 +122,14 @@ class HollowWorker:
         self.held: dict[str, Held] = {}
         self.poll_request: bytes = message("ListContainersRequest")(node_id=node_id).SerializeToString()
         self._random = random.Random(f"{seed}/{node_id}")
-        self._leaks = "leaked-shutdown" in behaviour.defects
-        self._due: list[tuple[float, str]] = []  # when a container has started, or (leaking) is forgotten
+        self._leaks_shutdowns = "leaked-shutdown" in behaviour.defects
+        self._due: list[tuple[float, str]] = []  # heap of (time, container id): when to start it, or to forget it
         self._last_reply: bytes | None = None
-        self._idle = Beat(message("HeartbeatRequest")(node_id=node_id).SerializeToString(), {})
-        self._full: Beat | None = None  # encoding thousands of states costs more than sending them
+        self._empty_beat = Beat(message("HeartbeatRequest")(node_id=node_id).SerializeToString(), {})
+        self._full_beat: Beat | None = None  # cached, because encoding thousands of states costs more than sending them
 
     def observe(self, reply: bytes, now: float) -> None:
-        """Take an encoded ListContainersResponse: start what is new, stop what shall stop, forget what is gone."""
+        """Apply an encoded ListContainersResponse: start, stop and forget containers to match the manager's records."""
         if reply != self._last_reply:
             self._last_reply = reply
             seen = set()
@@ -144,62 +152,68 @@ class HollowWorker:
 
     def _stop(self, container_id: str, held: Held | None, actual: str, now: float) -> None:
         if held is None:
-            if not self._leaks and actual != COMPLETE:
+            if not self._leaks_shutdowns and actual != COMPLETE:
                 self._hold(container_id, Held(COMPLETE, stopped=True))
         elif not held.stopped:
             self._hold(container_id, Held(COMPLETE, stopped=True))
-            if self._leaks:
+            if self._leaks_shutdowns:
                 heapq.heappush(self._due, (now + STOPPED_KEPT, container_id))
 
     def advance(self, now: float) -> None:
-        """Do what is due: containers whose start delay has passed run (or fail); leaked ones are forgotten."""
+        """Process due events: pending containers start or fail, and ``leaked-shutdown`` forgets stopped ones."""
         while self._due and self._due[0][0] <= now:
             container_id = heapq.heappop(self._due)[1]
             held = self.held.get(container_id)
             if held is None:
                 continue
             if held.state == PENDING:
-                self._hold(container_id, Held(self._outcome(held.image)))
-            elif held.stopped and self._leaks:
+                self._hold(container_id, Held(self._state_after_start(held.image)))
+            elif held.stopped and self._leaks_shutdowns:
                 self._forget(container_id)
 
-    def _outcome(self, image: str) -> str:
+    def _state_after_start(self, image: str) -> str:
         if "pull-failure" in self.behaviour.defects and not has_registry(image):
             return FAILED
         name = image.rpartition("/")[2].partition("@")[0].partition(":")[0]
-        if "complete-respawn" in self.behaviour.defects and name in _EXITS_AT_ONCE:
+        if "complete-respawn" in self.behaviour.defects and name in _SHORT_LIVED_IMAGES:
             return COMPLETE
         return FAILED if self._random.random() < self.behaviour.fail_fraction else RUNNING
 
     def _hold(self, container_id: str, held: Held) -> None:
         self.held[container_id] = held
-        self._full = None
+        self._full_beat = None
 
     def _forget(self, container_id: str) -> None:
         self.held.pop(container_id, None)
-        self._full = None
-        # The manager may have dropped the last status silently: the next poll looks at every record again.
+        self._full_beat = None
+        # The manager may have silently dropped the last status, so make the next poll recheck every record.
         self._last_reply = None
 
     async def check(self) -> None:
-        """See which containers have ended by themselves."""
+        """Detect containers that have exited on their own. Does nothing here; subclasses override it."""
 
     def beats(self, quiet: bool = False) -> list[Beat]:
-        """The heartbeats to send now: one with every state, or as many as the changes need; quiet: one without any."""
-        if quiet or not self.held:
-            return [self._idle]
-        if self.behaviour.heartbeats == "full":
-            if self._full is None:
-                self._full = self._beat(self.held)
-            return [self._full]
-        changed = [container_id for container_id, held in self.held.items() if not held.reported]
-        return [self._beat(changed[start : start + CHUNK]) for start in range(0, len(changed), CHUNK)] or [self._idle]
+        """Return the heartbeats to send now.
 
-    def _beat(self, container_ids: Iterable[str]) -> Beat:
+        `full` mode returns one heartbeat with all container states, and `changes` mode returns the unreported states in
+        chunks. If ``quiet`` is set, return one heartbeat without states.
+        """
+        if quiet or not self.held:
+            return [self._empty_beat]
+        if self.behaviour.heartbeats == "full":
+            if self._full_beat is None:
+                self._full_beat = self._encode_beat(self.held)
+            return [self._full_beat]
+        changed = [container_id for container_id, held in self.held.items() if not held.reported]
+        return [self._encode_beat(changed[start : start + CHUNK]) for start in range(0, len(changed), CHUNK)] or [
+            self._empty_beat
+        ]
+
+    def _encode_beat(self, container_ids: Iterable[str]) -> Beat:
         states = {container_id: self.held[container_id].state for container_id in container_ids}
         request = message("HeartbeatRequest")(node_id=self.node_id)
         for container_id, state in states.items():
-            # As a worker's: no runtime id before the container runs, and then it is the container's own id.
+            # As in a real worker, the runtime id is empty while pending, and the container id afterwards.
             runtime_id = "" if state == PENDING else container_id
             request.container_statuses.add(
                 container_id=container_id, actual_state=state, runtime_container_id=runtime_id
@@ -207,19 +221,23 @@ class HollowWorker:
         return Beat(request.SerializeToString(), states)
 
     def acknowledged(self, beat: Beat) -> None:
-        """The manager has answered ``beat``: what it reported is known, and what it reported stopped is forgotten."""
+        """Mark the states in an acknowledged heartbeat as reported, and forget the containers reported as stopped."""
         for container_id, state in beat.states.items():
             held = self.held.get(container_id)
             if held is None or held.state != state:
                 continue
             held.reported = True
-            if held.stopped and not self._leaks:
+            if held.stopped and not self._leaks_shutdowns:
                 self._forget(container_id)
 
 
 @dataclasses.dataclass
 class Counts:
-    """Calls of one kind: ``sent``, of these ``failed``, of these past the deadline (``missed``); ``late`` timers."""
+    """Counters for one kind of call: heartbeats or polls.
+
+    ``failed`` counts the ``sent`` calls that failed, and ``missed`` the failed calls that timed out. ``late`` counts
+    the timers that fired late.
+    """
 
     sent: int = 0
     failed: int = 0
@@ -229,9 +247,9 @@ class Counts:
 
 @dataclasses.dataclass(frozen=True)
 class FleetOptions:
-    """A fleet: the worker ids ``node_ids``, where they register, and what they do.
+    """The settings of a fleet of hollow workers: their ids, the manager they register with, and their behaviour.
 
-    ``managers`` maps Raft addresses to API addresses, for a registration that a follower refuses.
+    ``managers`` maps Raft addresses to API addresses, to find the leader when a follower rejects a registration.
     """
 
     node_ids: tuple[str, ...]
@@ -245,15 +263,15 @@ class FleetOptions:
     memory_bytes: int = 8 << 30
     stats_file: str | None = None
     seed: int = 0
-    address: str = "localhost"  # what real workers say, whatever theirs is
-    register_for: float | None = None  # seconds after which an unfinished registration is an error; None: never
-    until_eof: bool = False  # stop when standard input, a pipe, is closed
+    address: str = "localhost"  # real workers register as "localhost" whatever their actual address
+    register_for: float | None = None  # seconds to keep retrying a registration; None retries forever
+    until_eof: bool = False  # stop when the pipe on standard input is closed
 
 
 class Fleet:
-    """Hollow workers on one connection: ``await run()`` returns when ``stop()`` is called.
+    """A group of hollow workers that share one connection. ``await run()`` runs them until ``stop()`` is called.
 
-    ``workers``: others than those that the options describe.
+    Pass ``workers`` to run those instead of creating workers from ``options``.
     """
 
     def __init__(
@@ -264,12 +282,12 @@ class Fleet:
     ) -> None:
         self.options = options
         self.say = say
-        self._quiet_until = 0.0  # on the monotonic clock
+        self._quiet_until = 0.0  # a time.monotonic() value
         self.registered: list[str] = []
         self.heartbeats = Counts()
         self.polls = Counts()
         self.errors: dict[str, int] = {}
-        self.missed_by: dict[str, Counter[str]] = {"heartbeats": Counter(), "polls": Counter()}  # deadlines, by node
+        self.missed_by: dict[str, Counter[str]] = {"heartbeats": Counter(), "polls": Counter()}  # timeouts by node id
         self.workers = list(workers) or [
             HollowWorker(node_id, options.behaviour, options.seed) for node_id in options.node_ids
         ]
@@ -277,32 +295,39 @@ class Fleet:
         self._deadline = max(SHORTEST_DEADLINE, CALL_DEADLINE / options.clock_factor)
         self._address = options.manager
         self._stop = asyncio.Event()
-        self._moving = asyncio.Lock()
+        self._switch_lock = asyncio.Lock()
         self._client: Client
-        self._left: list[Client] = []  # of managers that did not lead: others' registrations may still run on them
-        self._raw: dict[str, t.Any] = {}
+        # Clients of managers that turned out to be followers. They stay open because registrations may be in flight.
+        self._old_clients: list[Client] = []
+        self._raw_calls: dict[str, t.Any] = {}
 
     def now(self) -> float:
-        """Clock seconds since the start."""
+        """Return the simulated seconds since the fleet was created."""
         return (time.monotonic() - self._started) * self.options.clock_factor
 
     def stop(self) -> None:
-        """End ``run()``."""
+        """Make ``run()`` return."""
         self._stop.set()
 
     @property
     def quiet(self) -> bool:
-        """Whether heartbeats carry no container states."""
+        """Whether the fleet is in quiet mode, in which heartbeats omit container states."""
         return time.monotonic() < self._quiet_until
 
     def be_quiet(self, quiet: bool) -> None:
-        """Quiet: heartbeats carry no container states for a while, so that they overwrite nobody's."""
+        """Turn quiet mode on for ``QUIET_FOR`` seconds, or turn it off.
+
+        In quiet mode heartbeats omit container states, so they cannot overwrite states that another client writes.
+        """
         if quiet != self.quiet:
             self.say(f"Hollow workers are {'quiet' if quiet else 'loud'}.")
         self._quiet_until = time.monotonic() + QUIET_FOR if quiet else 0.0
 
     async def run(self) -> None:
-        """Connect, register every worker, keep their timers until ``stop()``; raises WarrenError only at the start."""
+        """Connect, register all workers, then send heartbeats and polls until ``stop()`` is called.
+
+        Raises WarrenError only during startup.
+        """
         dialect = await self._connect(self.options.dialect)
         tasks = [asyncio.create_task(self._stats_loop())] if self.options.stats_file else []
         try:
@@ -311,7 +336,7 @@ class Fleet:
                 tasks += self._start_timers()
                 self.say(f"Hollow workers are running: {len(self.registered)} registered with {self._address}.")
             tasks.append(asyncio.create_task(self._wait_for_stop()))
-            # The others have no end of their own: what ends them (a full disk) must not pass in silence.
+            # The background tasks loop forever, so if one ends (on a full disk, say), raise its error.
             ended, _running = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
             for task in ended:
                 task.result()
@@ -319,7 +344,7 @@ class Fleet:
             for task in tasks:
                 task.cancel()
             await asyncio.gather(*tasks, return_exceptions=True)
-            for client in (self._client, *self._left):
+            for client in (self._client, *self._old_clients):
                 await client.close()
         self.write_stats()
 
@@ -328,27 +353,27 @@ class Fleet:
 
     async def _connect(self, dialect: str) -> Dialect:
         resolved = await asyncio.to_thread(resolve, self._address, self.options.security)
-        known = await detect_dialect(self._address, resolved) if dialect == "auto" else Dialect(dialect)
-        self._client = Client(self._address, resolved, known, name="hollow workers")
-        self._raw = {name: self._client.raw(name) for name in ("RegisterNode", "Heartbeat", "ListContainers")}
-        return known
+        detected = await detect_dialect(self._address, resolved) if dialect == "auto" else Dialect(dialect)
+        self._client = Client(self._address, resolved, detected, name="hollow workers")
+        self._raw_calls = {name: self._client.raw(name) for name in ("RegisterNode", "Heartbeat", "ListContainers")}
+        return detected
 
     async def _register_all(self, dialect: Dialect) -> None:
-        gate = asyncio.Semaphore(REGISTERING_AT_ONCE)
-        tasks = [asyncio.create_task(self._register(worker, gate, dialect)) for worker in self.workers]
+        semaphore = asyncio.Semaphore(REGISTERING_AT_ONCE)
+        tasks = [asyncio.create_task(self._register(worker, semaphore, dialect)) for worker in self.workers]
         stopped = asyncio.create_task(self._stop.wait())
         try:
-            everyone = asyncio.gather(*tasks)
-            await asyncio.wait((everyone, stopped), return_when=asyncio.FIRST_COMPLETED)
-            if everyone.done():
-                everyone.result()
+            registrations = asyncio.gather(*tasks)
+            await asyncio.wait((registrations, stopped), return_when=asyncio.FIRST_COMPLETED)
+            if registrations.done():
+                registrations.result()
         finally:
             for task in (*tasks, stopped):
                 task.cancel()
             await asyncio.gather(*tasks, stopped, return_exceptions=True)
 
-    async def _register(self, worker: HollowWorker, gate: asyncio.Semaphore, dialect: Dialect) -> None:
-        # A RegisterNode without resources kills the manager (facts/warren.md 3.7).
+    async def _register(self, worker: HollowWorker, semaphore: asyncio.Semaphore, dialect: Dialect) -> None:
+        # A RegisterNode request without resources crashes the manager.
         resources = {
             "cpu_cores": self.options.cpu_cores,
             "memory_bytes": self.options.memory_bytes,
@@ -357,28 +382,31 @@ class Fleet:
         request = message("RegisterNodeRequest")(
             id=worker.node_id, role="worker", address=self.options.address, resources=resources
         ).SerializeToString()
-        end = None if self.options.register_for is None else time.monotonic() + self.options.register_for
-        async with gate:
+        deadline = None if self.options.register_for is None else time.monotonic() + self.options.register_for
+        async with semaphore:
             while True:
                 address = self._address
                 try:
-                    await self._raw["RegisterNode"](request, timeout=REGISTER_DEADLINE)
+                    await self._raw_calls["RegisterNode"](request, timeout=REGISTER_DEADLINE)
                 except grpc.RpcError as rpc_error:
                     error = from_rpc(rpc_error, "RegisterNode")
                     self._count_error(error)
-                    if end is not None and time.monotonic() + REGISTER_PAUSE > end:
+                    if deadline is not None and time.monotonic() + REGISTER_PAUSE > deadline:
                         raise error from rpc_error
-                    if not (isinstance(error, NotLeader) and await self._move(error.raft_address, address, dialect)):
+                    if not (
+                        isinstance(error, NotLeader)
+                        and await self._switch_to_leader(error.raft_address, address, dialect)
+                    ):
                         await asyncio.sleep(REGISTER_PAUSE)
                 else:
                     self.registered.append(worker.node_id)
                     return
 
-    async def _move(self, raft_address: str | None, refused_by: str, dialect: Dialect) -> bool:
-        """Take the whole fleet to the leader with ``raft_address``; False where its API address is not known."""
-        async with self._moving:
+    async def _switch_to_leader(self, raft_address: str | None, refused_by: str, dialect: Dialect) -> bool:
+        """Reconnect the fleet to the leader at ``raft_address``. Return False if it is unknown or unreachable."""
+        async with self._switch_lock:
             if self._address != refused_by:
-                return True  # another worker's refusal has moved us meanwhile
+                return True  # another worker has already switched the fleet to a new manager
             target = self.options.managers.get(raft_address or "", refused_by)
             if target == refused_by:
                 return False
@@ -389,39 +417,39 @@ class Fleet:
                 self._address = refused_by
                 self._count_error(error)
                 return False
-            self._left.append(previous)
+            self._old_clients.append(previous)
             return True
 
     def _start_timers(self) -> list[asyncio.Task[None]]:
         tasks = []
         for position, worker in enumerate(self.workers, start=1):
-            share = position / len(self.workers)  # spread over the interval, the first tick at most one interval away
+            offset = position / len(self.workers)  # stagger the workers' first ticks evenly over one interval
             for interval, counts, tick in (
                 (HEARTBEAT, self.heartbeats, self._heartbeat),
                 (WORKER_POLL, self.polls, self._poll),
             ):
-                tasks.append(asyncio.create_task(self._timer(worker, interval, share, counts, tick)))
+                tasks.append(asyncio.create_task(self._run_ticker(worker, interval, offset, counts, tick)))
             if worker.check_every is not None:
-                check = self._timer(worker, worker.check_every, share, Counts(), type(worker).check)
+                check = self._run_ticker(worker, worker.check_every, offset, Counts(), type(worker).check)
                 tasks.append(asyncio.create_task(check))
         return tasks
 
-    async def _timer(
+    async def _run_ticker(
         self,
         worker: HollowWorker,
         interval: float,
-        share: float,
+        offset: float,
         counts: Counts,
         tick: Callable[[HollowWorker], t.Awaitable[None]],
     ) -> None:
-        """A Go ticker: ticks that fall into a running call melt into one, which follows at once."""
+        """Call ``tick`` every ``interval``. As with a Go ticker, ticks missed during a slow call merge into one."""
         interval /= self.options.clock_factor
-        due = time.monotonic() + share * interval
+        due = time.monotonic() + offset * interval
         while True:
             pause = due - time.monotonic()
             if pause > 0:
                 await asyncio.sleep(pause)
-                # Only a late wake-up is our own fault; a tick that waited for a call is the manager's.
+                # Only oversleeping counts as late: a tick delayed by a slow call is the manager's fault.
                 if time.monotonic() - due > LATE_SHARE * interval:
                     counts.late += 1
             await tick(worker)
@@ -434,7 +462,7 @@ class Fleet:
         counts: Counts = getattr(self, kind)
         counts.sent += 1
         try:
-            return await self._raw[method](request, timeout=self._deadline)
+            return await self._raw_calls[method](request, timeout=self._deadline)
         except grpc.RpcError as rpc_error:
             error = from_rpc(rpc_error, method)
             counts.failed += 1
@@ -468,7 +496,7 @@ class Fleet:
             await asyncio.sleep(STATS_INTERVAL)
 
     def stats(self) -> dict[str, t.Any]:
-        """What the stats file holds: counts since the start, times in Unix seconds, CPU in s, memory in bytes."""
+        """Return the contents of the stats file: counters since startup, Unix time, CPU seconds and memory in bytes."""
         states: dict[str, int] = {}
         for worker in self.workers:
             for held in worker.held.values():
@@ -494,14 +522,14 @@ class Fleet:
         }
 
     def write_stats(self) -> None:
-        """Replace the stats file; a reader never sees half of one."""
+        """Write the stats file atomically, so that readers never see a partial file."""
         if self.options.stats_file:
             with replacing(self.options.stats_file) as file:
                 file.write(json.dumps(self.stats()).encode())
 
 
 def rss_bytes() -> int:
-    """This process's resident memory: now where /proc says so, else its peak."""
+    """Return this process's current resident memory in bytes, or its peak if /proc is unavailable."""
     try:
         pages = int(Path("/proc/self/statm").read_text(encoding="ascii").split()[1])
     except (OSError, ValueError, IndexError):
@@ -513,9 +541,9 @@ def rss_bytes() -> int:
 def run_fleet(
     options: FleetOptions, say: Callable[[str], None] = print, workers: t.Sequence[HollowWorker] = ()
 ) -> None:
-    """Run a fleet in the foreground until SIGTERM or SIGINT; SIGUSR1 makes it quiet for a while, SIGUSR2 loud.
+    """Run a fleet in the foreground until SIGTERM or SIGINT. SIGUSR1 turns quiet mode on; SIGUSR2 turns it off.
 
-    Raises WarrenError where the manager cannot be reached or understood at the start.
+    Raises WarrenError if the manager is unreachable or incompatible at startup.
     """
 
     async def main() -> None:
@@ -526,7 +554,7 @@ def run_fleet(
         loop.add_signal_handler(signal.SIGUSR1, fleet.be_quiet, True)
         loop.add_signal_handler(signal.SIGUSR2, fleet.be_quiet, False)
         if options.until_eof:
-            loop.add_reader(sys.stdin, fleet.stop)  # nobody writes to it, so it becomes readable at its end
+            loop.add_reader(sys.stdin, fleet.stop)  # nothing writes to the pipe, so readable means EOF
         await fleet.run()
 
     asyncio.run(main())

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The commands that run hollow workers: Warren's `worker start` for one, `hollow-workers start` for a fleet."""
+"""The commands that run hollow workers: `worker start` runs one worker, and `hollow-workers start` runs a fleet."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable
 
 
-def _address(text: str) -> str:
+def _parse_address(text: str) -> str:
     try:
         split_address(text)
     except ValueError as error:
@@ -35,37 +35,37 @@ def _address(text: str) -> str:
     return text
 
 
-def _number(low: float, high: float, what: str) -> Callable[[str], float]:
+def _number_parser(low: float, high: float, description: str) -> Callable[[str], float]:
     def convert(text: str) -> float:
         try:
             value = float(text)
         except ValueError:
             value = float("nan")
         if not low <= value <= high:
-            raise argparse.ArgumentTypeError(f"{text!r} is not {what}")
+            raise argparse.ArgumentTypeError(f"{text!r} is not {description}")
         return value
 
     return convert
 
 
-def _count(text: str) -> int:
+def _parse_count(text: str) -> int:
     if not text.isdecimal() or int(text) < 1:
         raise argparse.ArgumentTypeError(f"{text!r} is not a whole number of 1 or more")
     return int(text)
 
 
-def _manager_map(text: str) -> dict[str, str]:
+def _parse_manager_map(text: str) -> dict[str, str]:
     pairs = [pair.partition("=") for pair in text.split(",") if pair]
     for raft, equals, api in pairs:
         if not (equals and raft):
             raise argparse.ArgumentTypeError(f"{text!r} is not a list of RAFT=API addresses, separated by commas")
-        _address(api)
+        _parse_address(api)
     return {raft: api for raft, _equals, api in pairs}
 
 
 def _add_common_flags(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
-    add("--manager", type=_address, default="127.0.0.1:8080", help="API address of the manager to connect to")
+    add("--manager", type=_parse_address, default="127.0.0.1:8080", help="API address of the manager to connect to")
     add(
         "--dialect",
         choices=("auto", "tasks", "containers"),
@@ -78,9 +78,9 @@ def _add_common_flags(parser: argparse.ArgumentParser) -> None:
         default="full",
         help="report the states of all containers, or only changes",
     )
-    add("--start-delay", type=_number(0, 86400, "a number of seconds"), default=0.0, metavar="S")
-    add("--fail-fraction", type=_number(0, 1, "a fraction between 0 and 1"), default=0.0, metavar="X")
-    add("--clock-factor", type=_number(0.01, 1000, "a factor between 0.01 and 1000"), default=1.0, metavar="F")
+    add("--start-delay", type=_number_parser(0, 86400, "a number of seconds"), default=0.0, metavar="S")
+    add("--fail-fraction", type=_number_parser(0, 1, "a fraction between 0 and 1"), default=0.0, metavar="X")
+    add("--clock-factor", type=_number_parser(0.01, 1000, "a factor between 0.01 and 1000"), default=1.0, metavar="F")
     add(
         "--defect",
         action="append",
@@ -92,18 +92,18 @@ def _add_common_flags(parser: argparse.ArgumentParser) -> None:
 
 
 def add_fleet_flags(parser: argparse.ArgumentParser) -> None:
-    """Flags of `hollow-workers start`."""
+    """Add the flags of `hollow-workers start` to ``parser``."""
     _add_common_flags(parser)
     add = parser.add_argument
-    which = parser.add_mutually_exclusive_group(required=True)
-    which.add_argument("--count", type=_count, metavar="N", help="how many workers")
-    which.add_argument("--node-id", metavar="ID", help="node id, for a single worker")
+    group = parser.add_mutually_exclusive_group(required=True)
+    group.add_argument("--count", type=_parse_count, metavar="N", help="how many workers")
+    group.add_argument("--node-id", metavar="ID", help="node id, for a single worker")
     add("--address", default="localhost", help="the address that the workers register with")
-    add("--first", type=_count, default=1, metavar="N", help="number of the first worker")
+    add("--first", type=_parse_count, default=1, metavar="N", help="number of the first worker")
     add("--prefix", default="worker-", help="prefix of the workers' ids")
     add(
         "--managers",
-        type=_manager_map,
+        type=_parse_manager_map,
         default={},
         metavar="RAFT=API,…",
         help="where to register if the manager is not the leader",
@@ -113,18 +113,18 @@ def add_fleet_flags(parser: argparse.ArgumentParser) -> None:
     add("--until-eof", action="store_true", help="stop when the pipe on standard input is closed")
     add("--plaintext", action="store_true", help="no TLS")
     add("--seed", type=int, default=0, help="random seed for --fail-fraction")
-    add("--cpu", type=_count, default=4, metavar="CORES")
-    add("--memory", type=_count, default=8, metavar="GB")
+    add("--cpu", type=_parse_count, default=4, metavar="CORES")
+    add("--memory", type=_parse_count, default=8, metavar="GB")
 
 
 def add_worker_flags(parser: argparse.ArgumentParser) -> None:
-    """Flags of `worker start`: Warren's, and those of hollow workers."""
+    """Add the flags of `worker start` to ``parser``: Warren's own flags plus the simulator's."""
     _add_common_flags(parser)
     add = parser.add_argument
     add("--node-id", default="worker-1", help="unique node id")
     add("--data-dir", default="./warren-worker-data", help="data directory")
-    add("--cpu", type=_count, default=4, metavar="CORES")
-    add("--memory", type=_count, default=8, metavar="GB")
+    add("--cpu", type=_parse_count, default=4, metavar="CORES")
+    add("--memory", type=_parse_count, default=8, metavar="GB")
     tokens.add_flags(parser, "join token (TLS managers, first start only)")
     add("--enable-pprof", action="store_true", help="ignored; a hollow worker has no profiles")
     add("--run-containers", action="store_true", help="run its containers for real, through ctr")
@@ -139,18 +139,18 @@ def _behaviour(arguments: argparse.Namespace) -> Behaviour:
     )
 
 
-def _say(text: str) -> None:
+def _print_line(text: str) -> None:
     print(text, flush=True)
 
 
 def start_fleet(arguments: argparse.Namespace) -> int:
-    """`hollow-workers start`: run a fleet in the foreground; 0 after SIGTERM, 1 with a sentence on stderr."""
+    """Run `hollow-workers start` in the foreground. Return 0 after a clean shutdown, or print an error and return 1."""
     if arguments.plaintext and arguments.ca_file:
         print("Error: --plaintext and --ca-file exclude each other: drop one of them", file=sys.stderr)
         return 1
     mode = "plaintext" if arguments.plaintext else "tls" if arguments.ca_file else "auto"
     numbers = range(arguments.first, arguments.first + (arguments.count or 0))
-    node_ids = (arguments.node_id,) if arguments.node_id else tuple(f"{arguments.prefix}{each}" for each in numbers)
+    node_ids = (arguments.node_id,) if arguments.node_id else tuple(f"{arguments.prefix}{number}" for number in numbers)
     options = FleetOptions(
         node_ids=node_ids,
         address=arguments.address,
@@ -166,18 +166,18 @@ def start_fleet(arguments: argparse.Namespace) -> int:
         seed=arguments.seed,
         until_eof=arguments.until_eof,
     )
-    _say(f"Starting {len(node_ids)} hollow workers (simulator: they run no containers)...")
+    _print_line(f"Starting {len(node_ids)} hollow workers (simulator: they run no containers)...")
     try:
-        run_fleet(options, _say)
+        run_fleet(options, _print_line)
     except (WarrenError, OSError) as error:
         print(f"Error: failed to start the hollow workers: {error}", file=sys.stderr)
         return 1
-    _say("✓ Shutdown complete")
+    _print_line("✓ Shutdown complete")
     return 0
 
 
 def certificate_folder(node_id: str) -> Path:
-    """Where Warren keeps a worker's certificate (facts/warren.md 2.6)."""
+    """Return the directory in which Warren stores a worker's certificate."""
     return Path(os.environ.get("HOME", ".")) / ".warren" / "certs" / f"worker-{node_id}"
 
 
@@ -188,8 +188,8 @@ async def _request_certificate(address: str, resolved: Resolved, node_id: str, t
 
 
 def _worker_security(arguments: argparse.Namespace) -> Security:
-    """As Warren's worker: plaintext needs nothing; with TLS a certificate is asked for once, by token."""
-    # Like Warren's own first connection, this one does not verify the server (facts/warren.md 3.2).
+    """Return the worker's TLS settings. If the manager uses TLS and no certificate is saved, request one by token."""
+    # Like a real worker's first connection, this connection does not verify the server's certificate.
     resolved = resolve(arguments.manager, Security())
     if not resolved.tls:
         return Security(mode="plaintext")
@@ -197,9 +197,9 @@ def _worker_security(arguments: argparse.Namespace) -> Security:
     names = ("node.crt", "node.key", "ca.crt")
     certificate, key, authority = (folder / name for name in names)
     if all((folder / name).exists() for name in names):
-        _say(f"✓ Using existing certificate from {folder}")
+        _print_line(f"✓ Using existing certificate from {folder}")
     else:
-        _say("Worker certificate not found, requesting from manager...")
+        _print_line("Worker certificate not found, requesting from manager...")
         reply = asyncio.run(
             _request_certificate(arguments.manager, resolved, arguments.node_id, tokens.given(arguments))
         )
@@ -211,32 +211,32 @@ def _worker_security(arguments: argparse.Namespace) -> Security:
         ):
             path.write_bytes(content)
             path.chmod(mode)
-        _say(f"✓ Certificate obtained and saved to {folder}")
+        _print_line(f"✓ Certificate obtained and saved to {folder}")
     return Security(mode="tls", ca_file=str(authority), client_cert_file=str(certificate), client_key_file=str(key))
 
 
 def start_worker(arguments: argparse.Namespace) -> int:
-    """`worker start`: one worker in the foreground, with a real worker's output and exit codes.
+    """Run `worker start`: one worker in the foreground, with the output and exit codes of a real worker.
 
-    It is a hollow one, unless it is to run its containers.
+    The worker is hollow (runs no containers) unless `--run-containers` is given.
     """
-    what = "it runs containers" if arguments.run_containers else "it runs no containers"
-    _say(f"Starting Warren worker (simulator: {what})...")
-    _say(f"  Node ID: {arguments.node_id}")
-    _say(f"  Manager: {arguments.manager}")
-    _say(f"  Data Directory: {arguments.data_dir}")
-    _say(f"  Resources: {arguments.cpu} cores, {arguments.memory} GB memory")
-    _say("")
+    description = "it runs containers" if arguments.run_containers else "it runs no containers"
+    _print_line(f"Starting Warren worker (simulator: {description})...")
+    _print_line(f"  Node ID: {arguments.node_id}")
+    _print_line(f"  Manager: {arguments.manager}")
+    _print_line(f"  Data Directory: {arguments.data_dir}")
+    _print_line(f"  Resources: {arguments.cpu} cores, {arguments.memory} GB memory")
+    _print_line("")
 
     def say(text: str) -> None:
         if not text.startswith("Hollow workers are running"):
-            _say(text)
+            _print_line(text)
             return
-        _say("Worker registered with manager")
-        _say(f"  Node ID: {arguments.node_id}")
-        _say("  Overlay IP: 10.0.0.1")
-        _say("")
-        _say("Worker is running. Press Ctrl+C to stop.")
+        _print_line("Worker registered with manager")
+        _print_line(f"  Node ID: {arguments.node_id}")
+        _print_line("  Overlay IP: 10.0.0.1")
+        _print_line("")
+        _print_line("Worker is running. Press Ctrl+C to stop.")
 
     try:
         Path(arguments.data_dir).mkdir(parents=True, exist_ok=True)
@@ -245,7 +245,7 @@ def start_worker(arguments: argparse.Namespace) -> int:
             containerd = Containerd(arguments.containerd_socket or SOCKET)
             asyncio.run(containerd.dial())
             factor = arguments.clock_factor
-            workers.append(ContainerWorker(arguments.node_id, _behaviour(arguments), containerd, _say, factor))
+            workers.append(ContainerWorker(arguments.node_id, _behaviour(arguments), containerd, _print_line, factor))
         options = FleetOptions(
             node_ids=(arguments.node_id,),
             manager=arguments.manager,
@@ -270,20 +270,20 @@ def start_worker(arguments: argparse.Namespace) -> int:
     except (OSError, ValueError, RuntimeTrouble) as error:
         print(f"Error: failed to start worker: {error}", file=sys.stderr)
         return 1
-    _say("\nShutting down...")
-    _say("✓ Shutdown complete")
+    _print_line("\nShutting down...")
+    _print_line("✓ Shutdown complete")
     return 0
 
 
 def main(argv: list[str] | None = None) -> int:
-    """The two commands alone: `python -m warren_simulator.hollow_cli hollow-workers start …`."""
+    """Run the worker commands without the rest of the simulator's CLI, as `python -m warren_simulator.hollow_cli`."""
     parser = argparse.ArgumentParser(prog="warren-simulator", allow_abbrev=False)
-    kinds = parser.add_subparsers(required=True, metavar="COMMAND")
+    commands = parser.add_subparsers(required=True, metavar="COMMAND")
     for name, add_flags, run in (
         ("worker", add_worker_flags, start_worker),
         ("hollow-workers", add_fleet_flags, start_fleet),
     ):
-        start = kinds.add_parser(name, allow_abbrev=False).add_subparsers(required=True, metavar="start")
+        start = commands.add_parser(name, allow_abbrev=False).add_subparsers(required=True, metavar="start")
         command = start.add_parser("start", allow_abbrev=False)
         add_flags(command)
         command.set_defaults(run=run)
