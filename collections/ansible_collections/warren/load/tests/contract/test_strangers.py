@@ -75,12 +75,12 @@ def recorded(raft_address: str, key: bytes) -> bytes:
         link.sendall(network.MAGIC + nonce)
         answer = link.recv(network.ANSWER, socket.MSG_WAITALL)
         theirs, life = answer[: network.NONCE], answer[network.NONCE : -network.CODE]
-        own = network._code(key, nonce, theirs, life, raft_address.encode())
-        assert answer[-network.CODE :] == network._code(own, b"listener")
-        proof = network._code(own, b"caller")
+        own = network._hmac(key, nonce, theirs, life, raft_address.encode())
+        assert answer[-network.CODE :] == network._hmac(own, b"listener")
+        proof = network._hmac(own, b"caller")
         link.sendall(proof)
     order = b"stranger#00\n" + encode(Snapshot(10**6, 1, 10**6, 10**6, ("stranger#00",), b"{}"))
-    code = network._code(own, b"C", (1).to_bytes(8, "big"), order)
+    code = network._hmac(own, b"C", (1).to_bytes(8, "big"), order)
     return network.MAGIC + nonce + proof + network.HEAD.pack(len(order)) + code + order
 
 

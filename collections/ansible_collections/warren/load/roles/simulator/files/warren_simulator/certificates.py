@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Warren's certificate authority and the files it leaves (facts/warren.md 2.6, 3.2).
+"""A simulation of Warren's certificate authority, and the certificate files that Warren writes.
 
-One difference on purpose: the root key has 2048 bits, not 4096, because making the larger one takes seconds.
+The root key deliberately has 2048 bits instead of Warren's 4096, because generating a 4096-bit key takes seconds.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ FILES = (("node.crt", 0o600), ("node.key", 0o600), ("ca.crt", 0o644))
 
 @dataclasses.dataclass(frozen=True)
 class Identity:
-    """PEM texts: a certificate, its PKCS#1 key, and the root it is signed by."""
+    """A certificate, its PKCS#1 private key and the root certificate that signed it, all PEM-encoded."""
 
     certificate: bytes
     key: bytes
@@ -37,17 +37,17 @@ class Identity:
 
 
 def folder(kind: str, node_id: str = "") -> Path:
-    """``~/.warren/certs/manager-<id>``, ``worker-<id>`` or ``cli``."""
+    """Return the certificate directory: ``manager-<id>``, ``worker-<id>`` or ``cli`` under ``~/.warren/certs``."""
     return Path(os.environ.get("HOME", ".")) / ".warren" / "certs" / (f"{kind}-{node_id}" if node_id else kind)
 
 
 def complete(path: Path) -> bool:
-    """Whether all three files are there."""
+    """Return whether ``path`` contains the certificate, the key and the CA certificate."""
     return all((path / name).exists() for name, _mode in FILES)
 
 
 def write(path: Path, identity: Identity) -> None:
-    """Write the three files with Warren's names and modes."""
+    """Write the certificate, key and CA certificate to ``path``, with Warren's file names and permissions."""
     path.mkdir(mode=0o700, parents=True, exist_ok=True)
     for (name, mode), content in zip(FILES, (identity.certificate, identity.key, identity.root), strict=True):
         (path / name).write_bytes(content)
@@ -55,11 +55,11 @@ def write(path: Path, identity: Identity) -> None:
 
 
 def read(path: Path) -> Identity:
-    """What ``write`` wrote."""
+    """Read the certificate, key and CA certificate from the directory ``path``."""
     return Identity(*((path / name).read_bytes() for name, _mode in FILES))
 
 
-def _name(common_name: str) -> x509.Name:
+def _x509_name(common_name: str) -> x509.Name:
     return x509.Name(
         [
             x509.NameAttribute(NameOID.ORGANIZATION_NAME, ORGANISATION),
@@ -72,7 +72,7 @@ def _key() -> rsa.RSAPrivateKey:
     return rsa.generate_private_key(public_exponent=65537, key_size=2048)
 
 
-def _usage(*, sign: bool) -> x509.KeyUsage:
+def _key_usage(*, sign: bool) -> x509.KeyUsage:
     return x509.KeyUsage(
         digital_signature=not sign,
         key_encipherment=not sign,
@@ -87,14 +87,14 @@ def _usage(*, sign: bool) -> x509.KeyUsage:
 
 
 class Authority:
-    """A root of its own; its key is in this process's memory only."""
+    """A certificate authority with a new self-signed root. The root key is never written to disk."""
 
     def __init__(self) -> None:
         self._key = _key()
         now = datetime.datetime.now(datetime.timezone.utc)
         self._root = (
             self._builder(ROOT_NAME, self._key, now, ROOT_LIFETIME)
-            .add_extension(_usage(sign=True), critical=True)
+            .add_extension(_key_usage(sign=True), critical=True)
             .add_extension(x509.BasicConstraints(ca=True, path_length=1), critical=True)
             .add_extension(x509.SubjectKeyIdentifier.from_public_key(self._key.public_key()), critical=False)
             .sign(self._key, hashes.SHA256())
@@ -102,7 +102,7 @@ class Authority:
 
     @property
     def root(self) -> bytes:
-        """The root certificate as PEM."""
+        """The PEM-encoded root certificate."""
         return self._root.public_bytes(serialization.Encoding.PEM)
 
     @staticmethod
@@ -111,8 +111,8 @@ class Authority:
     ) -> x509.CertificateBuilder:
         return (
             x509.CertificateBuilder()
-            .subject_name(_name(name))
-            .issuer_name(_name(ROOT_NAME))
+            .subject_name(_x509_name(name))
+            .issuer_name(_x509_name(ROOT_NAME))
             .public_key(key.public_key())
             .serial_number(x509.random_serial_number())
             .not_valid_before(now)
@@ -120,11 +120,11 @@ class Authority:
         )
 
     def issue(self, common_name: str, sans: list[x509.GeneralName]) -> Identity:
-        """A leaf with a new 2048-bit key; takes some tens of ms."""
+        """Issue a leaf certificate with a new 2048-bit key. Takes a few tens of milliseconds."""
         key = _key()
         builder = (
             self._builder(common_name, key, datetime.datetime.now(datetime.timezone.utc), LEAF_LIFETIME)
-            .add_extension(_usage(sign=False), critical=True)
+            .add_extension(_key_usage(sign=False), critical=True)
             .add_extension(
                 x509.ExtendedKeyUsage([ExtendedKeyUsageOID.CLIENT_AUTH, ExtendedKeyUsageOID.SERVER_AUTH]),
                 critical=False,
@@ -145,7 +145,7 @@ class Authority:
         )
 
     def issue_to_manager(self, node_id: str, bind_host: str) -> Identity:
-        """A server's leaf: names ``manager-<id>`` and ``localhost``, and the bind address if it is an IP."""
+        """Issue a server certificate for ``manager-<id>``, ``localhost`` and, if it is an IP address, ``bind_host``."""
         sans: list[x509.GeneralName] = [x509.DNSName(f"manager-{node_id}"), x509.DNSName("localhost")]
         try:
             sans.append(x509.IPAddress(ipaddress.ip_address(bind_host)))
@@ -154,5 +154,5 @@ class Authority:
         return self.issue(f"manager-{node_id}", sans)
 
     def issue_to_client(self, node_id: str, role: str) -> Identity:
-        """What RequestCertificate answers: named after the token's role and the node, with no other names."""
+        """Issue the client certificate for RequestCertificate: common name ``<role>-<node id>``, and no SANs."""
         return self.issue(f"{role}-{node_id}", [])

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The command line: Warren's words, and the simulator's own. A command's module is loaded when it is asked for."""
+"""The simulator's command line: Warren's commands plus simulator-only ones. Command modules are imported lazily."""
 
 from __future__ import annotations
 
@@ -18,8 +18,10 @@ VERSION = f"Warren simulator version {__version__} (warren.load; this is not War
 
 
 class Command(t.NamedTuple):
-    """``module``: of this package; ``add_flags`` and ``run``: functions there. ``run`` takes the parsed flags and
-    returns the exit code."""
+    """A CLI command, implemented by the functions named ``add_flags`` and ``run`` in ``module`` of this package.
+
+    The ``run`` function takes the parsed flags and returns the exit code.
+    """
 
     module: str
     add_flags: str
@@ -27,7 +29,7 @@ class Command(t.NamedTuple):
     help: str
 
 
-# All commands. A new one is a line here and two functions in a module of its own.
+# To add a command, add an entry here and write its `add_flags` and `run` functions.
 COMMANDS: dict[tuple[str, ...], Command] = {
     ("cluster", "init"): Command("startup", "add_init_flags", "start_first", "Start the first manager of a cluster"),
     ("cluster", "join-token"): Command("client_commands", "add_token_flags", "join_token", "Generate a join token"),
@@ -51,7 +53,7 @@ GROUPS = {words[0] for words in COMMANDS if len(words) > 1}
 
 class _Parser(argparse.ArgumentParser):
     def error(self, message: str) -> t.NoReturn:
-        # In the words of Warren's flag parser.
+        # Rephrase argparse's errors to match those of Warren's flag parser.
         required = "the following arguments are required: "
         if message.startswith(required):
             names = message.removeprefix(required).replace("--", "").split(", ")
@@ -77,7 +79,7 @@ def _overview(group: str | None = None) -> str:
     return "\n".join(lines)
 
 
-def _run(words: tuple[str, ...], rest: list[str]) -> int:
+def _run_command(words: tuple[str, ...], rest: list[str]) -> int:
     command = COMMANDS[words]
     try:
         module = importlib.import_module(f"{__package__}.{command.module}")
@@ -97,7 +99,7 @@ def _run(words: tuple[str, ...], rest: list[str]) -> int:
 
 
 def main(argv: list[str]) -> int:
-    """Run one command; the exit code is Warren's."""
+    """Run the command in ``argv`` and return the exit code that Warren would."""
     globals_first = _Parser(prog=PROGRAM, add_help=False, allow_abbrev=False)
     _add_global_flags(globals_first)
     globals_first.add_argument("--version", action="store_true")
@@ -113,15 +115,15 @@ def main(argv: list[str]) -> int:
         print(_overview())
         return 0
     if (words[0],) in COMMANDS:
-        return _run((words[0],), before + words[1:])
+        return _run_command((words[0],), before + words[1:])
     if words[0] not in GROUPS:
         print(f'Error: unknown command "{words[0]}" for "warren" (simulator)', file=sys.stderr)
         return 1
     if tuple(words[:2]) in COMMANDS:
-        return _run((words[0], words[1]), before + words[2:])
+        return _run_command((words[0], words[1]), before + words[2:])
     unknown = [word for word in words[1:] if word.startswith("-") and word not in {"-h", "--help"}]
     if unknown:
         print(f"Error: unknown flag: {unknown[0]}", file=sys.stderr)
         return 1
-    print(_overview(words[0]))  # a wrong second word is no error in Warren
+    print(_overview(words[0]))  # Warren treats an unknown subcommand as a request for help
     return 0

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Commands that talk to a manager and print what Warren's print (facts/warren.md 2.4)."""
+"""The CLI commands that call a manager. Their output matches Warren's."""
 
 from __future__ import annotations
 
@@ -20,22 +20,22 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import mess
 from . import certificates, tokens
 
 
-class _Failed(Exception):
-    """What follows `Error:` before exit code 1."""
+class _CommandError(Exception):
+    """A command failed. The message is printed after `Error:`, and the exit code is 1."""
 
 
 async def _call(
     address: str, method: str, *, failed_to: str, security: Security | None = None, **fields: t.Any
 ) -> t.Any:
-    """One call to the manager at ``address``, with the CLI's certificate where the manager speaks TLS."""
+    """Make one RPC to the manager at ``address``. A TLS manager requires the CLI's saved certificate."""
     path = certificates.folder("cli")
-    known = certificates.complete(path)
+    has_certificate = certificates.complete(path)
     if security is None:
-        security = Security(ca_file=str(path / "ca.crt")) if known else Security()
+        security = Security(ca_file=str(path / "ca.crt")) if has_certificate else Security()
     try:
         resolved = await asyncio.to_thread(resolve, address, security)
-        if resolved.tls and not known and method != "RequestCertificate":
-            raise _Failed(
+        if resolved.tls and not has_certificate and method != "RequestCertificate":
+            raise _CommandError(
                 f"failed to connect to manager: CLI certificate not found at {path}. Please run 'warren init --manager "
                 f"{address} --token <token>' to request a certificate from the manager"
             )
@@ -44,7 +44,7 @@ async def _call(
             return await client.call(method, message(f"{method}Request")(**fields))
     except WarrenError as error:
         code = "Unknown" if error.code == "UNKNOWN" else error.code.title().replace("_", "")
-        raise _Failed(f"failed to {failed_to}: rpc error: code = {code} desc = {error.details}") from error
+        raise _CommandError(f"failed to {failed_to}: rpc error: code = {code} desc = {error.details}") from error
 
 
 def _command(
@@ -53,7 +53,7 @@ def _command(
     def run(arguments: argparse.Namespace) -> int:
         try:
             asyncio.run(work(arguments))
-        except (_Failed, ValueError, OSError) as error:
+        except (_CommandError, ValueError, OSError) as error:
             print(f"Error: {error}", file=sys.stderr)
             return 1
         return 0
@@ -61,23 +61,23 @@ def _command(
     return run
 
 
-def _cut(text: str, width: int) -> str:
+def _truncate(text: str, width: int) -> str:
     return text if len(text) <= width else text[: width - 3] + "..."
 
 
 def add_manager_flag(parser: argparse.ArgumentParser) -> None:
-    """The flag that all of them have."""
+    """Add the `--manager` flag, which the client commands share."""
     parser.add_argument("--manager", default="127.0.0.1:8080", help="API address of a manager")
 
 
 def add_name(parser: argparse.ArgumentParser) -> None:
-    """Commands on one service."""
+    """Add the NAME argument and `--manager` flag of commands that act on one service."""
     parser.add_argument("name", metavar="NAME")
     add_manager_flag(parser)
 
 
 def add_create_flags(parser: argparse.ArgumentParser) -> None:
-    """`service create`."""
+    """Add the flags of `service create`."""
     add_name(parser)
     parser.add_argument("--image", required=True, help="container image")
     parser.add_argument("--replicas", type=int, default=1, help="number of replicas")
@@ -85,32 +85,32 @@ def add_create_flags(parser: argparse.ArgumentParser) -> None:
 
 
 def add_scale_flags(parser: argparse.ArgumentParser) -> None:
-    """`service scale`."""
+    """Add the flags of `service scale`."""
     add_name(parser)
     parser.add_argument("--replicas", type=int, required=True, help="number of replicas")
 
 
 def add_token_flags(parser: argparse.ArgumentParser) -> None:
-    """`cluster join-token`."""
+    """Add the flags of `cluster join-token`."""
     parser.add_argument("role", metavar="worker|manager")
     add_manager_flag(parser)
     parser.add_argument("--token-file", default="", metavar="PATH", help="write the token there and do not print it")
 
 
 def add_cli_flags(parser: argparse.ArgumentParser) -> None:
-    """`init`."""
+    """Add the flags of `init`."""
     add_manager_flag(parser)
     tokens.add_flags(parser, "join token (required)")
 
 
 def add_stub_flags(parser: argparse.ArgumentParser) -> None:
-    """`cluster join`."""
+    """Add the flags of `cluster join`."""
     parser.add_argument("--token", default="", help="join token")
 
 
 @_command
 async def cluster_info(arguments: argparse.Namespace) -> None:
-    """`cluster info`."""
+    """Run `cluster info`: print the leader and the Raft servers."""
     info = await _call(arguments.manager, "GetClusterInfo", failed_to="get cluster info")
     print("Cluster Information:")
     print(f"  Leader ID: {info.leader_id}")
@@ -123,10 +123,10 @@ async def cluster_info(arguments: argparse.Namespace) -> None:
 
 @_command
 async def join_token(arguments: argparse.Namespace) -> None:
-    """`cluster join-token`."""
+    """Run `cluster join-token`: generate a join token, and print it or write it to a file."""
     role, manager = arguments.role, arguments.manager
     if role not in {"worker", "manager"}:
-        raise _Failed("role must be 'worker' or 'manager'")
+        raise _CommandError("role must be 'worker' or 'manager'")
     token = (await _call(manager, "GenerateJoinToken", failed_to="generate token", role=role)).token
     if arguments.token_file:
         tokens.write(Path(arguments.token_file), token)
@@ -142,18 +142,18 @@ async def join_token(arguments: argparse.Namespace) -> None:
 
 @_command
 async def cluster_join(arguments: argparse.Namespace) -> None:
-    """`cluster join`: a stub in Warren too."""
+    """Run `cluster join`, which is an unimplemented stub in Warren too."""
     if not arguments.token:
-        raise _Failed("--token is required")
+        raise _CommandError("--token is required")
     print("Joining cluster...\nImplementation coming in Milestone 1!")
 
 
 @_command
 async def init_cli(arguments: argparse.Namespace) -> None:
-    """`init`: get the command line a certificate, or be content with the one that is there."""
+    """Run `init`: request a certificate for the CLI, unless one is already saved."""
     token = tokens.given(arguments)
     if not token:
-        raise _Failed("--token is required")
+        raise _CommandError("--token is required")
     print("Initializing CLI certificate... (Warren simulator)")
     print(f"  Manager: {arguments.manager}")
     path = certificates.folder("cli")
@@ -166,7 +166,7 @@ async def init_cli(arguments: argparse.Namespace) -> None:
         arguments.manager,
         "RequestCertificate",
         failed_to="initialize CLI: failed to request certificate",
-        security=Security(),  # Warren does not verify the server here either
+        security=Security(),  # like Warren, do not verify the server on this first connection
         node_id="cli",
         token=token,
     )
@@ -177,7 +177,7 @@ async def init_cli(arguments: argparse.Namespace) -> None:
 
 @_command
 async def service_create(arguments: argparse.Namespace) -> None:
-    """`service create`."""
+    """Run `service create` and print the new service."""
     pairs = (pair.partition("=") for text in arguments.env for pair in text.split(","))
     service = (
         await _call(
@@ -197,19 +197,19 @@ async def service_create(arguments: argparse.Namespace) -> None:
 
 @_command
 async def service_list(arguments: argparse.Namespace) -> None:
-    """`service list`."""
+    """Run `service list`: print a table of the services."""
     services = (await _call(arguments.manager, "ListServices", failed_to="list services")).services
     if not services:
         print("No services found")
         return
     print(f"{'NAME':<20} {'REPLICAS':<12} {'IMAGE':<30} ID")
     for each in services:
-        print(f"{_cut(each.name, 20):<20} {each.replicas:<12} {_cut(each.image, 30):<30} {each.id[:12]}")
+        print(f"{_truncate(each.name, 20):<20} {each.replicas:<12} {_truncate(each.image, 30):<30} {each.id[:12]}")
 
 
 @_command
 async def service_inspect(arguments: argparse.Namespace) -> None:
-    """`service inspect`."""
+    """Run `service inspect`: print the details of one service."""
     service = (await _call(arguments.manager, "GetService", failed_to="get service", name=arguments.name)).service
     print(f"Service: {service.name}\n  ID: {service.id}\n  Image: {service.image}\n  Replicas: {service.replicas}")
     print(f"  Mode: {service.mode}")
@@ -221,7 +221,7 @@ async def service_inspect(arguments: argparse.Namespace) -> None:
 
 @_command
 async def service_delete(arguments: argparse.Namespace) -> None:
-    """`service delete`: of several with that name, the last in id order."""
+    """Run `service delete`. If several services share the name, delete the one with the highest id."""
     service = (await _call(arguments.manager, "GetService", failed_to="find service", name=arguments.name)).service
     await _call(arguments.manager, "DeleteService", failed_to="delete service", id=service.id)
     print(f"✓ Service deleted: {arguments.name}")
@@ -229,7 +229,7 @@ async def service_delete(arguments: argparse.Namespace) -> None:
 
 @_command
 async def service_scale(arguments: argparse.Namespace) -> None:
-    """`service scale`."""
+    """Run `service scale`: set a service's replica count."""
     old = (await _call(arguments.manager, "GetService", failed_to="find service", name=arguments.name)).service
     update = {"id": old.id, "replicas": arguments.replicas}
     new = (await _call(arguments.manager, "UpdateService", failed_to="scale service", **update)).service
@@ -238,7 +238,7 @@ async def service_scale(arguments: argparse.Namespace) -> None:
 
 @_command
 async def node_list(arguments: argparse.Namespace) -> None:
-    """`node list`."""
+    """Run `node list`: print a table of the nodes."""
     nodes = (await _call(arguments.manager, "ListNodes", failed_to="list nodes")).nodes
     if not nodes:
         print("No nodes found")

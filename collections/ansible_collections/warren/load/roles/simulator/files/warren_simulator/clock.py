@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Warren's timers (api/timers.py), all divided by one factor so that tests need not wait as long as people do."""
+"""A clock that speeds up all of Warren's timers (see api/timers.py) by one factor, so that tests run faster."""
 
 from __future__ import annotations
 
@@ -14,19 +14,19 @@ if t.TYPE_CHECKING:
 
 
 class Clock:
-    """``factor`` 10 makes every timer ten times faster."""
+    """A clock for simulated time. A ``factor`` of 10 makes every timer ten times faster."""
 
     def __init__(self, factor: float = 1.0) -> None:
         self.factor = factor
 
     def real(self, seconds: float) -> float:
-        """How many real seconds ``seconds`` on Warren's timers take."""
+        """Convert simulated seconds to real seconds."""
         return seconds / self.factor
 
     async def every(self, period: float, work: Callable[[], Awaitable[None]]) -> None:
-        """Call ``work`` every ``period`` s until cancelled, first after one period.
+        """Call ``work`` every ``period`` simulated seconds until cancelled, starting after one period.
 
-        As with Go's Ticker, a tick that comes while ``work`` runs is kept, further ones are dropped.
+        As with Go's Ticker, one tick that arrives while ``work`` is running is kept, and any further ticks are dropped.
         """
         loop = asyncio.get_running_loop()
         step = self.real(period)

@@ -2,18 +2,18 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A worker whose containers run, in containerd's namespace `warren`: `worker start --run-containers`.
+"""A worker that runs real containers in containerd's `warren` namespace: `worker start --run-containers`.
 
-It has the habits of Warren's own (facts/warren.md 4.4 and 12):
+The worker behaves like Warren's:
 
-- It pulls the image for every container, and ends one with SIGTERM, 10 s, SIGKILL.
-- It knows only the containers that it started itself. Those of an earlier start run on, and so do those whose records
-  were deleted before it looked.
-- When it ends, its containers run on.
-- Every 5 s it looks which have ended, and reports them complete, whatever their exit code (as v1.6.0).
+- It pulls the image for every container, and stops a container with SIGTERM, then SIGKILL after 10 s.
+- It tracks only the containers that it started. Containers from before a restart keep running, as do containers whose
+  records were deleted before the next poll.
+- Its containers keep running when it exits.
+- It checks for exited containers every 5 s and, like v1.6.0, reports them as complete whatever their exit code.
 
-What is wrong with Warren's on top of that is a defect: ``left-tasks`` leaves the task and the shim of a container that
-has ended, ``unnoticed-death`` goes on reporting it as running.
+Two bugs of Warren's worker are optional defects: ``left-tasks`` leaks the task and shim of an exited container, and
+``unnoticed-death`` keeps reporting an exited container as running.
 """
 
 from __future__ import annotations
@@ -30,23 +30,23 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable
 
 SOCKET = "/run/containerd/containerd.sock"
-STATUS_CHECK = 5.0  # clock seconds, as the next
+STATUS_CHECK = 5.0  # simulated seconds, like STOP_GRACE
 STOP_GRACE = 10.0
-DIAL = 10.0  # real seconds for containerd to answer at the start
+DIAL = 10.0  # timeout for connecting to containerd at startup, in real seconds
 
 
 class RuntimeTrouble(Exception):
-    """What containerd did not do; str() is its last word on it."""
+    """A containerd operation failed. The message is the last line of ctr's error output."""
 
 
 class Containerd:
-    """Warren's namespace of the containerd at ``socket``, by `ctr`: one process a call."""
+    """A client for the `warren` namespace of the containerd at ``socket``. Each call runs one `ctr` process."""
 
     def __init__(self, socket: str = SOCKET) -> None:
         self.socket = socket
 
     async def ask(self, *words: str) -> str:
-        """What ctr prints; raises RuntimeTrouble."""
+        """Run `ctr` with the given arguments and return its output. Raises RuntimeTrouble if the command fails."""
         try:
             process = await asyncio.create_subprocess_exec(
                 *("ctr", "--address", self.socket, "--namespace", "warren", *words),
@@ -56,13 +56,13 @@ class Containerd:
             )
         except OSError as error:
             raise RuntimeTrouble(f"ctr: {error.strerror}") from error
-        said, complaint = await process.communicate()
+        stdout, stderr = await process.communicate()
         if process.returncode:
-            raise RuntimeTrouble((complaint.decode(errors="replace").strip().splitlines() or ["no reason given"])[-1])
-        return said.decode(errors="replace")
+            raise RuntimeTrouble((stderr.decode(errors="replace").strip().splitlines() or ["no reason given"])[-1])
+        return stdout.decode(errors="replace")
 
     async def dial(self) -> None:
-        """See that it answers."""
+        """Check that containerd responds. Raises RuntimeTrouble if it does not."""
         try:
             async with asyncio_compat.timeout(DIAL):
                 await self.ask("version")
@@ -73,19 +73,19 @@ class Containerd:
             ) from error
 
     async def states(self) -> dict[str, str]:
-        """``RUNNING``, ``STOPPED`` and the like, by container."""
+        """Return the status of each container's task, such as ``RUNNING`` or ``STOPPED``, by container id."""
         rows = [line.split() for line in (await self.ask("tasks", "list")).splitlines()[1:]]
         return {row[0]: row[-1] for row in rows if row}
 
     async def remove(self, container_id: str) -> None:
-        """Delete a container that has ended, with its task, shim and snapshot."""
-        with contextlib.suppress(RuntimeTrouble):  # ctr fails where the container did
+        """Delete an exited container along with its task, shim and snapshot."""
+        with contextlib.suppress(RuntimeTrouble):  # ctr exits non-zero if the container did
             await self.ask("tasks", "delete", "--force", container_id)
         await self.ask("containers", "delete", container_id)
 
 
 class ContainerWorker(HollowWorker):
-    """Does in containerd what a hollow worker only says. ``clock_factor`` divides the time that a stop takes."""
+    """A worker that really runs its containers in containerd. ``clock_factor`` divides the stop grace period."""
 
     check_every = STATUS_CHECK
 
@@ -101,22 +101,22 @@ class ContainerWorker(HollowWorker):
         self._containerd = containerd
         self._say = say
         self._grace = STOP_GRACE / clock_factor
-        self._work: set[asyncio.Task[None]] = set()
+        self._tasks: set[asyncio.Task[None]] = set()
 
     def _start(self, container_id: str, image: str, now: float) -> None:
-        self._do(self._execute(container_id, image))
+        self._spawn(self._run_container(container_id, image))
 
     def _stop(self, container_id: str, held: Held | None, actual: str, now: float) -> None:
         if held is not None and not held.stopping:
             held.stopping = True
-            self._do(self._end(container_id))
+            self._spawn(self._stop_container(container_id))
 
-    def _do(self, work: t.Coroutine[t.Any, t.Any, None]) -> None:
+    def _spawn(self, work: t.Coroutine[t.Any, t.Any, None]) -> None:
         task = asyncio.get_running_loop().create_task(work)
-        self._work.add(task)
-        task.add_done_callback(self._work.discard)
+        self._tasks.add(task)
+        task.add_done_callback(self._tasks.discard)
 
-    async def _execute(self, container_id: str, image: str) -> None:
+    async def _run_container(self, container_id: str, image: str) -> None:
         step = "pull image"
         try:
             await self._containerd.ask("images", "pull", "--plain-http", image)
@@ -124,43 +124,43 @@ class ContainerWorker(HollowWorker):
             await self._containerd.ask("run", "--detach", "--null-io", image, container_id)
         except RuntimeTrouble as error:
             self._say(f"Task {container_id} failed to {step}: {error}")
-            self._become(container_id, FAILED)
+            self._set_state(container_id, FAILED)
         else:
             self._say(f"Task {container_id} is running (container: {container_id})")
-            self._become(container_id, RUNNING)
+            self._set_state(container_id, RUNNING)
 
-    async def _end(self, container_id: str) -> None:
-        with contextlib.suppress(RuntimeTrouble):  # it never ran
+    async def _stop_container(self, container_id: str) -> None:
+        with contextlib.suppress(RuntimeTrouble):  # the container may never have started
             await self._containerd.ask("tasks", "kill", container_id)
-            end = asyncio.get_running_loop().time() + self._grace
+            deadline = asyncio.get_running_loop().time() + self._grace
             while (await self._containerd.states()).get(container_id) == "RUNNING":
-                if asyncio.get_running_loop().time() > end:
+                if asyncio.get_running_loop().time() > deadline:
                     break
                 await asyncio.sleep(self._grace / 10)
             await self._containerd.remove(container_id)
         self._hold(container_id, Held(COMPLETE, stopped=True))
 
-    def _become(self, container_id: str, state: str) -> None:
-        """Remember a new state, unless it has been stopped or its record is gone."""
+    def _set_state(self, container_id: str, state: str) -> None:
+        """Set a container's state, unless the container has been stopped or its record has been deleted."""
         held = self.held.get(container_id)
         if held is not None and not held.stopped:
             self._hold(container_id, Held(state, held.image, stopping=held.stopping))
 
     async def check(self) -> None:
-        """See which containers have ended by themselves."""
+        """Detect containers that have exited on their own, mark them complete and delete them."""
         if "unnoticed-death" in self.behaviour.defects:
             return
-        # One that starts while containerd is asked is not in its answer.
-        ran = [container_id for container_id, held in self.held.items() if held.state == RUNNING]
+        # List the running containers first: a container that starts during the query is missing from the reply.
+        running = [container_id for container_id, held in self.held.items() if held.state == RUNNING]
         try:
             states = await self._containerd.states()
         except RuntimeTrouble as error:
             self._say(f"Failed to get container status: {error}")
             return
-        for container_id in ran:
+        for container_id in running:
             held = self.held.get(container_id)
             if held is not None and not held.stopping and states.get(container_id) != "RUNNING":
-                self._become(container_id, COMPLETE)
+                self._set_state(container_id, COMPLETE)
                 if "left-tasks" not in self.behaviour.defects:
                     with contextlib.suppress(RuntimeTrouble):
                         await self._containerd.remove(container_id)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a commit and a scan cost: nothing beyond what they are (ideal), or what the real program pays (measured)."""
+"""Cost models for commits and table scans: `ideal` adds no delay, and `measured` adds the delays of real Warren."""
 
 from __future__ import annotations
 
@@ -18,19 +18,22 @@ if t.TYPE_CHECKING:
     from .clock import Clock
 
 COST_MODELS = ("ideal", "measured")
-BATCH = 64  # entries that one round of hashicorp/raft appends
-# The control loops of all managers scan on the same cores that commits need: a machine that does nothing but scan (load
-# 1) is this much slower. The square spares medium clusters, whose scans fit into their period.
+BATCH = 64  # maximum entries that hashicorp/raft appends in one round
+# The managers' control loops scan on the same cores that commits need. This is the added slowdown when the machine
+# spends all its time scanning. The scan load is squared, so medium clusters, whose scans fit within their period, are
+# barely affected.
 CONTENTION = 5.0
-LOAD_MEMORY = 5.0  # seconds
+LOAD_MEMORY = 5.0  # time constant of the scan load's moving average, in seconds
 
 
 @dataclasses.dataclass(frozen=True)
 class Rates:
-    """Milliseconds. A commit costs a round (network, log fsync), shared by a batch, and then its own FSM fsync.
+    """Costs in milliseconds, fitted to measurements of real Warren.
 
-    Fitted to facts/warren.md 11: 3 managers 2.4 ms a commit alone and 1000/s with many outstanding; 1 manager 1.2 ms.
-    ``record``: JSON decode of one record in a table scan.
+    A batch of commits shares one ``round`` (network and log fsync), and each commit adds one ``apply`` (FSM fsync).
+    ``record`` is the time to JSON-decode one record in a table scan.
+
+    Measured: with 3 managers, 2.4 ms for a single commit and 1000 commits/s under concurrency; with 1 manager, 1.2 ms.
     """
 
     round: float
@@ -43,23 +46,23 @@ ONE_MANAGER = Rates(round=0.6, apply=0.6)
 
 
 class IdealCosts:
-    """Commits and scans are as fast as this process can do them; a heartbeat or a scheduler tick is one commit."""
+    """A cost model with free commits and scans, which batches a heartbeat or scheduler tick into one commit."""
 
     batches = True
 
     async def commit(self, submit: Callable[[], Awaitable[t.Any]]) -> t.Any:
-        """Commit now."""
+        """Submit the commit without delay."""
         return await submit()
 
     async def scan(self, records: int, *, loop: bool = False) -> None:
-        """A scan of ``records`` records, by a control ``loop`` or for a reply: free."""
+        """Return immediately: table scans are free in this cost model."""
 
     async def disk(self) -> None:
-        """A commit that changes nothing: free."""
+        """Return immediately: disk writes are free in this cost model."""
 
 
 class MeasuredCosts:
-    """Commits are serialised and cost what they cost on the real program; scans take their time."""
+    """A cost model that serialises commits, and makes commits and scans take as long as in real Warren."""
 
     batches = False
 
@@ -69,11 +72,11 @@ class MeasuredCosts:
         self._queue: deque[asyncio.Future[None]] = deque()
         self._runner: asyncio.Task[None] | None = None
         self._free_at = 0.0
-        self._scanned = 0.0  # seconds of the recent past that went into scans
+        self._scanned = 0.0  # seconds recently spent scanning, with exponential decay
         self._scanned_at = 0.0
 
     def slowness(self) -> float:
-        """By what factor everything takes longer now than on an idle machine."""
+        """Return the current slowdown factor relative to an idle machine, based on the recent scan load."""
         now = asyncio.get_running_loop().time()
         memory = self._clock.real(LOAD_MEMORY)
         self._scanned *= math.exp((self._scanned_at - now) / memory)
@@ -81,34 +84,34 @@ class MeasuredCosts:
         return 1 + CONTENTION * min(1.0, self._scanned / memory) ** 2
 
     async def commit(self, submit: Callable[[], Awaitable[t.Any]]) -> t.Any:
-        """Commit after those that came before, at the price of one."""
+        """Wait for earlier commits and for the simulated disk write, then submit the commit."""
         await self.disk()
         return await submit()
 
     async def disk(self) -> None:
-        """Wait for one's turn at the disk and pay for one commit."""
+        """Queue for the simulated disk, and wait for as long as one commit takes."""
         turn: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self._queue.append(turn)
         if self._runner is None or self._runner.done():
-            self._runner = asyncio.create_task(self._run())
+            self._runner = asyncio.create_task(self._drain_queue())
         await turn
 
-    async def _run(self) -> None:
+    async def _drain_queue(self) -> None:
         while self._queue:
             batch = [self._queue.popleft() for _number in range(min(BATCH, len(self._queue)))]
-            await self._pay(self.rates.round + self.rates.apply * len(batch))
+            await self._delay(self.rates.round + self.rates.apply * len(batch))
             for turn in batch:
                 if not turn.done():
                     turn.set_result(None)
 
-    async def _pay(self, milliseconds: float) -> None:
-        # Timers oversleep by up to a millisecond: count from when the last payment should have ended.
+    async def _delay(self, milliseconds: float) -> None:
+        # Sleeps overshoot by up to 1 ms, so measure from when the previous delay should have ended.
         now = asyncio.get_running_loop().time()
         self._free_at = max(self._free_at, now - 0.005) + self._clock.real(milliseconds / 1000) * self.slowness()
         await asyncio.sleep(max(0.0, self._free_at - now))
 
     async def scan(self, records: int, *, loop: bool = False) -> None:
-        """Take the time of decoding ``records`` records; scans of a control ``loop`` make everything slower."""
+        """Sleep for as long as decoding ``records`` records takes. Control ``loop`` scans also add to the slowdown."""
         if records:
             seconds = self._clock.real(records * self.rates.record / 1000) * self.slowness()
             await asyncio.sleep(seconds)
@@ -120,5 +123,5 @@ Costs = IdealCosts | MeasuredCosts
 
 
 def make_costs(model: str, rates: Rates, clock: Clock) -> Costs:
-    """The cost model of that name, one of COST_MODELS."""
+    """Return the cost model named ``model``, one of COST_MODELS."""
     return IdealCosts() if model == "ideal" else MeasuredCosts(rates, clock)

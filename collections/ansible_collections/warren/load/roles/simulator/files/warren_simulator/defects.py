@@ -2,13 +2,13 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Seeded defects (off unless asked for) and repairs of real ones (Warren's own findings are on unless repaired)."""
+"""Seeded defects, which are off by default, and repairs, which turn off real Warren bugs that are on by default."""
 
 from __future__ import annotations
 
 import dataclasses
 
-# name: (default number, what it does with the number)
+# Maps each defect's name to (default value of its parameter, description).
 DEFECTS: dict[str, tuple[float, str]] = {
     "slow-list": (300, "ListServices takes this many ms longer"),
     "list-lock": (800, "a create holds a lock for this many ms, and ListServices waits for it"),
@@ -61,7 +61,7 @@ REPAIRS: dict[str, str] = {
 
 @dataclasses.dataclass(frozen=True)
 class Defects:
-    """``switches``: the number of each defect that is on; ``repairs``: the real findings that are off."""
+    """The enabled defects and repairs. ``switches`` maps each enabled defect to its numeric parameter."""
 
     switches: dict[str, float] = dataclasses.field(default_factory=dict)
     repairs: frozenset[str] = frozenset()
@@ -70,20 +70,20 @@ class Defects:
         return name in self.switches
 
     def number(self, name: str) -> float:
-        """The number that goes with the defect ``name``."""
+        """Return the numeric parameter of the enabled defect ``name``."""
         return self.switches[name]
 
     def timer(self, name: str, default: float) -> float:
-        """The seconds of the timer ``name``, or ``default`` if no switch changes it."""
+        """Return the seconds that the defect ``name`` sets for a timer, or ``default`` if the defect is off."""
         return self.switches.get(name, default)
 
     def hits(self, name: str, count: int) -> bool:
-        """Whether the defect ``name`` strikes the ``count``-th (from 1) occasion."""
+        """Return whether the every-Nth defect ``name`` is on and triggers on occurrence ``count`` (1-based)."""
         return name in self.switches and count % max(1, int(self.switches[name])) == 0
 
 
 def parse_defects(texts: list[str], repairs: list[str]) -> Defects:
-    """Defects from the texts of the command line, NAME or NAME=NUMBER; ValueError with a sentence for the user."""
+    """Parse the `--defect NAME[=NUMBER]` and `--repair` values. Raises ValueError with a message for the user."""
     switches: dict[str, float] = {}
     for text in texts:
         name, equals, number = text.partition("=")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The manager's plain HTTP port: /metrics, /health, /ready, /live and /debug/pprof/ (facts/warren.md 5)."""
+"""The manager's plain HTTP server: /metrics, /health, /ready, /live and /debug/pprof/."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ if t.TYPE_CHECKING:
 
     from .metrics import Metrics
 
-VERSION = "1.1.0"  # what every tag of Warren says
+VERSION = "1.1.0"  # every Warren release reports this version
 COMPONENTS = ("api", "containerd", "raft")
 LONGEST_PROFILE = 300.0  # seconds
 _PPROF = "/debug/pprof/"
@@ -32,15 +32,15 @@ _PROFILES = ("allocs", "block", "cmdline", "goroutine", "heap", "mutex", "profil
 
 
 class Health:
-    """Component states: set once at start-up and never again, as in Warren."""
+    """The health of the manager's components. As in Warren, it is set at startup and never updated."""
 
     def __init__(self) -> None:
         self._started = time.monotonic()
-        self._waiting: dict[str, str] = {}
+        self._problems: dict[str, str] = {}
 
     def register(self, component: str, healthy: bool, text: str) -> None:
-        """Set a component's state; ``text`` says what an unhealthy one waits for."""
-        self._waiting[component] = "" if healthy else text
+        """Set a component's health. For an unhealthy component, ``text`` gives the reason."""
+        self._problems[component] = "" if healthy else text
 
     @property
     def _uptime(self) -> str:
@@ -57,28 +57,28 @@ class Health:
         return {**body, "version": VERSION, "uptime": self._uptime}
 
     def health(self) -> tuple[int, dict[str, t.Any]]:
-        """Status code and body of /health."""
+        """Return the status code and body for /health."""
         states = {
-            name: f"unhealthy: {waiting}" if waiting else "healthy" for name, waiting in sorted(self._waiting.items())
+            name: f"unhealthy: {problem}" if problem else "healthy" for name, problem in sorted(self._problems.items())
         }
-        bad = any(self._waiting.values())
+        bad = any(self._problems.values())
         return (503 if bad else 200), self._body("unhealthy" if bad else "healthy", states)
 
     def ready(self) -> tuple[int, dict[str, t.Any]]:
-        """Status code and body of /ready."""
+        """Return the status code and body for /ready."""
         states, text = {}, ""
         for name in COMPONENTS:
-            waiting = self._waiting.get(name)
-            if waiting is None:
+            problem = self._problems.get(name)
+            if problem is None:
                 states[name], text = "not registered", f"waiting for {name} initialization"
-            elif waiting:
-                states[name], text = f"not ready: {waiting}", f"waiting for {name}"
+            elif problem:
+                states[name], text = f"not ready: {problem}", f"waiting for {name}"
             else:
                 states[name] = "ready"
         return (503 if text else 200), self._body("not_ready" if text else "ready", states, text)
 
     def live(self) -> tuple[int, dict[str, t.Any]]:
-        """Status code and body of /live."""
+        """Return the status code and body for /live."""
         return 200, {"status": "alive", "uptime": self._uptime}
 
 
@@ -98,7 +98,7 @@ class _Handler(BoundedHandler):
         if self.command != "HEAD":
             self.wfile.write(body)
 
-    do_POST = do_HEAD = do_GET  # any method will do  # noqa: N815
+    do_POST = do_HEAD = do_GET  # all methods get the same response  # noqa: N815
 
     def _page(self, path: str) -> tuple[int, str, bytes] | None:
         if path == "/metrics":
@@ -127,27 +127,29 @@ class _Handler(BoundedHandler):
                     b"Could not enable CPU profiling: cpu profiling already in use\n",
                 )
             try:
-                return self._binary(name, profiles.cpu(min(max(seconds, 0.0), LONGEST_PROFILE)))
+                return self._binary_response(name, profiles.cpu(min(max(seconds, 0.0), LONGEST_PROFILE)))
             finally:
                 self.server.profiling.release()
         as_text = query.get("debug", ["0"])[0] not in {"", "0"}
         if name in {"heap", "allocs"}:
             if query.get("gc", ["0"])[0] not in {"", "0"}:
                 gc.collect()
-            return self._text(profiles.heap_text()) if as_text else self._binary(name, profiles.heap())
+            return (
+                self._text_response(profiles.heap_text()) if as_text else self._binary_response(name, profiles.heap())
+            )
         if name in {"goroutine", "threadcreate"}:
             body = profiles.goroutines(self.server.loop, as_text=as_text)
-            return self._text(body) if as_text else self._binary(name, body)
+            return self._text_response(body) if as_text else self._binary_response(name, body)
         if name in {"block", "mutex"}:
-            return self._binary(name, profiles.empty(name))
+            return self._binary_response(name, profiles.empty(name))
         if name == "cmdline":
-            return self._text(b"warren-simulator")
+            return self._text_response(b"warren-simulator")
         return None
 
-    def _text(self, body: bytes) -> tuple[int, str, bytes]:
+    def _text_response(self, body: bytes) -> tuple[int, str, bytes]:
         return 200, "text/plain; charset=utf-8", body
 
-    def _binary(self, _name: str, body: bytes) -> tuple[int, str, bytes]:
+    def _binary_response(self, _name: str, body: bytes) -> tuple[int, str, bytes]:
         return 200, "application/octet-stream", body
 
 
@@ -159,8 +161,10 @@ class _Server(BoundedServer):
 
 
 def serve(address: str, metrics: Metrics, health: Health | None, loop: asyncio.AbstractEventLoop) -> _Server | None:
-    """Serve in a thread of its own; ``health`` None: the dialect has no health pages. None if the port is taken,
-    which is said and no more: the manager goes on, as Warren does."""
+    """Start the HTTP server in a background thread. If ``health`` is None, the health endpoints are left out.
+
+    If the port is in use, print an error and return None: like Warren, the manager keeps running.
+    """
     try:
         server = _Server(split_address(address), _Handler)
     except OSError as error:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the seeded defects leak: memory, threads and open files that are kept for ever."""
+"""The memory, threads and open files that seeded defects leak."""
 
 from __future__ import annotations
 
@@ -15,33 +15,33 @@ if t.TYPE_CHECKING:
 
 
 class Leaks:
-    """Keeps what ``defects`` say: with the time, and with each deleted service."""
+    """Leaks resources as ``defects`` specifies: every second, or for each deleted service."""
 
     def __init__(self, defects: Defects) -> None:
-        self._numbers = defects.switches
+        self._amounts = defects.switches
         self._memory: list[bytes] = []
-        self._never = threading.Event()
+        self._never_set = threading.Event()
 
     @property
     def with_time(self) -> bool:
-        """Whether second() has anything to do."""
-        return not self._numbers.keys().isdisjoint(("leak", "leak-threads", "leak-files"))
+        """Whether any per-second leak is enabled, so that second() must be called."""
+        return not self._amounts.keys().isdisjoint(("leak", "leak-threads", "leak-files"))
 
     async def second(self) -> None:
-        """A second is over."""
-        self._keep(self._number("leak") * 2**20, self._number("leak-threads"), self._number("leak-files"))
+        """Leak one second's worth of memory, threads and files."""
+        self._leak(self._amount("leak") * 2**20, self._amount("leak-threads"), self._amount("leak-files"))
 
     def deleted_service(self) -> None:
-        """A service was deleted."""
-        self._keep(self._number("kept-memory") * 2**10, self._number("kept-threads"), self._number("kept-files"))
+        """Leak the memory, threads and files for one deleted service."""
+        self._leak(self._amount("kept-memory") * 2**10, self._amount("kept-threads"), self._amount("kept-files"))
 
-    def _number(self, name: str) -> float:
-        return self._numbers.get(name, 0)
+    def _amount(self, name: str) -> float:
+        return self._amounts.get(name, 0)
 
-    def _keep(self, size: float, threads: float, files: float) -> None:
+    def _leak(self, size: float, threads: float, files: float) -> None:
         if size:
             self._memory.append(b"\x01" * int(size))
         for _thread in range(int(threads)):
-            threading.Thread(target=self._never.wait, daemon=True).start()
+            threading.Thread(target=self._never_set.wait, daemon=True).start()
         for _file in range(int(files)):
             os.open(os.devnull, os.O_RDONLY)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Seeded capacity limits: defects that strike only beyond a size."""
+"""Seeded capacity limits: defects that take effect only above a given cluster size or request rate."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ if t.TYPE_CHECKING:
     from .store import Store
 
 SLOW_LIST = 0.3  # seconds
-SLOW_TICKS = 6  # the scheduler skips all but one of so many ticks
+SLOW_TICKS = 6  # with scheduler-limit, the scheduler runs only one in this many ticks
 BALLAST = 100 << 20  # bytes
 
 
 class Limits:
-    """The parts of a manager call these methods before their own work."""
+    """Applies the seeded capacity limits. The API handlers and the scheduler call these hooks before doing work."""
 
     def __init__(self, defects: Defects, store: Store, clock: Clock) -> None:
         self._defects = defects
@@ -33,17 +33,17 @@ class Limits:
         self._ticks = 0
         self._ballast = b""
 
-    def _beyond(self, defect: str, size: int) -> bool:
+    def _exceeds(self, defect: str, size: int) -> bool:
         return defect in self._defects and size > self._defects.number(defect)
 
-    def _beyond_services(self, defect: str) -> bool:
-        return self._beyond(defect, len(self._store.services))
+    def _services_exceed(self, defect: str) -> bool:
+        return self._exceeds(defect, len(self._store.services))
 
     def refuses_create(self) -> bool:
-        return self._beyond("service-limit", len(self._store.services) + 1)
+        return self._exceeds("service-limit", len(self._store.services) + 1)
 
     async def before_list(self) -> None:
-        if self._beyond_services("list-limit"):
+        if self._services_exceed("list-limit"):
             await asyncio.sleep(SLOW_LIST)
         if "rate-limit" in self._defects:
             now = time.monotonic()
@@ -51,11 +51,11 @@ class Limits:
             await asyncio.sleep(self._list_free_at - now)
 
     async def before_heartbeat(self, containers: int) -> None:
-        if self._beyond("heartbeat-limit", containers) or self._beyond("node-limit", len(self._store.nodes)):
+        if self._exceeds("heartbeat-limit", containers) or self._exceeds("node-limit", len(self._store.nodes)):
             await asyncio.sleep(1.0 + self._clock.real(HEARTBEAT))
 
     def skips_tick(self) -> bool:
-        """Whether the scheduler skips this tick. Takes or frees the memory of defect memory-limit, too."""
-        self._ballast = (self._ballast or b"\x01" * BALLAST) if self._beyond_services("memory-limit") else b""
+        """Return whether the scheduler should skip this tick. Also allocates or frees the memory-limit ballast."""
+        self._ballast = (self._ballast or b"\x01" * BALLAST) if self._services_exceed("memory-limit") else b""
         self._ticks += 1
-        return self._beyond_services("scheduler-limit") and self._ticks % SLOW_TICKS != 0
+        return self._services_exceed("scheduler-limit") and self._ticks % SLOW_TICKS != 0

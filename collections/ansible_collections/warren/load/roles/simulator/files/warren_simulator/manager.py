@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The state of a manager, which its API and its control loops share."""
+"""The state that a manager's API handlers and control loops share."""
 
 from __future__ import annotations
 
@@ -27,16 +27,16 @@ from .tokens import Tokens
 if t.TYPE_CHECKING:
     from .store import Command
 
-COMMANDS_AT_ONCE = 100  # in one log entry
+COMMANDS_AT_ONCE = 100  # maximum commands per Raft log entry
 
 
 def say(text: str = "") -> None:
-    """A line on stdout, at once: somebody may be waiting for it in a log file."""
+    """Print a line and flush it, because another process may be waiting for the line in a log file."""
     print(text, flush=True)
 
 
 class Manager:
-    """What the parts of a manager share. Make it inside the running loop; ``key`` is the cluster's."""
+    """A manager's shared state. Create it inside the running event loop; ``key`` is the cluster's Raft key."""
 
     def __init__(self, options: ManagerOptions, key: bytes) -> None:
         self.options = options
@@ -65,7 +65,7 @@ class Manager:
         self.failed = asyncio.Event()
 
     async def commit(self, command: Command) -> None:
-        """Commit one command at the price of the cost model; CommitError if that fails."""
+        """Commit one command, with the cost model's delay. Raises CommitError on failure."""
         start = time.perf_counter()
         try:
             await self.costs.commit(lambda: self.replica.commit(command))
@@ -73,7 +73,7 @@ class Manager:
             self.metrics.observe("warren_raft_commit_duration_seconds", time.perf_counter() - start)
 
     async def try_commit_all(self, commands: list[Command]) -> bool:
-        """Commit what a control loop decided, in few log entries where costs allow; False if leadership was lost."""
+        """Commit ``commands``, in batches if the cost model allows. Return False if leadership is lost."""
         step = COMMANDS_AT_ONCE if self.costs.batches else 1
         try:
             for start in range(0, len(commands), step):
@@ -85,27 +85,27 @@ class Manager:
         return True
 
     async def add_voter(self, node_id: str, address: str) -> None:
-        """Take a manager into the cluster; CommitError if that fails."""
+        """Add a manager to the Raft cluster. Raises CommitError on failure."""
         say(f"Adding voter: ID={node_id}, Address={address}")
         await self.replica.add_voter(address)
         await self.replica.commit(("server", node_id, address))
         say(f"Successfully added voter {node_id} to cluster")
 
     def crash(self, text: str) -> t.NoReturn:
-        """End the process as a Go panic does."""
+        """Exit the process with the output and exit code of a Go panic."""
         print(f"{text}\n\ngoroutine 1 [running]:\n(warren-simulator)", file=sys.stderr, flush=True)
         os._exit(2)
 
-    # -- defects that act by themselves
+    # -- background tasks
 
     async def announce_itself(self) -> None:
-        """The first leader makes itself known to those who join later."""
+        """Once this manager leads, commit its id and address so that managers that join later know about it."""
         await self.replica.leading.wait()
         try:
             await self.replica.commit(("server", self.options.node_id, self.options.bind_addr))
         except CommitError:
-            pass  # then it is not the only manager, or it never leads
+            pass  # this manager has already lost leadership, or has the no-leader defect
 
     async def freeze(self, defect: str = "freeze") -> None:
-        """Stand still: everything, as a stopped process would."""
-        time.sleep(self.defects.number(defect) / 1000)  # noqa: ASYNC251 - that is the defect
+        """Block the whole event loop, as if the process were suspended, for the duration that ``defect`` sets."""
+        time.sleep(self.defects.number(defect) / 1000)  # noqa: ASYNC251 - blocking is the point of the defect

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Warren's Prometheus metrics: names, types, labels and buckets of facts/warren.md 5.3."""
+"""Prometheus metrics with the same names, types, labels and buckets as Warren's."""
 
 from __future__ import annotations
 
@@ -23,17 +23,17 @@ DEPLOYMENT_BUCKETS = (1.0, 5.0, 10.0, 30.0, 60.0, 120.0, 300.0, 600.0, 1800.0)
 Labels = tuple[tuple[str, str], ...]
 
 
-def _number(value: float) -> str:
+def _format_number(value: float) -> str:
     return str(int(value)) if value == int(value) else repr(value)
 
 
-def _series(name: str, labels: Labels, value: float) -> str:
+def _format_series(name: str, labels: Labels, value: float) -> str:
     inner = ",".join(f'{key}="{text}"' for key, text in labels)
-    return f"{name}{{{inner}}} {_number(value)}" if inner else f"{name} {_number(value)}"
+    return f"{name}{{{inner}}} {_format_number(value)}" if inner else f"{name} {_format_number(value)}"
 
 
 class Histogram:
-    """A Prometheus histogram without labels (but ``labels`` when rendered)."""
+    """A Prometheus histogram. It stores no labels; pass them to ``render``."""
 
     def __init__(self, buckets: tuple[float, ...] = BUCKETS) -> None:
         self.buckets = buckets
@@ -41,18 +41,22 @@ class Histogram:
         self.sum = 0.0
 
     def observe(self, seconds: float) -> None:
-        """Count one observation."""
+        """Record one observation."""
         self.counts[bisect.bisect_left(self.buckets, seconds)] += 1
         self.sum += seconds
 
     def render(self, name: str, labels: Labels = ()) -> list[str]:
-        """The lines of the text format."""
+        """Return the histogram's lines in the Prometheus text format."""
         lines = []
-        seen = 0
-        for limit, count in zip((*map(_number, self.buckets), "+Inf"), self.counts, strict=True):
-            seen += count
-            lines.append(_series(f"{name}_bucket", (*labels, ("le", limit)), seen))
-        return [*lines, _series(f"{name}_sum", labels, self.sum), _series(f"{name}_count", labels, seen)]
+        cumulative = 0
+        for limit, count in zip((*map(_format_number, self.buckets), "+Inf"), self.counts, strict=True):
+            cumulative += count
+            lines.append(_format_series(f"{name}_bucket", (*labels, ("le", limit)), cumulative))
+        return [
+            *lines,
+            _format_series(f"{name}_sum", labels, self.sum),
+            _format_series(f"{name}_count", labels, cumulative),
+        ]
 
 
 _GAUGES = """
@@ -69,7 +73,7 @@ warren_ingress_update_duration_seconds warren_reconciliation_duration_seconds
 
 
 class Metrics:
-    """All metrics of one manager. Gauges keep what they were last set to: a state that vanished keeps its number."""
+    """All metrics of one manager. As in Warren, a gauge keeps its last value even after its state has disappeared."""
 
     def __init__(self, dialect: Dialect) -> None:
         self.noun = "tasks" if dialect is Dialect.TASKS else "containers"
@@ -79,7 +83,7 @@ class Metrics:
             (f"warren_{self.noun}_failed_total", ()): 0,
         }
         self.histograms: dict[tuple[str, Labels], Histogram] = {("warren_scheduling_latency_seconds", ()): Histogram()}
-        self.fed = dialect is not Dialect.TASKS  # older servers have fewer metrics, and feed fewer of these
+        self.fed = dialect is not Dialect.TASKS  # older Warren versions have fewer metrics, and leave some unset
         if self.fed:
             self.counters["warren_reconciliation_cycles_total", ()] = 0
             self.histograms.update({(name, ()): Histogram() for name in _HISTOGRAMS_SINCE_V1_1.split()})
@@ -96,36 +100,39 @@ class Metrics:
         self.counters[key] = self.counters.get(key, 0) + 1
 
     def observe(self, name: str, seconds: float) -> None:
-        """Observe in a histogram; nothing happens where this dialect's servers do not have or feed it."""
+        """Record a value in a histogram. Does nothing if this dialect's Warren lacks or never updates it."""
         histogram = self.histograms.get((name, ()))
         if histogram is not None and self.fed:
             histogram.observe(seconds)
 
     def observe_deployment(self, strategy: str, status: str, seconds: float) -> None:
-        """Count an image update."""
+        """Record the outcome and duration of an image update."""
         self.count("warren_deployments_total", strategy=strategy, status=status)
         key = "warren_deployment_duration_seconds", (("strategy", strategy),)
         self.histograms.setdefault(key, Histogram(DEPLOYMENT_BUCKETS)).observe(seconds)
 
     def render(self) -> str:
-        """The text format, sorted by name; called from another thread than the one that feeds."""
+        """Return all metrics in the Prometheus text format, sorted by name.
+
+        Runs in the HTTP thread, while the event loop's thread updates the metrics.
+        """
         self.scrapes += 1
         families: dict[str, tuple[str, list[str]]] = {}
         for kind, values in (("gauge", dict(self.gauges)), ("counter", dict(self.counters))):
             for (name, labels), value in values.items():
-                families.setdefault(name, (kind, []))[1].append(_series(name, labels, value))
+                families.setdefault(name, (kind, []))[1].append(_format_series(name, labels, value))
         for (name, labels), histogram in dict(self.histograms).items():
             families.setdefault(name, ("histogram", []))[1].extend(histogram.render(name, labels))
-        for name, (kind, value) in self._process().items():
-            families[name] = (kind, [_series(name, (), value)])
+        for name, (kind, value) in self._process_metrics().items():
+            families[name] = (kind, [_format_series(name, (), value)])
         handler = "promhttp_metric_handler_requests_total"
-        families[handler] = ("counter", [_series(handler, (("code", "200"),), self.scrapes - 1)])
+        families[handler] = ("counter", [_format_series(handler, (("code", "200"),), self.scrapes - 1)])
         lines = []
         for name, (kind, series) in sorted(families.items()):
             lines += [f"# HELP {name} {_help(name)}", f"# TYPE {name} {kind}", *series]
         return "\n".join(lines) + "\n"
 
-    def _process(self) -> dict[str, tuple[str, float]]:
+    def _process_metrics(self) -> dict[str, tuple[str, float]]:
         usage = resource.getrusage(resource.RUSAGE_SELF)
         values: dict[str, tuple[str, float]] = {
             "warren_simulator_info": ("gauge", 1),
@@ -156,7 +163,7 @@ def _help(name: str) -> str:
 
 
 def resident_bytes() -> int:
-    """This process's resident memory; where there is no /proc, its highest so far."""
+    """Return this process's current resident memory in bytes, or its peak if /proc is unavailable."""
     try:
         return int(Path("/proc/self/statm").read_text(encoding="ascii").split()[1]) * resource.getpagesize()
     except (OSError, ValueError):
@@ -165,7 +172,7 @@ def resident_bytes() -> int:
 
 
 def collect(metrics: Metrics, manager: t.Any) -> None:
-    """Refresh the gauges from a manager (manager.Manager), as Warren does every 15 s."""
+    """Refresh the gauges from the state of a ``manager.Manager``, as Warren does every 15 s."""
     store = manager.store
     nodes: dict[tuple[str, str], int] = {}
     for node in store.nodes:
@@ -173,7 +180,7 @@ def collect(metrics: Metrics, manager: t.Any) -> None:
     for (role, status), number in nodes.items():
         metrics.set("warren_nodes_total", number, role=role, status=status)
     states: dict[str, int] = {}
-    for service in store.services:  # containers of services that are gone are not counted
+    for service in store.services:  # containers of deleted services are not counted
         for container in store.containers.of_service(service.id):
             states[container.actual_state] = states.get(container.actual_state, 0) + 1
     for state, number in states.items():

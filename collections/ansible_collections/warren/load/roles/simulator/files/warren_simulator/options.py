@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Flags of the commands that run a manager, and what they mean together."""
+"""The flags of `cluster init` and `manager join`, and their validation."""
 
 from __future__ import annotations
 
@@ -21,7 +21,10 @@ from .defects import DEFECTS, REPAIRS, Defects, parse_defects
 
 @dataclasses.dataclass(frozen=True)
 class ManagerOptions:
-    """Addresses are ``host:port``. ``leader`` (API address) and ``token`` are empty for `cluster init`."""
+    """A manager's settings. Addresses are ``host:port``.
+
+    ``leader`` (the leader's API address) and ``token`` are empty for `cluster init`.
+    """
 
     node_id: str
     bind_addr: str
@@ -49,20 +52,20 @@ def _add_manager_flags(parser: argparse.ArgumentParser, *, number: int) -> None:
     add("--api-addr", default=f"127.0.0.1:{8079 + number}", help="address for the gRPC API")
     add("--data-dir", default=f"./warren-data{suffix}", help="data directory")
     add("--enable-pprof", action="store_true", help="print the addresses of the profiles")
-    own = parser.add_argument_group("the simulator's own flags")
-    own.add_argument("--dialect", choices=[each.value for each in Dialect], default=Dialect.TASKS.value)
-    own.add_argument("--http-addr", default="127.0.0.1:9090", help="address for metrics and profiles")
-    own.add_argument(
+    simulator = parser.add_argument_group("the simulator's own flags")
+    simulator.add_argument("--dialect", choices=[each.value for each in Dialect], default=Dialect.TASKS.value)
+    simulator.add_argument("--http-addr", default="127.0.0.1:9090", help="address for metrics and profiles")
+    simulator.add_argument(
         "--clock-factor", type=float, default=1.0, metavar="F", help="speed up all timers by a factor of F"
     )
-    own.add_argument("--costs", choices=COST_MODELS, default="ideal", help="cost model for commits and scans")
-    own.add_argument(
+    simulator.add_argument("--costs", choices=COST_MODELS, default="ideal", help="cost model for commits and scans")
+    simulator.add_argument(
         "--defect", action="append", default=[], metavar="NAME[=N]", help=f"repeatable: {', '.join(sorted(DEFECTS))}"
     )
-    own.add_argument(
+    simulator.add_argument(
         "--repair", action="append", default=[], metavar="NAME", help=f"repeatable: {', '.join(sorted(REPAIRS))}"
     )
-    own.add_argument(
+    simulator.add_argument(
         "--raft-key-file",
         default="",
         metavar="PATH",
@@ -72,13 +75,13 @@ def _add_manager_flags(parser: argparse.ArgumentParser, *, number: int) -> None:
 
 
 def add_init_flags(parser: argparse.ArgumentParser) -> None:
-    """Flags of `cluster init`."""
+    """Add the flags of `cluster init`."""
     _add_manager_flags(parser, number=1)
     parser.add_argument("--manager-only", action="store_true", help="no worker in this process (dialect containers)")
 
 
 def add_join_flags(parser: argparse.ArgumentParser) -> None:
-    """Flags of `manager join`."""
+    """Add the flags of `manager join`."""
     _add_manager_flags(parser, number=2)
     parser.add_argument("--leader", required=True, help="API address of the leader")
     tokens.add_flags(parser, "join token for a manager")
@@ -88,11 +91,11 @@ def _is_unspecified(address: str) -> bool:
     try:
         return ipaddress.ip_address(split_address(address)[0]).is_unspecified
     except ValueError:
-        return False  # a name
+        return False  # a host name, not an IP address
 
 
 def manager_options(arguments: argparse.Namespace) -> ManagerOptions:
-    """Options from parsed flags; ValueError with a sentence that names the flag."""
+    """Validate the parsed flags and return them as options. Raises ValueError with a message that names the flag."""
     for flag in ("bind_addr", "api_addr", "http_addr"):
         try:
             split_address(getattr(arguments, flag))

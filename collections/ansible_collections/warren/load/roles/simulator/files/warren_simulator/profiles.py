@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Profiles of the simulator's own process in pprof's format (gzip of a protobuf), written by hand: it is small."""
+"""Profiles of the simulator's process in pprof format (gzipped protobuf). The format is simple, so it is hand-coded."""
 
 from __future__ import annotations
 
@@ -21,17 +21,17 @@ from .store import varint
 if t.TYPE_CHECKING:
     from collections.abc import Iterable
 
-SAMPLE_PERIOD = 0.01  # seconds, pprof's 100 Hz
+SAMPLE_PERIOD = 0.01  # seconds; matches pprof's 100 Hz
 DEEPEST = 64
 
 Stack = tuple[tuple[str, str, int], ...]  # (function, file, line), innermost first
 
 
-def _int(field: int, number: int) -> bytes:
+def _int_field(field: int, number: int) -> bytes:
     return varint(field << 3) + varint(number)
 
 
-def _bytes(field: int, content: bytes) -> bytes:
+def _bytes_field(field: int, content: bytes) -> bytes:
     return varint(field << 3 | 2) + varint(len(content)) + content
 
 
@@ -42,7 +42,7 @@ def encode(
     period: tuple[str, str, int],
     seconds: float = 0.0,
 ) -> bytes:
-    """A gzipped profile.proto: ``samples`` have one number for each of ``types_and_units``."""
+    """Encode a gzipped profile.proto. Each sample has one value per entry of ``types_and_units``."""
     strings: dict[str, int] = {"": 0}
     functions: dict[tuple[str, str], int] = {}
     locations: dict[tuple[str, str, int], int] = {}
@@ -60,59 +60,72 @@ def encode(
         function = functions.get((name, file))
         if function is None:
             function = functions[name, file] = len(functions) + 1
-            body = _int(1, function) + _int(2, text(name)) + _int(3, text(name)) + _int(4, text(file))
-            tables.extend(_bytes(5, body))
+            body = (
+                _int_field(1, function)
+                + _int_field(2, text(name))
+                + _int_field(3, text(name))
+                + _int_field(4, text(file))
+            )
+            tables.extend(_bytes_field(5, body))
         number = locations[frame] = len(locations) + 1
-        tables.extend(_bytes(4, _int(1, number) + _bytes(4, _int(1, function) + _int(2, line))))
+        tables.extend(
+            _bytes_field(4, _int_field(1, number) + _bytes_field(4, _int_field(1, function) + _int_field(2, line)))
+        )
         return number
 
     for kind, unit in types_and_units:
-        out += _bytes(1, _int(1, text(kind)) + _int(2, text(unit)))
+        out += _bytes_field(1, _int_field(1, text(kind)) + _int_field(2, text(unit)))
     for stack, values in samples:
         where = b"".join(varint(location(frame)) for frame in stack)
         numbers = b"".join(map(varint, values))
-        out += _bytes(2, _bytes(1, where) + _bytes(2, numbers))
+        out += _bytes_field(2, _bytes_field(1, where) + _bytes_field(2, numbers))
     kind, unit, every = period
-    period_type = _bytes(11, _int(1, text(kind)) + _int(2, text(unit)))
-    comment = _int(13, text("simulator: not Warren"))
+    period_type = _bytes_field(11, _int_field(1, text(kind)) + _int_field(2, text(unit)))
+    comment = _int_field(13, text("simulator: not Warren"))
     out += tables
     for string in strings:
-        out += _bytes(6, string.encode())
-    out += _int(9, time.time_ns()) + _int(10, int(seconds * 1e9)) + period_type + _int(12, every) + comment
+        out += _bytes_field(6, string.encode())
+    out += (
+        _int_field(9, time.time_ns())
+        + _int_field(10, int(seconds * 1e9))
+        + period_type
+        + _int_field(12, every)
+        + comment
+    )
     return gzip.compress(bytes(out))
 
 
-def _objects() -> tuple[dict[str, int], dict[str, int]]:
-    """The number and the bytes of the objects in memory, by type.
+def _objects_by_type() -> tuple[dict[str, int], dict[str, int]]:
+    """Return the count and total size in bytes of the live Python objects, by type name.
 
-    It walks every object and stops the process meanwhile: some 100 ms for a large cluster.
+    Walking every object blocks the process, for about 100 ms with a large cluster.
     """
     counts: dict[str, int] = {}
     sizes: dict[str, int] = {}
     seen: set[int] = set()
 
-    def add(thing: t.Any) -> None:
-        if id(thing) in seen:
+    def add(obj: t.Any) -> None:
+        if id(obj) in seen:
             return
-        seen.add(id(thing))
-        kind = type(thing)
+        seen.add(id(obj))
+        kind = type(obj)
         name = f"{kind.__module__}.{kind.__qualname__}"
         counts[name] = counts.get(name, 0) + 1
-        sizes[name] = sizes.get(name, 0) + sys.getsizeof(thing)
+        sizes[name] = sizes.get(name, 0) + sys.getsizeof(obj)
 
-    for thing in gc.get_objects():
-        add(thing)
-        if isinstance(thing, types.ModuleType):
-            continue  # up to Python 3.12.5 that of asyncio holds freed objects (python/cpython issue 122695)
-        for part in gc.get_referents(thing):
+    for obj in gc.get_objects():
+        add(obj)
+        if isinstance(obj, types.ModuleType):
+            continue  # up to Python 3.12.5, the asyncio module refers to freed objects (python/cpython issue 122695)
+        for part in gc.get_referents(obj):
             if not gc.is_tracked(part):
                 add(part)
     return counts, sizes
 
 
 def heap() -> bytes:
-    """What is in memory now, by type of object; memory outside of Python's objects is one entry of its own."""
-    counts, sizes = _objects()
+    """Return a heap profile by Python type, with one extra entry for memory outside Python objects."""
+    counts, sizes = _objects_by_type()
     native = resident_bytes() - sum(sizes.values())
     if native > 0:
         counts["(memory outside of Python objects)"] = 1
@@ -128,8 +141,8 @@ def heap() -> bytes:
 
 
 def heap_text() -> bytes:
-    """The same as text: the few of Go's lines that tell what is held, without memory outside of Python's objects."""
-    counts, sizes = _objects()
+    """Return a text heap profile with Go's summary lines for live memory. Counts only Python objects."""
+    counts, sizes = _objects_by_type()
     number, size = sum(counts.values()), sum(sizes.values())
     lines = [
         f"heap profile: {number}: {size} [{number}: {size}] @ heap/1",
@@ -141,15 +154,15 @@ def heap_text() -> bytes:
     return ("\n".join(lines) + "\n").encode()
 
 
-def _name(code: types.CodeType) -> str:
-    return getattr(code, "co_qualname", code.co_name)  # Python 3.10 has no qualified names
+def _function_name(code: types.CodeType) -> str:
+    return getattr(code, "co_qualname", code.co_name)  # co_qualname is new in Python 3.11
 
 
 def _stack(frame: types.FrameType | None) -> Stack:
     stack: list[tuple[str, str, int]] = []
     while frame is not None and len(stack) < DEEPEST:
         code = frame.f_code
-        stack.append((_name(code), code.co_filename, frame.f_lineno or 0))
+        stack.append((_function_name(code), code.co_filename, frame.f_lineno or 0))
         frame = frame.f_back
     return tuple(stack)
 
@@ -162,18 +175,21 @@ def _thread_cpu(thread_id: int) -> float | None:
 
 
 def cpu(seconds: float) -> bytes:
-    """Watch all threads for ``seconds`` s: stacks with the CPU time that their threads used since the last look."""
+    """Sample all threads for ``seconds`` and return a CPU profile.
+
+    Each sampled stack is charged the CPU time that its thread used since the previous sample.
+    """
     spent: dict[Stack, list[int]] = {}
     last: dict[int, float] = {}
-    me = threading.get_ident()
+    own_thread_id = threading.get_ident()
     end = time.monotonic() + seconds
     while time.monotonic() < end:
         time.sleep(SAMPLE_PERIOD)
         for thread_id, frame in sys._current_frames().items():
-            if thread_id == me:
+            if thread_id == own_thread_id:
                 continue
             now = _thread_cpu(thread_id)
-            # Without a clock for each thread (macOS), every thread counts as running.
+            # Without per-thread CPU clocks (macOS), treat every thread as running.
             used = SAMPLE_PERIOD if now is None else now - last.get(thread_id, now)
             if now is not None:
                 last[thread_id] = now
@@ -186,20 +202,22 @@ def cpu(seconds: float) -> bytes:
     return encode(kinds, samples, period=("cpu", "nanoseconds", int(SAMPLE_PERIOD * 1e9)), seconds=seconds)
 
 
-def _running(loop: asyncio.AbstractEventLoop) -> list[Stack]:
-    """The stacks of all threads and of all tasks of ``loop``: what comes nearest to goroutines."""
-    me = threading.get_ident()
-    stacks = [_stack(frame) for thread_id, frame in sys._current_frames().items() if thread_id != me]
+def _all_stacks(loop: asyncio.AbstractEventLoop) -> list[Stack]:
+    """Return the stacks of all other threads and of ``loop``'s tasks, the closest equivalent of goroutines."""
+    own_thread_id = threading.get_ident()
+    stacks = [_stack(frame) for thread_id, frame in sys._current_frames().items() if thread_id != own_thread_id]
     for task in asyncio.all_tasks(loop):
-        frames = [(_name(frame.f_code), frame.f_code.co_filename, frame.f_lineno or 0) for frame in task.get_stack()]
+        frames = [
+            (_function_name(frame.f_code), frame.f_code.co_filename, frame.f_lineno or 0) for frame in task.get_stack()
+        ]
         stacks.append(tuple(reversed(frames)) or ((task.get_name(), "", 0),))
     return stacks
 
 
 def goroutines(loop: asyncio.AbstractEventLoop, *, as_text: bool) -> bytes:
-    """Threads and tasks, as a profile or as text."""
+    """Return a goroutine profile of the simulator's threads and asyncio tasks, in pprof format or as text."""
     counts: dict[Stack, int] = {}
-    for stack in _running(loop):
+    for stack in _all_stacks(loop):
         counts[stack] = counts.get(stack, 0) + 1
     if not as_text:
         samples = [(stack, (count,)) for stack, count in counts.items()]
@@ -211,5 +229,5 @@ def goroutines(loop: asyncio.AbstractEventLoop, *, as_text: bool) -> bytes:
 
 
 def empty(kind: str) -> bytes:
-    """A profile without samples, as of block and mutex, which Warren never enables."""
+    """Return a profile with no samples. Used for the block and mutex profiles, which Warren never enables."""
     return encode([("contentions", "count"), ("delay", "nanoseconds")], [], period=(kind, "count", 1))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Warren's reconciler (facts/warren.md 4.3), on the leader only."""
+"""A simulation of Warren's reconciler, which runs only on the leader."""
 
 from __future__ import annotations
 
@@ -19,16 +19,16 @@ if t.TYPE_CHECKING:
 
 
 def plan_nodes(store: Store, now: int, down_after: float) -> list[Command]:
-    """Nodes without a heartbeat for ``down_after`` s are down; ``now`` in ns."""
+    """Return commands that mark nodes down after ``down_after`` seconds without a heartbeat. ``now`` is in ns."""
     limit = now - int(down_after * SECOND)
     late = [node for node in store.nodes if node.status != "down" and time_of(node.last_heartbeat) < limit]
     return [("node_status", node.id, "down") for node in late]
 
 
 def plan_containers(store: Store, *, stranded: bool = False) -> list[Command]:
-    """Failed containers and those on down nodes are shut down; what has completed its shutdown is deleted.
+    """Return commands that shut down failed containers and containers on down nodes, and delete stopped ones.
 
-    ``stranded``, a defect: those on down nodes stay as they are.
+    With the ``stranded`` defect, containers on down nodes are left unchanged.
     """
     down = set() if stranded else {node.id for node in store.nodes if node.status == "down"}
     commands: list[Command] = []
@@ -42,7 +42,7 @@ def plan_containers(store: Store, *, stranded: bool = False) -> list[Command]:
             actual = "failed"
             commands.append(("steer", container.id, "", actual, f"health check failed: {text}"))
         if container.node_id not in store.nodes.records:
-            continue  # Warren never cleans up after a node that was removed
+            continue  # Warren never cleans up the containers of a removed node
         if container.node_id in down and desired == "running":
             commands.append(("steer", container.id, "shutdown", "failed", ""))
         elif desired == "shutdown" and actual == "complete":
@@ -51,15 +51,15 @@ def plan_containers(store: Store, *, stranded: bool = False) -> list[Command]:
 
 
 class Reconciler:
-    """``tick`` is one cycle."""
+    """The control loop that handles down nodes and failed or stopped containers. ``tick`` runs one cycle."""
 
     def __init__(self, manager: Manager) -> None:
         self._manager = manager
         self._deletes = 0
         self._orphans: set[str] = set()
 
-    def _spares(self, command: Command) -> bool:
-        """Defect orphan: whether this record is one that stays, now and for ever."""
+    def _deletes_orphan(self, command: Command) -> bool:
+        """Return whether ``command`` deletes a record that the `orphan` defect keeps forever."""
         if command[0] != "delete":
             return False
         record_id = command[2]
@@ -70,7 +70,7 @@ class Reconciler:
         return record_id in self._orphans
 
     async def tick(self) -> None:
-        """Nodes first, then containers, which depend on them."""
+        """Run one cycle: reconcile nodes first, because the handling of containers depends on node status."""
         manager = self._manager
         start = time.perf_counter()
         if manager.replica.is_leader:
@@ -79,7 +79,7 @@ class Reconciler:
                 await manager.try_commit_all(plan_nodes(manager.store, time.time_ns(), down_after))
             await manager.costs.scan(2 * len(manager.store.containers), loop=True)
             commands = plan_containers(manager.store, stranded="stranded" in manager.defects)
-            await manager.try_commit_all([command for command in commands if not self._spares(command)])
+            await manager.try_commit_all([command for command in commands if not self._deletes_orphan(command)])
         manager.metrics.observe("warren_reconciliation_duration_seconds", time.perf_counter() - start)
         if manager.metrics.fed:
             manager.metrics.count("warren_reconciliation_cycles_total")

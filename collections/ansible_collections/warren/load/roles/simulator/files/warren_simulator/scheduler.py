@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Warren's scheduler (facts/warren.md 4.2), on the leader only: a follower's attempts change nothing."""
+"""A simulation of Warren's scheduler. It runs only on the leader, because a follower's attempts have no effect."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ if t.TYPE_CHECKING:
     from .store import Command
 
 ACTIVE = frozenset(("pending", "running"))
-SLICE = 0.05  # seconds that a tick plans before it commits and lets the API answer
+SLICE = 0.05  # seconds of planning after which a tick commits and yields to the API handlers
 
 
 def _is_active(container: t.Any) -> bool:
@@ -30,12 +30,12 @@ def _is_active(container: t.Any) -> bool:
 
 
 def _age(service: t.Any) -> float:
-    """Seconds since the service was created."""
+    """Return the seconds since the service was created."""
     return time.time() - service.created_at.seconds - service.created_at.nanos / 1e9
 
 
 def new_container(service: t.Any, node_id: str) -> Command:
-    """The command that creates one container record of a service on a node."""
+    """Return the command that creates a container record for ``service`` on a node."""
     container = message("Container")(
         id=str(uuid.uuid4()),
         service_id=service.id,
@@ -56,7 +56,7 @@ def new_container(service: t.Any, node_id: str) -> Command:
 
 
 def plan_global(service: t.Any, node_ids: list[str], containers: list[t.Any]) -> list[Command]:
-    """One container on each node; those of nodes that are gone or not ready are shut down."""
+    """Return commands that keep one container on each of ``node_ids``, and shut down containers on other nodes."""
     covered = {container.node_id for container in containers if _is_active(container)}
     commands = [new_container(service, node_id) for node_id in node_ids if node_id not in covered]
     gone = [each for each in containers if each.desired_state == "running" and each.node_id not in node_ids]
@@ -66,11 +66,11 @@ def plan_global(service: t.Any, node_ids: list[str], containers: list[t.Any]) ->
 def plan_replicated(
     service: t.Any, node_ids: list[str], containers: list[t.Any], *, spread: bool, fewer: int = 0, turn: int = 0
 ) -> list[Command]:
-    """As many containers as replicas. ``node_ids`` and ``containers`` in id order.
+    """Return commands that bring a service to its replica count. ``node_ids`` and ``containers`` are sorted by id.
 
-    Warren picks the node with the fewest of this service and does not count what it has just created, so that all of
-    one tick land on the same node; ``spread`` repairs that. ``fewer``: how many too few, of a defect.
-    ``turn``: the position of the node that wins a tie.
+    Warren picks the node with the fewest containers of the service, but ignores the ones it has just created, so all of
+    a tick's new containers land on one node. ``spread`` repairs that. ``fewer`` is the number of replicas that a seeded
+    defect withholds. ``turn`` is the index of the node that wins a tie.
     """
     missing = service.replicas - fewer - sum(map(_is_active, containers))
     if missing < 0:
@@ -80,25 +80,25 @@ def plan_replicated(
         return []
     load = Counter(container.node_id for container in containers if container.desired_state == "running")
     turn %= len(node_ids)
-    in_turn = node_ids[turn:] + node_ids[:turn]
+    rotated = node_ids[turn:] + node_ids[:turn]
     if not spread:
-        node_id = min(in_turn, key=lambda one: load.get(one, 0))
+        node_id = min(rotated, key=lambda candidate: load.get(candidate, 0))
         return [new_container(service, node_id) for _number in range(missing)]
-    # Fill the nodes level by level, so that the search ends with the last replica.
-    places = (one for level in itertools.count() for one in in_turn if load.get(one, 0) <= level)
-    return [new_container(service, node_id) for node_id in itertools.islice(places, missing)]
+    # Fill the least-loaded nodes first, lazily, so that the search stops at the last replica.
+    placements = (candidate for level in itertools.count() for candidate in rotated if load.get(candidate, 0) <= level)
+    return [new_container(service, node_id) for node_id in itertools.islice(placements, missing)]
 
 
 class Scheduler:
-    """``tick`` is one cycle."""
+    """The control loop that creates and shuts down containers to match the services. ``tick`` runs one cycle."""
 
     def __init__(self, manager: Manager) -> None:
         self._manager = manager
-        self._first_replicas: dict[str, int] = {}  # by service, for defect stuck-scale
-        self._turn = 0  # with repair placement, each service begins at the node after those of the last one
+        self._initial_replicas: dict[str, int] = {}  # initial replica count by service id, for stuck-scale
+        self._turn = 0  # round-robin offset into the nodes, carried across services by the placement repair
 
     async def tick(self) -> None:
-        """Create what is missing and shut down what is too much, of all services."""
+        """Run one cycle: create missing containers and shut down surplus ones, for every service."""
         manager = self._manager
         if manager.limits.skips_tick() or not manager.replica.is_leader:
             return
@@ -106,14 +106,14 @@ class Scheduler:
         roles = ("worker", "hybrid") if manager.metrics.fed else ("worker",)
         node_ids = [node.id for node in store.nodes if node.role in roles and node.status == "ready"]
         if not node_ids:
-            return  # not even pending records, as with Warren
+            return  # like Warren, create no pending records when no node is ready
         planned: list[Command] = []
-        sliced = time.monotonic()
+        slice_start = time.monotonic()
         for service in list(store.services):
-            if time.monotonic() - sliced > SLICE:
+            if time.monotonic() - slice_start > SLICE:
                 await self._commit(planned)
                 await asyncio.sleep(0)
-                planned, sliced = [], time.monotonic()
+                planned, slice_start = [], time.monotonic()
             await manager.costs.scan(len(store.containers), loop=True)
             if self._is_younger(service, "late-schedule"):
                 continue
@@ -124,7 +124,7 @@ class Scheduler:
                 spread = "placement" in manager.defects.repairs
                 fewer = int(self._is_older(service, "short-handed"))
                 if "stuck-scale" in manager.defects:
-                    fewer += service.replicas - self._first_replicas.setdefault(service.id, service.replicas)
+                    fewer += service.replicas - self._initial_replicas.setdefault(service.id, service.replicas)
                 commands = plan_replicated(service, node_ids, containers, spread=spread, fewer=fewer, turn=self._turn)
                 self._turn += len(commands) if spread else 0
             if manager.costs.batches:
@@ -134,7 +134,7 @@ class Scheduler:
         await self._commit(planned)
 
     def _is_younger(self, service: t.Any, defect: str) -> bool:
-        """Whether the defect is seeded, and the service younger than its number of seconds."""
+        """Return whether ``defect`` is enabled and the service is younger than the defect's value in seconds."""
         defects = self._manager.defects
         return defect in defects and _age(service) < defects.number(defect)
 
@@ -147,9 +147,9 @@ class Scheduler:
         start = time.perf_counter()
         committed = await manager.try_commit_all(commands)
         created = sum(command[0] == "put" for command in commands)
-        each = (time.perf_counter() - start) / max(1, len(commands))
+        seconds_per_command = (time.perf_counter() - start) / max(1, len(commands))
         for _number in range(created):
-            manager.metrics.observe("warren_scheduling_latency_seconds", each)
+            manager.metrics.observe("warren_scheduling_latency_seconds", seconds_per_command)
             if manager.metrics.fed:
                 kind = "scheduled" if committed else "failed"
                 manager.metrics.count(f"warren_{manager.metrics.noun}_{kind}_total")

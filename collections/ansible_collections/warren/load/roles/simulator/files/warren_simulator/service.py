@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Warren's gRPC API: one coroutine for each RPC, on encoded messages, with Warren's texts (facts/warren.md 3)."""
+"""Warren's gRPC API: one coroutine per RPC, which returns an encoded response and uses Warren's error messages."""
 
 from __future__ import annotations
 
@@ -27,24 +27,24 @@ if t.TYPE_CHECKING:
     from .manager import Manager
     from .store import Command, Table
 
-STATES_AT_ONCE = 400  # container states in one log entry
-HEALTHY_GRACE = 30.0  # seconds
-HEALTHY_DEADLINE = 300.0  # seconds that a new version has, in Warren's deployer
-# Of seeded defects: what a refused write says, and the seconds until a deleted service is back.
+STATES_AT_ONCE = 400  # maximum container states per Raft log entry
+HEALTHY_GRACE = 30.0  # seconds before the first health check of a new version
+HEALTHY_DEADLINE = 300.0  # seconds that Warren's deployer waits for a new version to become healthy
+# For seeded defects: the error message of a refused write, and the seconds until a deleted service reappears.
 NO_SPACE = "no space left on device"
 COME_BACK = 1.0
 
 
 class Refused(Exception):
-    """An error that a Go handler returns: code UNKNOWN and this text."""
+    """An error from an RPC handler. As in Go, the client receives status UNKNOWN with this message."""
 
 
-def _snake(name: str) -> str:
+def _snake_case(name: str) -> str:
     return re.sub(r"([a-z])([A-Z])|([A-Z])([A-Z][a-z])", r"\1\3_\2\4", name).lower()
 
 
-def _status(name: str) -> bytes:
-    """An encoded reply whose only field, 1, is a text."""
+def _status_response(name: str) -> bytes:
+    """Encode a response whose only field is the status string ``name``."""
     return field_one(name.encode())
 
 
@@ -53,14 +53,14 @@ def _new_id() -> str:
 
 
 class Service:
-    """The handlers of one manager. Each takes the decoded request and gives the encoded reply, or raises Refused."""
+    """A manager's RPC handlers. Each takes a decoded request and returns an encoded response, or raises Refused."""
 
     def __init__(self, manager: Manager) -> None:
         self.manager = manager
         self.store = manager.store
         self.noun = "task" if manager.dialect is Dialect.TASKS else "container"
         self.creates = self.updates = self.deletes = self.lists = 0
-        self._lock = asyncio.Lock()  # of the defects list-lock and delete-lock
+        self._lock = asyncio.Lock()  # used by the list-lock and delete-lock defects
         self._undead: set[str] = set()
         self._background: set[asyncio.Task[None]] = set()
 
@@ -72,7 +72,7 @@ class Service:
             leader = replica.leader_address
             raise Refused(f"not the leader, current leader is at: {leader}" if leader else "no leader elected yet")
 
-    def _require_leader_of_ingress(self) -> None:
+    def _require_leader_for_ingress(self) -> None:
         if not self.manager.replica.is_leader:
             raise Refused("not leader, forward to leader")
 
@@ -82,7 +82,7 @@ class Service:
         except CommitError as error:
             raise Refused(f"failed to {failed_to}: failed to apply command: {error}") from error
 
-    def _found(self, table: Table, record_id: str, noun: str) -> t.Any:
+    def _get_or_refuse(self, table: Table, record_id: str, noun: str) -> t.Any:
         record = table.get(record_id)
         if record is None:
             raise Refused(f"{noun} not found: {noun} not found: {record_id}")
@@ -123,9 +123,13 @@ class Service:
         return message("RegisterNodeResponse")(node=node, overlay_ip=node.overlay_ip).SerializeToString()
 
     async def heartbeat(self, request: t.Any) -> bytes:
-        """One commit for the node, and one for each container status, changed or not (model `ideal`: one in all)."""
+        """Record a worker's heartbeat and container states.
+
+        Like Warren, the `measured` cost model pays for one commit for the node and one per container, changed or not.
+        The `ideal` model commits only the changes, in batches.
+        """
         manager = self.manager
-        self._found(self.store.nodes, request.node_id, "node")
+        self._get_or_refuse(self.store.nodes, request.node_id, "node")
         await manager.limits.before_heartbeat(len(request.container_statuses))
         resources = request.available_resources.SerializeToString() if request.HasField("available_resources") else None
         beat: Command = ("beat", request.node_id, time.time_ns(), resources)
@@ -133,31 +137,31 @@ class Service:
         if manager.costs.batches:
             changes = []
             for status in request.container_statuses:
-                known = containers.get(status.container_id)
-                if known is not None and (
-                    known.actual_state != status.actual_state
-                    or known.runtime_container_id != status.runtime_container_id
+                stored = containers.get(status.container_id)
+                if stored is not None and (
+                    stored.actual_state != status.actual_state
+                    or stored.runtime_container_id != status.runtime_container_id
                 ):
                     changes.append((status.container_id, status.actual_state, status.runtime_container_id))
             first, rest = changes[:STATES_AT_ONCE], changes[STATES_AT_ONCE:]
             await self._commit(("batch", [beat, ("states", first)]) if first else beat, "update node")
             for start in range(0, len(rest), STATES_AT_ONCE):
                 await self._commit(("states", rest[start : start + STATES_AT_ONCE]), "update node")
-            return _status("ok")
+            return _status_response("ok")
         await self._commit(beat, "update node")
         for status in request.container_statuses:
-            known = containers.get(status.container_id)
-            if known is None:
+            stored = containers.get(status.container_id)
+            if stored is None:
                 continue
             state = (status.container_id, status.actual_state, status.runtime_container_id)
             try:
-                if (known.actual_state, known.runtime_container_id) == state[1:]:
-                    await manager.costs.disk()  # Warren writes it all the same
+                if (stored.actual_state, stored.runtime_container_id) == state[1:]:
+                    await manager.costs.disk()  # Warren commits the state even if it is unchanged
                 else:
                     await manager.commit(("states", [state]))
             except CommitError:
-                continue  # Warren does not look either
-        return _status("ok")
+                continue  # Warren ignores this error too
+        return _status_response("ok")
 
     async def list_nodes(self, request: t.Any) -> bytes:
         nodes = self.store.nodes
@@ -166,17 +170,20 @@ class Service:
         return nodes.join(node for node in nodes if node.role == request.role_filter)
 
     async def get_node(self, request: t.Any) -> bytes:
-        return self.store.nodes.encoded(self._found(self.store.nodes, request.id, "node"))
+        return self.store.nodes.encoded(self._get_or_refuse(self.store.nodes, request.id, "node"))
 
     async def remove_node(self, request: t.Any) -> bytes:
         self._require_leader()
         await self._commit(("delete", "nodes", request.id), "remove node")
-        return _status("ok")
+        return _status_response("ok")
 
     # -- services
 
     def _stored_service(self, request: t.Any) -> t.Any:
-        """What Warren keeps of a CreateServiceRequest: no command, volumes, stop time-out; three update settings."""
+        """Build the service record that Warren stores for a CreateServiceRequest.
+
+        Warren drops the command, the volumes, the stop timeout, and all but three of the update settings.
+        """
         service = message("Service")(
             id=_new_id(),
             name=request.name,
@@ -187,7 +194,7 @@ class Service:
             networks=request.networks,
         )
         for key, value in request.env.items():
-            key, _equals, value = f"{key}={value}".partition("=")  # kept as one text in between
+            key, _equals, value = f"{key}={value}".partition("=")  # Warren stores "key=value" and splits it again
             service.env[key] = value
         if request.HasField("update_config"):
             for field in ("parallelism", "delay_seconds", "failure_action"):
@@ -219,9 +226,9 @@ class Service:
             if not defects.hits("lost-write", self.creates):
                 await self._commit(("put", "services", encoded), "create service")
             if defects.hits("duplicate-write", self.creates):
-                twin = message("Service").FromString(encoded)
-                twin.id = _new_id()
-                await self._commit(("put", "services", twin.SerializeToString()), "create service")
+                clone = message("Service").FromString(encoded)
+                clone.id = _new_id()
+                await self._commit(("put", "services", clone.SerializeToString()), "create service")
             if "crash" in defects and self.creates >= defects.number("crash"):
                 asyncio.get_running_loop().call_later(0.05, self.manager.crash, "panic: defect crash (simulated)")
         finally:
@@ -236,7 +243,7 @@ class Service:
             if self.manager.defects.hits("refused-update", self.updates):
                 raise Refused(f"failed to update service: {NO_SPACE}")
             service = message("Service")()
-            service.CopyFrom(self._found(self.store.services, request.id, "service"))
+            service.CopyFrom(self._get_or_refuse(self.store.services, request.id, "service"))
             if request.replicas > 0:
                 service.replicas = request.replicas
             service.image = request.image or service.image
@@ -259,7 +266,7 @@ class Service:
             await self._commit(("delete", "services", request.id), "delete service")
             if service is not None:
                 self.manager.leaks.deleted_service()
-                self._perhaps_undead(service)
+                self._maybe_resurrect(service)
             if "records" in self.manager.defects.repairs:
                 records = self.store.containers.of_service(request.id)
                 await self.manager.try_commit_all([("delete", "containers", each.id) for each in records])
@@ -268,22 +275,22 @@ class Service:
                 await self.manager.try_commit_all([("steer", each.id, "shutdown", "", "") for each in orphans])
         finally:
             self.manager.metrics.observe("warren_service_delete_duration_seconds", time.perf_counter() - start)
-        return _status("ok")
+        return _status_response("ok")
 
-    def _perhaps_undead(self, service: t.Any) -> None:
-        """The seeded defect ``undead``: the deleted service may come back, once."""
+    def _maybe_resurrect(self, service: t.Any) -> None:
+        """Apply the ``undead`` defect: make every Nth deleted service reappear, at most once per service."""
         if service.id in self._undead:
             return
         self.deletes += 1
         if self.manager.defects.hits("undead", self.deletes):
             self._undead.add(service.id)
-            self._in_background(self._come_back(service))
+            self._spawn(self._resurrect(service))
 
-    async def _come_back(self, service: t.Any) -> None:
+    async def _resurrect(self, service: t.Any) -> None:
         await asyncio.sleep(COME_BACK)
         await self.manager.try_commit_all([("put", "services", service.SerializeToString())])
 
-    def _in_background(self, work: t.Coroutine[t.Any, t.Any, None]) -> None:
+    def _spawn(self, work: t.Coroutine[t.Any, t.Any, None]) -> None:
         task = asyncio.create_task(work)
         self._background.add(task)
         task.add_done_callback(self._background.discard)
@@ -291,7 +298,7 @@ class Service:
     async def get_service(self, request: t.Any) -> bytes:
         services = self.store.services
         if request.id:
-            return services.encoded(self._found(services, request.id, "service"))
+            return services.encoded(self._get_or_refuse(services, request.id, "service"))
         if not request.name:
             raise Refused("either id or name must be specified")
         await self.manager.costs.scan(len(services))
@@ -330,17 +337,17 @@ class Service:
         strategy = request.strategy or "rolling"
         if strategy not in {"rolling", "blue-green", "canary"}:
             raise Refused(f"invalid deployment strategy: {strategy}")
-        self._in_background(self._deploy(request.id, request.image, strategy))
-        return _status("deployment initiated")
+        self._spawn(self._deploy(request.id, request.image, strategy))
+        return _status_response("deployment initiated")
 
     async def _deploy(self, service_id: str, image: str, strategy: str) -> None:
-        """A deployment in the background: rolling works; the others crash the manager when they promote."""
+        """Deploy a new image. Rolling updates work; as in Warren, other strategies crash the manager on promotion."""
         start = time.perf_counter()
         service = self.store.services.get(service_id)
         if service is None:
             return
         if strategy != "rolling":
-            await self._deploy_beside(service, image)
+            await self._deploy_side_by_side(service, image)
             return
         old = [each for each in self.store.containers.of_service(service_id) if each.desired_state == "running"]
         if old:
@@ -360,27 +367,27 @@ class Service:
         self.manager.metrics.observe_deployment(strategy, "success" if old else "failed", time.perf_counter() - start)
 
     async def _await_replicas(self, service_id: str) -> None:
-        """Until the service runs all its replicas again, or is deleted."""
+        """Wait until all of the service's replicas are running, or the service is deleted."""
         while (service := self.store.services.get(service_id)) is not None:
             records = self.store.containers.of_service(service_id)
             if sum(each.desired_state == each.actual_state == "running" for each in records) >= service.replicas:
                 return
             await asyncio.sleep(self.manager.clock.real(1.0))
 
-    async def _deploy_beside(self, service: t.Any, image: str) -> None:
-        twin = message("Service")()
-        twin.CopyFrom(service)
-        twin.id, twin.image = _new_id(), image
-        twin.name = f"{service.name}-{_new_id()[:8]}"
-        await self.manager.try_commit_all([("put", "services", twin.SerializeToString())])
+    async def _deploy_side_by_side(self, service: t.Any, image: str) -> None:
+        clone = message("Service")()
+        clone.CopyFrom(service)
+        clone.id, clone.image = _new_id(), image
+        clone.name = f"{service.name}-{_new_id()[:8]}"
+        await self.manager.try_commit_all([("put", "services", clone.SerializeToString())])
         deadline = time.monotonic() + self.manager.clock.real(HEALTHY_DEADLINE)
         await asyncio.sleep(self.manager.clock.real(HEALTHY_GRACE))
         while time.monotonic() < deadline:
             await asyncio.sleep(self.manager.clock.real(5.0))
-            running = [each for each in self.store.containers.of_service(twin.id) if each.actual_state == "running"]
+            running = [each for each in self.store.containers.of_service(clone.id) if each.actual_state == "running"]
             if len(running) >= service.replicas:
                 self.manager.crash("panic: assignment to entry in nil map (simulated)")
-        await self.manager.try_commit_all([("delete", "services", twin.id)])
+        await self.manager.try_commit_all([("delete", "services", clone.id)])
 
     async def rollback_service(self, request: t.Any) -> bytes:
         self._require_leader()
@@ -393,16 +400,16 @@ class Service:
     # -- containers
 
     async def update_container_status(self, request: t.Any) -> bytes:
-        self._found(self.store.containers, request.container_id, self.noun)
+        self._get_or_refuse(self.store.containers, request.container_id, self.noun)
         state = (request.container_id, request.actual_state, request.runtime_container_id)
         await self._commit(("states", [state]), f"update {self.noun}")
-        return _status("ok")
+        return _status_response("ok")
 
     async def report_container_health(self, request: t.Any) -> bytes:
-        self._found(self.store.containers, request.container_id, self.noun)
+        self._get_or_refuse(self.store.containers, request.container_id, self.noun)
         health = ("health", request.container_id, request.healthy, request.message)
         await self._commit(health, f"update {self.noun} health")
-        return _status("ok")
+        return _status_response("ok")
 
     async def list_containers(self, request: t.Any) -> bytes:
         containers = self.store.containers
@@ -412,7 +419,7 @@ class Service:
         return containers.list_of_node(request.node_id) if request.node_id else containers.list()
 
     async def get_container(self, request: t.Any) -> bytes:
-        return self.store.containers.encoded(self._found(self.store.containers, request.id, self.noun))
+        return self.store.containers.encoded(self._get_or_refuse(self.store.containers, request.id, self.noun))
 
     # -- secrets and volumes
 
@@ -442,7 +449,7 @@ class Service:
     async def delete_secret(self, request: t.Any) -> bytes:
         self._require_leader()
         await self._commit(("delete", "secrets", request.id), "delete secret")
-        return _status("ok")
+        return _status_response("ok")
 
     async def list_secrets(self, _request: t.Any) -> bytes:
         reply = message("ListSecretsResponse")(secrets=list(self.store.secrets))
@@ -469,7 +476,7 @@ class Service:
     async def delete_volume(self, request: t.Any) -> bytes:
         self._require_leader()
         await self._commit(("delete", "volumes", request.id), "delete volume")
-        return _status("ok")
+        return _status_response("ok")
 
     async def list_volumes(self, _request: t.Any) -> bytes:
         return self.store.volumes.list()
@@ -537,7 +544,7 @@ class Service:
             self._crash()
 
     async def create_ingress(self, request: t.Any) -> bytes:
-        self._require_leader_of_ingress()
+        self._require_leader_for_ingress()
         if not request.name:
             raise Refused("ingress name is required")
         if self.store.ingresses.named(request.name) is not None:
@@ -554,7 +561,7 @@ class Service:
         return field_one(encoded)
 
     async def update_ingress(self, request: t.Any) -> bytes:
-        self._require_leader_of_ingress()
+        self._require_leader_for_ingress()
         table = self.store.ingresses
         ingress = message("Ingress")()
         ingress.CopyFrom(self._by_id_or_name(table, request, "ingress", "ingress ID or name is required"))
@@ -574,11 +581,11 @@ class Service:
         return field_one(encoded)
 
     async def delete_ingress(self, request: t.Any) -> bytes:
-        self._require_leader_of_ingress()
+        self._require_leader_for_ingress()
         table = self.store.ingresses
         ingress = self._by_id_or_name(table, request, "ingress", "ingress ID or name is required")
         await self._commit(("delete", "ingresses", ingress.id), "delete ingress")
-        return _status("deleted")
+        return _status_response("deleted")
 
     async def get_ingress(self, request: t.Any) -> bytes:
         table = self.store.ingresses
@@ -590,7 +597,7 @@ class Service:
     async def create_tls_certificate(self, request: t.Any) -> bytes:
         from cryptography import x509
 
-        self._require_leader_of_ingress()
+        self._require_leader_for_ingress()
         if not request.name:
             raise Refused("certificate name is required")
         if not request.hosts:
@@ -636,15 +643,15 @@ class Service:
         return t.cast(bytes, reply.SerializeToString())
 
     async def delete_tls_certificate(self, request: t.Any) -> bytes:
-        self._require_leader_of_ingress()
+        self._require_leader_for_ingress()
         table = self.store.certificates
         certificate = self._by_id_or_name(table, request, "certificate", "id or name is required")
         await self._commit(("delete", "certificates", certificate.id), "delete certificate")
-        return _status("deleted")
+        return _status_response("deleted")
 
 
 def _echoed_health_check(check: t.Any) -> t.Any:
-    """What Warren gives back of a health check: fixed path and port, the intervals as sent."""
+    """Return a health check as Warren echoes it back: with the requested timings, but a hard-coded path and port."""
     echo = message("HealthCheck")(
         type=check.type,
         interval_seconds=check.interval_seconds,
@@ -663,7 +670,7 @@ def _echoed_health_check(check: t.Any) -> t.Any:
 
 
 class Api(grpc.GenericRpcHandler):
-    """Routes paths of one dialect to the handlers; everything else is UNIMPLEMENTED with grpc-go's text."""
+    """Routes one dialect's gRPC methods to their handlers. Other methods get UNIMPLEMENTED with grpc-go's message."""
 
     def __init__(self, service: Service, dialect: Dialect) -> None:
         self._routes: dict[str, t.Any] = {}
@@ -675,7 +682,7 @@ class Api(grpc.GenericRpcHandler):
                     text = f"{dialect.wire_name(name)} not yet implemented"
                 handler = grpc.unary_stream_rpc_method_handler(_refuse_stream(text, message(method.request)))
             else:
-                run = getattr(service, _snake(name))
+                run = getattr(service, _snake_case(name))
                 handler = grpc.unary_unary_rpc_method_handler(_unary(run, message(method.request), method.write))
             self._routes[dialect.path(name)] = handler
 
@@ -701,7 +708,7 @@ def _unary(run: t.Any, request_type: t.Any, write: bool) -> t.Any:
         decoded = await _decode(request, request_type, context)
         try:
             if write:
-                # A Go handler does not hear that its caller has given up.
+                # Warren's handlers finish a write even if the client cancels, so shield it from cancellation.
                 return t.cast(bytes, await asyncio.shield(asyncio.ensure_future(run(decoded))))
             return t.cast(bytes, await run(decoded))
         except Refused as error:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A manager's process: `cluster init` and `manager join`, with Warren's output, order and exit codes."""
+"""The commands that run a manager, `cluster init` and `manager join`, with Warren's steps, output and exit codes."""
 
 from __future__ import annotations
 
@@ -16,10 +16,10 @@ import time
 import typing as t
 from pathlib import Path
 
-# Read once, when gRPC is loaded. Warren speaks TLS 1.3 only, and gRPC has no such setting; but TLS 1.2 with an ECDSA
-# suite and an RSA key agrees on nothing, and the suites of TLS 1.3 are not governed by this list.
+# gRPC reads this variable once, on import. Warren accepts only TLS 1.3, but gRPC has no minimum-version setting.
+# Allowing only an ECDSA suite with our RSA key makes every TLS 1.2 handshake fail, and does not affect TLS 1.3.
 os.environ["GRPC_SSL_CIPHER_SUITES"] = "ECDHE-ECDSA-AES128-GCM-SHA256"
-# A line for each failed handshake would let strangers fill the disk.
+# gRPC logs every failed handshake, which would let any client fill the disk.
 os.environ.setdefault("GRPC_VERBOSITY", "NONE")
 
 import grpc
@@ -44,15 +44,15 @@ from .store import set_time
 __all__ = ("add_init_flags", "add_join_flags", "start_first", "start_joining")
 
 JOIN_TIMEOUT = 30.0
-STATE_FILE = "raft-log.db"  # its presence says that a data directory is in use, as with Warren
+STATE_FILE = "raft-log.db"  # as in Warren, this file marks a data directory as in use
 STOP_GRACE = 2.0
-FREEZE_PERIOD = 5.0  # of the defect
-STOP_PERIOD = 15.0  # of the defect periodic-stop
+FREEZE_PERIOD = 5.0  # seconds between stalls of the freeze defect
+STOP_PERIOD = 15.0  # seconds between stalls of the periodic-stop defect
 RULE = "━" * 51
 
 
 class StartError(Exception):
-    """Why a manager cannot start: what is printed after `Error:` before exit code 1."""
+    """A manager failed to start. The message is printed after `Error:`, and the exit code is 1."""
 
 
 def _claim_data_dir(options: ManagerOptions, *, reuse: bool) -> None:
@@ -71,7 +71,7 @@ def _claim_data_dir(options: ManagerOptions, *, reuse: bool) -> None:
 
 
 async def _make_manager(options: ManagerOptions) -> Manager:
-    """A manager that takes part in its cluster."""
+    """Create a manager and start its Raft replica. The first manager also creates the Raft key file."""
     path = Path(options.raft_key_file)
     try:
         if not options.leader:
@@ -86,7 +86,7 @@ async def _make_manager(options: ManagerOptions) -> Manager:
 
 
 def _prepare_tls(manager: Manager) -> certificates.Identity:
-    """A new authority for a new cluster; an old certificate on disk is used again, as Warren does."""
+    """Create a new CA and return the manager's identity. Like Warren, reuse a certificate that is already on disk."""
     say("Initializing new Certificate Authority...")
     manager.authority = certificates.Authority()
     say("✓ Certificate Authority initialized and saved")
@@ -102,7 +102,7 @@ def _prepare_tls(manager: Manager) -> certificates.Identity:
     return certificates.read(path)
 
 
-def _say_header(options: ManagerOptions) -> None:
+def _print_header(options: ManagerOptions) -> None:
     if options.leader:
         say("Joining cluster as manager... (Warren simulator)")
         say(f"  Node ID: {options.node_id}")
@@ -120,7 +120,7 @@ def _say_header(options: ManagerOptions) -> None:
     say()
 
 
-def _say_tokens(manager: Manager) -> None:
+def _print_tokens(manager: Manager) -> None:
     api = manager.options.api_addr
     say()
     say(RULE)
@@ -137,10 +137,10 @@ def _say_tokens(manager: Manager) -> None:
 
 
 async def _serve_api(manager: Manager, identity: certificates.Identity | None) -> t.Any:
-    """The running gRPC server; OSError if the address is taken."""
+    """Start the gRPC server and return it. Raises OSError if the address is in use."""
     server = grpc.aio.server(
         options=(
-            ("grpc.so_reuseport", 0),  # two managers must not share a port unnoticed
+            ("grpc.so_reuseport", 0),  # fail if another manager already listens on this port
             ("grpc.max_receive_message_length", 4 * 2**20),
             ("grpc.max_send_message_length", -1),
         )
@@ -159,7 +159,7 @@ async def _serve_api(manager: Manager, identity: certificates.Identity | None) -
     return server
 
 
-def _say_http(options: ManagerOptions) -> None:
+def _print_http_endpoints(options: ManagerOptions) -> None:
     address = options.http_addr
     say(f"✓ Metrics endpoint: http://{address}/metrics")
     if options.dialect is Dialect.CONTAINERS:
@@ -174,8 +174,8 @@ def _say_http(options: ManagerOptions) -> None:
         say(f"  - Goroutines: http://{address}/debug/pprof/goroutine")
 
 
-async def _run(manager: Manager, identity: certificates.Identity | None) -> None:
-    """From the control loops to the shutdown: the same for a first and for a joined manager."""
+async def _run_manager(manager: Manager, identity: certificates.Identity | None) -> None:
+    """Run the control loops and servers of an initialised or joined manager until SIGTERM or SIGINT."""
     options = manager.options
     loop = asyncio.get_running_loop()
     stop = asyncio.Event()
@@ -197,7 +197,7 @@ async def _run(manager: Manager, identity: certificates.Identity | None) -> None
     if "periodic-stop" in manager.defects:
         loops.append(every(STOP_PERIOD, lambda: manager.freeze("periodic-stop")))
     if manager.leaks.with_time:
-        loops.append(every(manager.clock.factor, manager.leaks.second))  # each real second
+        loops.append(every(manager.clock.factor, manager.leaks.second))  # once per real second
     if not options.leader:
         loops.append(manager.announce_itself())
     tasks = [asyncio.ensure_future(each) for each in loops]
@@ -212,7 +212,7 @@ async def _run(manager: Manager, identity: certificates.Identity | None) -> None
         health.register("containerd", False, "initializing")
         health.register("api", False, "initializing")
     web = http_server.serve(options.http_addr, manager.metrics, health, loop)
-    _say_http(options)
+    _print_http_endpoints(options)
 
     server, problem = None, ""
     try:
@@ -220,7 +220,7 @@ async def _run(manager: Manager, identity: certificates.Identity | None) -> None
     except OSError as error:
         problem = f"{'TCP ' if manager.metrics.fed else ''}API server error: {error}"
     if health:
-        # Said whether or not it is true, as by Warren; so is the health of the two.
+        # Like Warren, report the API as listening, and the API and containerd as healthy, even if they are not.
         say(f"✓ API server listening on TCP: {options.api_addr} (mTLS)")
         health.register("api", True, "ready")
         health.register("containerd", True, "ready")
@@ -234,7 +234,7 @@ async def _run(manager: Manager, identity: certificates.Identity | None) -> None
             say("✓ Node running in HYBRID mode (manager + worker)")
             say("  - Control plane: Ready")
             say("  - Workload execution: Ready (hollow: it runs no containers)")
-        _say_tokens(manager)
+        _print_tokens(manager)
         say("Manager is running. Press Ctrl+C to stop.")
     else:
         say()
@@ -259,7 +259,7 @@ async def _run(manager: Manager, identity: certificates.Identity | None) -> None
 
 
 async def _embedded_worker(manager: Manager) -> None:
-    """Hybrid mode: this node is a worker too, and starts at once whatever it is given."""
+    """Run the worker of a hybrid node, which reports its containers as running without any start delay."""
     node_id = manager.options.node_id
     await manager.replica.leading.wait()
     resources = {"cpu_cores": os.cpu_count() or 1, "memory_bytes": 8 << 30, "disk_bytes": 100 << 30}
@@ -271,34 +271,34 @@ async def _embedded_worker(manager: Manager) -> None:
     await manager.try_commit_all([("put", "nodes", node.SerializeToString())])
 
     async def beat() -> None:
-        ends = {"pending": "running", "running": "complete", "failed": "complete"}
+        next_state = {"pending": "running", "running": "complete", "failed": "complete"}
         states = [
-            (each.id, ends[each.actual_state], each.id)
+            (each.id, next_state[each.actual_state], each.id)
             for each in manager.store.containers.of_node(node_id)
-            if each.actual_state == "pending" or (each.desired_state == "shutdown" and each.actual_state in ends)
+            if each.actual_state == "pending" or (each.desired_state == "shutdown" and each.actual_state in next_state)
         ]
         await manager.try_commit_all([("beat", node_id, time.time_ns(), None), ("states", states)])
 
     await manager.clock.every(timers.HEARTBEAT, beat)
 
 
-async def _init(options: ManagerOptions) -> None:
+async def _init_cluster(options: ManagerOptions) -> None:
     _claim_data_dir(options, reuse=False)
     manager = await _make_manager(options)
     identity = _prepare_tls(manager) if options.dialect is Dialect.CONTAINERS else None
     say("✓ Cluster initialized successfully")
-    await _run(manager, identity)
+    await _run_manager(manager, identity)
 
 
-def _rpc_failed(error: WarrenError) -> StartError:
+def _join_rpc_error(error: WarrenError) -> StartError:
     code = "Unknown" if error.code == "UNKNOWN" else error.code.title()
     return StartError(
         f"failed to join cluster: failed to join cluster via RPC: rpc error: code = {code} desc = {error.details}"
     )
 
 
-def _say_joining(options: ManagerOptions) -> None:
-    token = f"(in {options.token_file})" if options.token_file else options.token  # Warren shows it
+def _print_joining(options: ManagerOptions) -> None:
+    token = f"(in {options.token_file})" if options.token_file else options.token  # Warren prints the token
     say(f"Contacting leader at {options.leader} to join cluster...")
     say(f"Node ID: {options.node_id}, Bind Addr: {options.bind_addr}, Token: {token}")
 
@@ -315,15 +315,15 @@ async def _send_join(options: ManagerOptions, security: Security) -> None:
         try:
             await client.call("JoinCluster", request, JOIN_TIMEOUT)
         except WarrenError as error:
-            raise _rpc_failed(error) from error
+            raise _join_rpc_error(error) from error
 
 
-async def _join(options: ManagerOptions) -> None:
+async def _join_cluster(options: ManagerOptions) -> None:
     _claim_data_dir(options, reuse=True)
     if options.dialect is Dialect.CONTAINERS:
         await _fail_to_join(options)
     manager = await _make_manager(options)
-    _say_joining(options)
+    _print_joining(options)
     await _send_join(options, Security(mode="plaintext"))
     if not await manager.replica.joined(JOIN_TIMEOUT):
         raise StartError(
@@ -331,12 +331,12 @@ async def _join(options: ManagerOptions) -> None:
             "an earlier version started the others, take the cluster down and up again"
         )
     say("✓ Successfully joined cluster")
-    await _run(manager, None)
+    await _run_manager(manager, None)
 
 
 async def _fail_to_join(options: ManagerOptions) -> t.NoReturn:
-    """As in every release from v1.1.0 to v1.6.0, where no manager can join (facts/warren.md 0.2)."""
-    _say_joining(options)
+    """Fail as `manager join` does in every Warren release from v1.1.0 to v1.6.0."""
+    _print_joining(options)
     path = certificates.folder("cli")
     if "join-quorum-loss" in options.defects:
         await _send_join(options, Security(mode="tls"))
@@ -349,13 +349,13 @@ async def _fail_to_join(options: ManagerOptions) -> t.NoReturn:
     raise StartError("failed to join cluster: failed to load CA: failed to get CA from storage: CA not found")
 
 
-def _allow_open_files() -> None:
-    """Take as many files as the system allows, as Go's programs do: others' connections are files, too."""
+def _raise_open_file_limit() -> None:
+    """Raise the open file limit to the hard limit, as Go programs do, because each connection needs a descriptor."""
     _soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     try:
         resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
     except (OSError, ValueError):
-        pass  # macOS says "unlimited" and does not mean it
+        pass  # macOS reports an unlimited hard limit, but refuses to set it
 
 
 def _main(arguments: argparse.Namespace, run: t.Callable[[ManagerOptions], t.Coroutine[t.Any, t.Any, None]]) -> int:
@@ -366,8 +366,8 @@ def _main(arguments: argparse.Namespace, run: t.Callable[[ManagerOptions], t.Cor
     except ValueError as error:
         print(f"Error: {error}", file=sys.stderr)
         return 1
-    _say_header(options)
-    _allow_open_files()
+    _print_header(options)
+    _raise_open_file_limit()
     try:
         asyncio.run(run(options))
     except StartError as error:
@@ -377,10 +377,10 @@ def _main(arguments: argparse.Namespace, run: t.Callable[[ManagerOptions], t.Cor
 
 
 def start_first(arguments: argparse.Namespace) -> int:
-    """`cluster init`."""
-    return _main(arguments, _init)
+    """Run `cluster init`: start the first manager of a new cluster."""
+    return _main(arguments, _init_cluster)
 
 
 def start_joining(arguments: argparse.Namespace) -> int:
-    """`manager join`."""
-    return _main(arguments, _join)
+    """Run `manager join`: start a manager that joins an existing cluster."""
+    return _main(arguments, _join_cluster)

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The replicated state: Warren's tables, and the commands that change them.
+"""The replicated state: Warren's tables, and the commands that modify them.
 
-Records are protobuf messages of the wire. Every table keeps their encoded form too: a list reply is a join of bytes,
-because field 1 of every list reply is its records.
+Records are the API's protobuf messages. Each table also caches the encoded records. Every list response has its records
+in field 1, so a response is built by concatenating the cached bytes.
 """
 
 from __future__ import annotations
@@ -36,13 +36,13 @@ LISTS = {
     "ingresses": "ListIngressesResponse",
     "certificates": "ListTLSCertificatesResponse",
 }
-SECOND = 1_000_000_000  # ns
+SECOND = 1_000_000_000  # in nanoseconds
 
 Command = tuple[t.Any, ...]
 
 
 def varint(number: int) -> bytes:
-    """A number as protobuf encodes it."""
+    """Encode ``number`` as a protobuf varint."""
     number &= (1 << 64) - 1
     out = bytearray()
     while number > 0x7F:
@@ -53,29 +53,29 @@ def varint(number: int) -> bytes:
 
 
 def field_one(encoded: bytes) -> bytes:
-    """``encoded`` as field 1 of a message: a reply with one record, or a piece of one with many."""
+    """Wrap ``encoded`` as field 1 of a message: a single-record response, or one element of a list response."""
     return b"\x0a" + varint(len(encoded)) + encoded
 
 
 def set_time(stamp: t.Any, nanoseconds: int) -> None:
-    """Set the Timestamp ``stamp`` to ``nanoseconds`` since 1970."""
+    """Set the protobuf Timestamp ``stamp`` to a Unix time in nanoseconds."""
     stamp.seconds, stamp.nanos = divmod(nanoseconds, SECOND)
 
 
 def time_of(stamp: t.Any) -> int:
-    """The Timestamp ``stamp`` in ns since 1970."""
+    """Return the protobuf Timestamp ``stamp`` as a Unix time in nanoseconds."""
     return int(stamp.seconds) * SECOND + int(stamp.nanos)
 
 
 class Table:
-    """Records of one kind by id; lists come in byte order of the ids, as from BoltDB."""
+    """The records of one kind, keyed by id. Like BoltDB, the table lists them in byte order of their ids."""
 
     def __init__(self, kind: str) -> None:
         self.message = message(MESSAGES[kind])
         self.records: dict[str, t.Any] = {}
         self._ids: list[str] = []
         self._encoded: dict[str, bytes] = {}
-        self._all: bytes | None = None
+        self._encoded_list: bytes | None = None
         self._by_name: dict[str, set[str]] = {}
 
     def __len__(self) -> int:
@@ -85,16 +85,16 @@ class Table:
         return (self.records[record_id] for record_id in self._ids)
 
     def get(self, record_id: str) -> t.Any | None:
-        """The record of that id."""
+        """Return the record with this id, or None."""
         return self.records.get(record_id)
 
     def named(self, name: str) -> t.Any | None:
-        """The record of that name; of several the last in id order, as Warren finds it."""
+        """Return the record with this name, or None. Like Warren, pick the highest id if several match."""
         ids = self._by_name.get(name)
         return self.records[max(ids)] if ids else None
 
     def put(self, record: t.Any) -> None:
-        """Insert the record, or replace the one with its id."""
+        """Insert the record, replacing any record with the same id."""
         self.delete(record.id)
         bisect.insort(self._ids, record.id)
         self.records[record.id] = record
@@ -103,7 +103,7 @@ class Table:
         self.changed(record)
 
     def delete(self, record_id: str) -> None:
-        """Remove the record; nothing happens if there is none."""
+        """Delete the record with this id, if it exists."""
         record = self.records.pop(record_id, None)
         if record is None:
             return
@@ -115,46 +115,46 @@ class Table:
         self.changed(record)
 
     def changed(self, record: t.Any) -> None:
-        """Forget the encoded forms that ``record`` is in."""
+        """Invalidate the cached encodings that contain ``record``."""
         self._encoded.pop(record.id, None)
-        self._all = None
+        self._encoded_list = None
 
     def encoded(self, record: t.Any) -> bytes:
-        """The record as field 1 of a reply."""
-        known = self._encoded.get(record.id)
-        if known is None:
-            known = self._encoded[record.id] = field_one(record.SerializeToString())
-        return known
+        """Return the record encoded as field 1 of a response, using the cache."""
+        cached = self._encoded.get(record.id)
+        if cached is None:
+            cached = self._encoded[record.id] = field_one(record.SerializeToString())
+        return cached
 
     def list(self) -> bytes:
-        """All records as an encoded list reply."""
-        if self._all is None:
-            self._all = self.join(self)
-        return self._all
+        """Return all records as an encoded list response."""
+        if self._encoded_list is None:
+            self._encoded_list = self.join(self)
+        return self._encoded_list
 
     def join(self, records: Iterable[t.Any]) -> bytes:
-        """``records`` as an encoded list reply."""
+        """Return ``records`` as an encoded list response."""
         return b"".join(map(self.encoded, records))
 
 
 class Containers(Table):
-    """Container records, indexed by node and by service: a worker's poll must not scan everything."""
+    """The container table, indexed by node and by service so that a worker's poll needs no full scan."""
 
     def __init__(self) -> None:
         super().__init__("containers")
-        self._of_node: dict[str, set[str]] = {}
-        self._of_service: dict[str, set[str]] = {}
+        self._ids_by_node: dict[str, set[str]] = {}
+        self._ids_by_service: dict[str, set[str]] = {}
         self._node_lists: dict[str, bytes] = {}
 
     def put(self, record: t.Any) -> None:
         super().put(record)
-        self._of_node.setdefault(record.node_id, set()).add(record.id)
-        self._of_service.setdefault(record.service_id, set()).add(record.id)
+        self._ids_by_node.setdefault(record.node_id, set()).add(record.id)
+        self._ids_by_service.setdefault(record.service_id, set()).add(record.id)
 
     def delete(self, record_id: str) -> None:
         record = self.records.get(record_id)
         if record is not None:
-            for index, key in ((self._of_node, record.node_id), (self._of_service, record.service_id)):
+            for index, key in ((self._ids_by_node, record.node_id), (self._ids_by_service, record.service_id)):
                 index[key].discard(record_id)
                 if not index[key]:
                     del index[key]
@@ -165,34 +165,34 @@ class Containers(Table):
         self._node_lists.pop(record.node_id, None)
 
     def of_service(self, service_id: str) -> list[t.Any]:
-        """Records of a service in id order."""
-        return [self.records[record_id] for record_id in sorted(self._of_service.get(service_id, ()))]
+        """Return a service's container records, sorted by id."""
+        return [self.records[record_id] for record_id in sorted(self._ids_by_service.get(service_id, ()))]
 
     def of_node(self, node_id: str) -> list[t.Any]:
-        """Records of a node in id order."""
-        return [self.records[record_id] for record_id in sorted(self._of_node.get(node_id, ()))]
+        """Return a node's container records, sorted by id."""
+        return [self.records[record_id] for record_id in sorted(self._ids_by_node.get(node_id, ()))]
 
     def list_of_node(self, node_id: str) -> bytes:
-        """A node's records as an encoded list reply."""
-        known = self._node_lists.get(node_id)
-        if known is None:
-            known = self.join(self.of_node(node_id))
-            if known:
-                self._node_lists[node_id] = known
-        return known
+        """Return a node's container records as an encoded list response."""
+        cached = self._node_lists.get(node_id)
+        if cached is None:
+            cached = self.join(self.of_node(node_id))
+            if cached:
+                self._node_lists[node_id] = cached
+        return cached
 
 
 class Store:
-    """All tables, and ``servers``: node id to Raft address, in the order of joining.
+    """All tables, plus ``servers``, which maps each manager's node id to its Raft address in join order.
 
-    ``apply`` is the only way in. It is deterministic: ids and times come with the command.
+    All changes go through ``apply``, which is deterministic because commands carry their own ids and timestamps.
     """
 
     def __init__(self) -> None:
         self.clear()
 
     def clear(self) -> None:
-        """Empty everything."""
+        """Reset the store to empty."""
         self.nodes = Table("nodes")
         self.services = Table("services")
         self.containers = Containers()
@@ -201,14 +201,14 @@ class Store:
         self.ingresses = Table("ingresses")
         self.certificates = Table("certificates")
         self.servers: dict[str, str] = {}
-        self.unhealthy: dict[str, str] = {}  # container id: the message of the check that failed
+        self.unhealthy: dict[str, str] = {}  # the failed health check's message, by container id
 
     def table(self, kind: str) -> Table:
-        """The table of that kind, one of MESSAGES."""
+        """Return the table for ``kind``, a key of MESSAGES."""
         return t.cast(Table, getattr(self, kind))
 
     def apply(self, command: Command) -> None:
-        """Execute one command: its operation and arguments, of which there is a method each below."""
+        """Execute a command ``(name, *arguments)`` by calling the method ``_<name>``."""
         getattr(self, f"_{command[0]}")(*command[1:])
 
     def _batch(self, commands: list[Command]) -> None:
@@ -247,7 +247,7 @@ class Store:
             self.nodes.changed(node)
 
     def _states(self, states: list[tuple[str, str, str]]) -> None:
-        """(container id, actual state, runtime id): as a worker reports them."""
+        """Apply the container states that a worker reported, each as (container id, actual state, runtime id)."""
         for container_id, actual, runtime_id in states:
             container = self.containers.get(container_id)
             if container is not None:
@@ -256,7 +256,7 @@ class Store:
                 self.containers.changed(container)
 
     def _steer(self, container_id: str, desired: str, actual: str, error: str) -> None:
-        """Set what a control loop wants; "" leaves a field as it is."""
+        """Set a container's desired state, actual state and error. An empty string leaves that field unchanged."""
         container = self.containers.get(container_id)
         if container is None:
             return
@@ -272,16 +272,17 @@ class Store:
             self.unhealthy[container_id] = text
 
     def dump(self) -> dict[str, t.Any]:
-        """Everything, for a snapshot."""
+        """Return the whole state, for a Raft snapshot."""
         tables = {kind: self.table(kind).list() for kind in MESSAGES}
         return {"tables": tables, "servers": self.servers, "unhealthy": self.unhealthy}
 
     def load(self, dump: dict[str, t.Any]) -> None:
-        """Replace everything by what ``dump`` gave."""
+        """Replace the whole state with a snapshot from ``dump()``."""
         self.clear()
         for kind, encoded in dump["tables"].items():
             table = self.table(kind)
             for record in getattr(message(LISTS[kind]).FromString(encoded), kind):
-                table.put(table.message.FromString(record.SerializeToString()))  # its own: not a part of the list
+                # copy the record so that it does not keep the whole list message alive
+                table.put(table.message.FromString(record.SerializeToString()))
         self.servers.update(dump["servers"])
         self.unhealthy.update(dump["unhealthy"])

@@ -2,9 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Join tokens: in the memory of the manager that made them (facts/warren.md 3.2), and on their way to who joins.
+"""Join tokens: kept in the memory of the manager that issued them, and passed to joining nodes by flag or file.
 
-Warren takes them on the command line alone, where every user of the machine can read them. `--token-file` is ours.
+Warren accepts a token only on the command line, where any local user can read it. `--token-file` exists only in the
+simulator.
 """
 
 from __future__ import annotations
@@ -25,7 +26,7 @@ LIFETIME = 24 * 3600.0  # seconds
 
 @dataclasses.dataclass(frozen=True)
 class Token:
-    """``text``: 64 lowercase hex digits; ``expires``: seconds since 1970."""
+    """A join token. ``text`` is 64 lowercase hex digits, and ``expires`` is a Unix time in seconds."""
 
     text: str
     role: str
@@ -33,20 +34,20 @@ class Token:
 
 
 class Tokens:
-    """The tokens of one manager."""
+    """The join tokens that one manager has issued."""
 
     def __init__(self) -> None:
-        self._known: dict[str, Token] = {}
+        self._issued: dict[str, Token] = {}
 
     def generate(self, role: str) -> Token:
-        """A new token; any text will do for a role, as with Warren."""
+        """Issue a new token. Like Warren, accept any string as the role."""
         token = Token(secrets.token_hex(32), role, time.time() + LIFETIME)
-        self._known[token.text] = token
+        self._issued[token.text] = token
         return token
 
     def role(self, text: str) -> str:
-        """The role of a live token; ValueError with Warren's text otherwise."""
-        token = self._known.get(text)
+        """Return a token's role. Raises ValueError with Warren's message if the token is unknown or expired."""
+        token = self._issued.get(text)
         if token is None:
             raise ValueError("invalid token")
         if time.time() > token.expires:
@@ -55,7 +56,7 @@ class Tokens:
 
 
 def add_flags(parser: argparse.ArgumentParser, what: str) -> None:
-    """`--token` as Warren has it, and a file in its place."""
+    """Add Warren's `--token` flag, with ``what`` as its help text, and the alternative `--token-file`."""
     parser.add_argument("--token", default="", help=what)
     parser.add_argument(
         "--token-file", default="", metavar="PATH", help="file with that token, which `ps` does not show"
@@ -63,7 +64,10 @@ def add_flags(parser: argparse.ArgumentParser, what: str) -> None:
 
 
 def given(arguments: argparse.Namespace) -> str:
-    """The token that the flags give, "" if they give none; ValueError with a sentence where the file cannot be read."""
+    """Return the token from `--token` or `--token-file`, or "" if neither is set.
+
+    Raises ValueError if both are set or the file cannot be read.
+    """
     path = arguments.token_file
     if not path:
         return str(arguments.token)
@@ -79,6 +83,6 @@ def given(arguments: argparse.Namespace) -> str:
 
 
 def write(path: Path, text: str) -> None:
-    """Put a token into a file that its owner alone can read, in place of the one that was there."""
+    """Write a token to a file that only its owner can read, replacing any existing file."""
     with replacing(path, 0o600) as file:
         file.write(f"{text}\n".encode())

@@ -60,7 +60,7 @@ def test_measured_commits_cost_a_round_for_a_batch_and_an_apply_each(monkeypatch
         async def pay(milliseconds):
             paid.append(milliseconds)
 
-        monkeypatch.setattr(model, "_pay", pay)
+        monkeypatch.setattr(model, "_delay", pay)
 
         async def nothing():
             return None

@@ -266,7 +266,7 @@ def test_what_a_member_said_cannot_be_said_again(monkeypatch):
         await listener.listen()
         try:
             assert await caller.find(listener.address) == listener.name
-            (link,) = caller._links.values()
+            (link,) = caller._outgoing.values()
             recorder = Recorder(link._transport)
             monkeypatch.setattr(link, "_transport", recorder)
             link.send(b"once")

@@ -22,7 +22,7 @@ from warren_simulator.limits import Limits
 from warren_simulator.manager import Manager
 from warren_simulator.metrics import Metrics
 from warren_simulator.raft import NOT_THE_LEADER, CommitError
-from warren_simulator.service import Api, Refused, Service, _snake
+from warren_simulator.service import Api, Refused, Service, _snake_case
 from warren_simulator.store import Store
 from warren_simulator.tokens import Tokens
 
@@ -76,7 +76,7 @@ class World:
     def call(self, rpc, **fields):
         method = METHODS[rpc]
         request = message(method.request)(**fields)
-        reply = asyncio.run(getattr(self.service, _snake(rpc))(request))
+        reply = asyncio.run(getattr(self.service, _snake_case(rpc))(request))
         return message(method.response).FromString(reply)
 
     def refusal(self, rpc, **fields):

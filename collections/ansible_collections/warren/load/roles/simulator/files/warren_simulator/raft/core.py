@@ -2,13 +2,13 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The Raft algorithm as a pure state machine: events go in, messages and committed entries come out.
+"""The Raft algorithm as a pure state machine: events go in, and messages and committed entries come out.
 
-It follows Ongaro's dissertation (2014), with pre-votes (9.6), single-server membership changes (4.1) and
-voters that ignore candidates while they hear a leader (4.2.3).
+The implementation follows Ongaro's dissertation (2014), with pre-votes (9.6), single-server membership changes (4.1)
+and voters that ignore candidates while they have a live leader (4.2.3).
 
-Nothing is persisted. A restarted manager has forgotten its votes and its log, so it must not pass for the one that
-died: each process is a new member with a new name.
+Nothing is persisted. A restarted manager has lost its votes and its log, so it must not reuse its old identity: each
+process joins as a new member with a new name.
 """
 
 from __future__ import annotations
@@ -27,21 +27,22 @@ if t.TYPE_CHECKING:
 
 FOLLOWER, CANDIDATE, LEADER = "follower", "candidate", "leader"
 
-# Seconds. Longer than Warren's 0.5 to 1: a Python process that shares two cores with its load is often late.
+# Timeouts in seconds. They are longer than Warren's 0.5 to 1 s, because a Python process that shares two cores with the
+# load generator is often delayed.
 HEARTBEAT = 0.1
-ELECTION = (1.0, 1.6)  # a follower that hears no leader for so long becomes a candidate
-ANOTHER_TRY = (0.1, 0.4)  # until a candidate without a majority tries again
-LOYALTY = ELECTION[0] - 2 * HEARTBEAT  # a member that heard a leader within this time gives no vote
-LEASE = 1.5  # a leader that hears no majority for so long steps down
+ELECTION = (1.0, 1.6)  # range of the election timeout, after which a follower without a leader campaigns
+ANOTHER_TRY = (0.1, 0.4)  # range of the delay before a candidate without a majority retries
+LOYALTY = ELECTION[0] - 2 * HEARTBEAT  # a member refuses to vote for this long after hearing from a leader
+LEASE = 1.5  # a leader steps down if it has not heard from a majority for this long
 
-AT_ONCE = 1 << 20  # bytes of entries in one message; a larger entry travels alone
-LONGEST_LOG = 4000  # entries; then the older half is dropped, and members that need it get a snapshot
-LARGEST_LOG = 32 << 20  # bytes of data
+AT_ONCE = 1 << 20  # maximum bytes of entries per message; a larger entry is sent alone
+LONGEST_LOG = 4000  # beyond this many entries the older half is compacted, and lagging members get a snapshot
+LARGEST_LOG = 32 << 20  # the log is also compacted beyond this many bytes of data
 
 
 @dataclasses.dataclass
 class _Peer:
-    """A leader's view of another member. ``awaited``: number of the unanswered message with entries, or 0."""
+    """The leader's replication state for one follower. ``awaited`` is the number of the in-flight message, or 0."""
 
     next: int
     heard: float
@@ -50,10 +51,11 @@ class _Peer:
 
 
 class Core:
-    """One member. ``members``: names of the members of a new cluster; empty for a member that joins one later.
+    """The Raft state machine of one member.
 
-    ``state`` returns a snapshot of the state machine after the last entry that ``committed`` yielded. Times are seconds
-    of a monotonic clock. After each event, the caller sends the messages in ``outbox``: (name, message).
+    ``members`` lists the members of a new cluster, and is empty for a member that will join an existing cluster.
+    ``state`` returns a snapshot of the application state as of the last entry that ``committed`` yielded. Times are
+    monotonic seconds. After each event, the caller must send the (name, message) pairs in ``outbox``.
     """
 
     def __init__(
@@ -68,36 +70,36 @@ class Core:
         self.applied = 0
         self.members = frozenset(members)
         self.outbox: list[tuple[str, Message]] = []
-        self.restored: bytes | None = None  # a snapshot to load before the next ``committed``
+        self.restored: bytes | None = None  # a snapshot that the caller must load before calling committed()
         self._state = state
-        self._chance = chance
-        self._applied_members = self.members  # after the entry ``applied``
-        self._voted = ""
+        self._random = chance
+        self._applied_members = self.members  # the membership as of the last applied entry
+        self._voted_for = ""
         self._votes: set[str] = set()
         self._pre_vote = False
-        self._heard = -math.inf  # when a leader was heard
+        self._leader_heard_at = -math.inf  # when the last message from a leader arrived
         self._peers: dict[str, _Peer] = {}
-        self._number = 0
+        self._message_number = 0
         self.wake_at = now if self.members == {name} else now + chance.uniform(*ELECTION)
 
     @property
     def ready(self) -> bool:
-        """Whether this member leads and has applied everything that was committed before its term."""
+        """Whether this member is the leader and has applied every entry committed before its term."""
         return self.role == LEADER and self.log.term(self.applied) == self.term
 
     @property
     def joined(self) -> bool:
-        """Whether this member has applied the entry that added it."""
+        """Whether this member has applied the log entry that added it to the cluster."""
         return self.name in self._applied_members
 
     # -- events
 
     def tick(self, now: float) -> None:
-        """Do what is due; to be called at ``wake_at``."""
+        """Handle the timer: send heartbeats, step down or start an election. Call this method at ``wake_at``."""
         if now < self.wake_at:
             return
         if self.role == LEADER:
-            if not self._majority([name for name, peer in self._peers.items() if now - peer.heard < LEASE]):
+            if not self._has_majority([name for name, peer in self._peers.items() if now - peer.heard < LEASE]):
                 self._follow(self.term, "", now)
                 return
             self.wake_at = now + HEARTBEAT
@@ -120,26 +122,31 @@ class Core:
             self.outbox.append((sender, Appended(self.term, message.number, False, self.commit)))
         else:
             self._follow(message.term, sender, now)
-            self._heard = now
-            good, last = self._take_entries(message) if isinstance(message, Append) else self._take_snapshot(message)
+            self._leader_heard_at = now
+            good, last = (
+                self._append_entries(message) if isinstance(message, Append) else self._install_snapshot(message)
+            )
             self.outbox.append((sender, Appended(self.term, message.number, good, last)))
 
     def propose(self, data: bytes, kind: str = "command") -> int:
-        """Append an entry as the leader and return its index. ``replicate`` sends it."""
+        """Append an entry to the leader's log and return its index. Call ``replicate`` to send it."""
         assert self.role == LEADER
         self.log.append(Entry(self.term, kind, data))
         return self.log.last
 
     def replicate(self) -> None:
-        """Send missing entries to every member that has answered the message before."""
+        """Advance the commit index, and send missing entries to each follower that has no message in flight."""
         if self.role == LEADER:
-            self._advance()
+            self._advance_commit()
             for name, peer in self._peers.items():
                 if not peer.awaited and peer.next <= self.log.last:
                     self._send(name, peer)
 
     def may_change(self) -> bool:
-        """Whether this leader has committed an entry of its term and the last change of members."""
+        """Return whether this leader may change the membership.
+
+        It must have committed an entry in its own term, and have no uncommitted membership change.
+        """
         return (
             self.role == LEADER
             and self.log.term(self.commit) == self.term
@@ -147,7 +154,7 @@ class Core:
         )
 
     def change(self, now: float, members: Iterable[str]) -> int:
-        """Add or remove one member and return the entry's index. The change is in force at once."""
+        """Add or remove one member and return the log entry's index. The change applies before it is committed."""
         members = frozenset(members)
         assert self.may_change()
         assert len(members ^ self.members) == 1
@@ -168,55 +175,55 @@ class Core:
 
     # -- elections
 
-    def _majority(self, others: Iterable[str]) -> bool:
+    def _has_majority(self, others: Iterable[str]) -> bool:
         return 2 * len(self.members & {self.name, *others}) > len(self.members)
 
     def _follow(self, term: int, leader: str, now: float) -> None:
         """Become a follower in ``term``; ``leader`` is "" if unknown."""
         if term > self.term:
-            self.term, self._voted = term, ""
+            self.term, self._voted_for = term, ""
         self.role, self.leader = FOLLOWER, leader
         self._peers.clear()
-        self.wake_at = now + self._chance.uniform(*ELECTION)
+        self.wake_at = now + self._random.uniform(*ELECTION)
 
     def _campaign(self, now: float, *, pre_vote: bool) -> None:
-        """Become a candidate. A pre-vote comes first, so that a hopeless candidate does not depose a leader."""
+        """Become a candidate. A pre-vote comes first, so that a candidate that cannot win deposes no leader."""
         self.role, self.leader, self._pre_vote = CANDIDATE, "", pre_vote
         self._votes = set()
-        self.wake_at = now + self._chance.uniform(*ANOTHER_TRY)
+        self.wake_at = now + self._random.uniform(*ANOTHER_TRY)
         if not pre_vote:
             self.term += 1
-            self._voted = self.name
-        if self._majority(()):
-            self._won(now)
+            self._voted_for = self.name
+        if self._has_majority(()):
+            self._on_majority(now)
             return
         request = Vote(self.term + pre_vote, pre_vote, self.log.last, self.log.last_term)
         self.outbox += [(name, request) for name in sorted(self.members - {self.name})]
 
-    def _won(self, now: float) -> None:
+    def _on_majority(self, now: float) -> None:
         if self._pre_vote:
             self._campaign(now, pre_vote=False)
             return
         self.role, self.leader = LEADER, self.name
         self._set_members(self.members, now)
-        self.propose(b"", "noop")  # a leader can only count replicas of entries of its own term
+        self.propose(b"", "noop")  # a leader can commit older entries only by committing one from its own term
         self.wake_at = now
         self.tick(now)
 
     def _on_vote(self, now: float, sender: str, message: Vote) -> None:
-        loyal = self.role == LEADER or now - self._heard < LOYALTY
+        has_leader = self.role == LEADER or now - self._leader_heard_at < LOYALTY
         granted = (
             message.term >= self.term
-            and not loyal
+            and not has_leader
             and (message.last_term, message.last) >= (self.log.last_term, self.log.last)
         )
-        if not message.pre_vote and not loyal:
+        if not message.pre_vote and not has_leader:
             if message.term > self.term:
                 self._follow(message.term, "", now)
-            granted = granted and self._voted in {"", sender}
+            granted = granted and self._voted_for in {"", sender}
             if granted:
-                self._voted = sender
-                self.wake_at = now + self._chance.uniform(*ELECTION)
+                self._voted_for = sender
+                self.wake_at = now + self._random.uniform(*ELECTION)
         self.outbox.append((sender, Voted(message.term if granted else self.term, message.pre_vote, granted)))
 
     def _on_voted(self, now: float, sender: str, message: Voted) -> None:
@@ -227,10 +234,10 @@ class Core:
             self.role == CANDIDATE and message.pre_vote == self._pre_vote and message.term == self.term + self._pre_vote
         ):
             self._votes.add(sender)
-            if self._majority(self._votes):
-                self._won(now)
+            if self._has_majority(self._votes):
+                self._on_majority(now)
 
-    # -- the log on a leader
+    # -- log replication: leader side
 
     def _set_members(self, members: frozenset[str], now: float) -> None:
         self.members = members
@@ -239,21 +246,21 @@ class Core:
             self._peers = {name: self._peers.get(name) or _Peer(self.log.last + 1, now) for name in others}
 
     def _send(self, name: str, peer: _Peer, *, heartbeat: bool = False) -> None:
-        self._number += 1
+        self._message_number += 1
         log = self.log
         if peer.next <= log.start and not heartbeat:
             term = log.term(self.applied)
             assert term is not None
             members = tuple(sorted(self._applied_members))
-            message: Message = Snapshot(self.term, self._number, self.applied, term, members, self._state())
+            message: Message = Snapshot(self.term, self._message_number, self.applied, term, members, self._state())
         else:
             previous = max(peer.next - 1, log.start)
             term = log.term(previous)
             assert term is not None
             entries = () if heartbeat else log.after(previous, AT_ONCE)
-            message = Append(self.term, self._number, previous, term, self.commit, entries)
+            message = Append(self.term, self._message_number, previous, term, self.commit, entries)
         if not heartbeat:
-            peer.awaited = self._number
+            peer.awaited = self._message_number
         self.outbox.append((name, message))
 
     def _on_appended(self, now: float, sender: str, message: Appended) -> None:
@@ -263,7 +270,7 @@ class Core:
         if peer is None or message.term < self.term:
             return
         peer.heard = now
-        if message.number >= peer.awaited:  # a later answer means that the awaited one is lost
+        if message.number >= peer.awaited:  # a reply to a later message means that the awaited reply was lost
             peer.awaited = 0
             peer.next = message.last + 1
         if message.good:
@@ -271,28 +278,28 @@ class Core:
         peer.next = max(peer.next, peer.match + 1)
         self.replicate()
 
-    def _advance(self) -> None:
-        """Commit up to the last entry that a majority has, if it is of this term."""
+    def _advance_commit(self) -> None:
+        """Advance the commit index to the last entry that a majority holds, if that entry is from the current term."""
         ends = [self.log.last if name == self.name else self._peers[name].match for name in self.members]
         common = sorted(ends)[(len(ends) - 1) // 2]
         if common > self.commit and self.log.term(common) == self.term:
             self.commit = common
 
-    # -- the log on a follower
+    # -- log replication: follower side
 
-    def _take_entries(self, message: Append) -> tuple[bool, int]:
+    def _append_entries(self, message: Append) -> tuple[bool, int]:
         log, previous, entries = self.log, message.previous, message.entries
-        if previous < log.start:  # dropped entries were committed, so they match
+        if previous < log.start:  # compacted entries were committed, so they must match the leader's
             entries = entries[log.start - previous :]
             previous = log.start
         elif log.term(previous) != message.previous_term:
-            return False, min(self.commit, previous)  # committed entries match for certain
+            return False, min(self.commit, previous)  # retry from a committed entry, which is sure to match
         for index, entry in enumerate(entries, start=previous + 1):
             known = log.term(index)
             if known is not None and known != entry.term:
                 assert index > self.commit
                 log.cut(index)
-                self._find_members()
+                self._restore_members()
                 known = None
             if known is None:
                 log.append(entry)
@@ -302,11 +309,11 @@ class Core:
         self.commit = max(self.commit, min(message.commit, last))
         return True, last
 
-    def _take_snapshot(self, message: Snapshot) -> tuple[bool, int]:
+    def _install_snapshot(self, message: Snapshot) -> tuple[bool, int]:
         if message.last <= self.commit:
             return True, self.commit
         if self.log.term(message.last) == message.last_term:
-            self.commit = message.last  # keep the entries after it: the leader may have counted them
+            self.commit = message.last  # keep later entries, which the leader may have counted as replicated
             return True, message.last
         self.log.restart(message.last, message.last_term)
         self.commit = self.applied = message.last
@@ -314,8 +321,8 @@ class Core:
         self.restored = message.state
         return True, message.last
 
-    def _find_members(self) -> None:
-        """Go back to the last change of members that is still in the log, or to the applied one."""
+    def _restore_members(self) -> None:
+        """Restore the membership after a truncation, from the last membership entry or else the applied state."""
         for index in range(self.log.last, self.applied, -1):
             if self.log[index].kind == "members":
                 self.members = frozenset(json.loads(self.log[index].data))

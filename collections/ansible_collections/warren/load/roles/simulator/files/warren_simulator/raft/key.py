@@ -16,27 +16,27 @@ FORM = re.compile(r"[0-9a-f]{64}")
 
 
 class KeyFileError(Exception):
-    """A key file that cannot be used; the text says why and names the remedy."""
+    """The Raft key file is unusable. The message gives the reason and the remedy."""
 
 
 def make_key(path: Path) -> None:
-    """Write a new key to ``path``, atomically, unless the file exists."""
-    part = path.with_name(f"{path.name}.{secrets.token_hex(8)}")
+    """Atomically write a new random key to ``path``, unless the file already exists."""
+    temporary = path.with_name(f"{path.name}.{secrets.token_hex(8)}")
     try:
-        with open(os.open(part, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o600), "w") as file:
+        with open(os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o600), "w") as file:
             file.write(secrets.token_hex(32) + "\n")
         try:
-            os.link(part, path)  # fails if the name exists, even as a dangling link
+            os.link(temporary, path)  # fails if the path exists, even as a dangling symlink
         except FileExistsError:
             pass
         finally:
-            part.unlink()
+            temporary.unlink()
     except OSError as error:
         raise KeyFileError(f"--raft-key-file {path} cannot be created: {error.strerror}") from error
 
 
 def read_key(path: Path) -> bytes:
-    """The key in ``path``; KeyFileError if there is none, or if other users could read or write the file."""
+    """Return the key in ``path``. Raises KeyFileError if the file is missing, malformed or open to other users."""
     try:
         with open(
             os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK), encoding="ascii", errors="replace"

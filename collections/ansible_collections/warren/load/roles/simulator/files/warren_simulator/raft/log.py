@@ -10,7 +10,10 @@ import typing as t
 
 
 class Entry(t.NamedTuple):
-    """``kind``: "noop", "members" (``data``: their names, JSON) or "command" (``data``: opaque here)."""
+    """A Raft log entry.
+
+    ``kind`` is "noop", "members" (``data`` is a JSON list of member names) or "command" (``data`` is opaque to Raft).
+    """
 
     term: int
     kind: str
@@ -18,12 +21,12 @@ class Entry(t.NamedTuple):
 
 
 class Log:
-    """Entries after index ``start``, whose term is ``start_term``. Earlier ones were applied and dropped."""
+    """The Raft log entries after index ``start``, whose term is ``start_term``. Earlier entries have been compacted."""
 
     def __init__(self) -> None:
         self.start = 0
         self.start_term = 0
-        self.size = 0  # bytes of data
+        self.size = 0  # total bytes of data in the entries
         self._entries: list[Entry] = []
 
     def __len__(self) -> int:
@@ -44,7 +47,7 @@ class Log:
         return self._entries[index - self.start - 1]
 
     def term(self, index: int) -> int | None:
-        """Term of the entry at ``index``; None if the log does not hold it."""
+        """Return the term of the entry at ``index``, or None if the entry is not in the log."""
         if index == self.start:
             return self.start_term
         return self[index].term if self.start < index <= self.last else None
@@ -55,7 +58,7 @@ class Log:
         self.size += len(entry.data)
 
     def after(self, index: int, most: int) -> tuple[Entry, ...]:
-        """Entries after ``index``: as many as fit into ``most`` bytes of data, but at least one."""
+        """Return the entries after ``index`` that fit in ``most`` bytes. The first is included even if it is larger."""
         first = end = index - self.start
         size = 0
         while end < len(self._entries) and (end == first or size + len(self._entries[end].data) <= most):
@@ -64,13 +67,13 @@ class Log:
         return tuple(self._entries[first:end])
 
     def cut(self, index: int) -> None:
-        """Remove the entry at ``index`` and all after it."""
+        """Truncate the log: remove the entry at ``index`` and all later entries."""
         position = index - self.start - 1
         self.size -= sum(len(entry.data) for entry in self._entries[position:])
         del self._entries[position:]
 
     def drop(self, index: int) -> None:
-        """Drop the entries up to ``index``, which must be in the log."""
+        """Compact the log: remove the entries up to and including ``index``, which must be in the log."""
         term = self.term(index)
         assert term is not None
         count = index - self.start
@@ -79,6 +82,6 @@ class Log:
         self.start, self.start_term = index, term
 
     def restart(self, index: int, term: int) -> None:
-        """Drop everything; the next entry comes after ``index``."""
+        """Remove all entries, and continue the log after ``index`` and ``term``."""
         self._entries.clear()
         self.start, self.start_term, self.size = index, term, 0

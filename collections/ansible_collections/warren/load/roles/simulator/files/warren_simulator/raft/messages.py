@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Messages between managers: a line of JSON, followed by the binary data whose sizes it gives.
+"""Raft messages between managers. Each is encoded as a JSON header line followed by binary data of the stated sizes.
 
 Decoding cannot execute code, and only messages from authenticated managers are decoded.
 """
@@ -16,7 +16,7 @@ from .log import Entry
 
 
 class Vote(t.NamedTuple):
-    """A request for a vote in ``term``. A ``pre_vote`` binds nobody."""
+    """A request for a vote in ``term``. A ``pre_vote`` is non-binding and does not change the voter's state."""
 
     term: int
     pre_vote: bool
@@ -33,7 +33,7 @@ class Voted(t.NamedTuple):
 
 
 class Append(t.NamedTuple):
-    """A leader's entries after ``previous``; a heartbeat has none. The reply repeats ``number``."""
+    """A request to append ``entries`` after index ``previous``. A heartbeat has none. The reply echoes ``number``."""
 
     term: int
     number: int
@@ -44,7 +44,7 @@ class Append(t.NamedTuple):
 
 
 class Snapshot(t.NamedTuple):
-    """The state after entry ``last``, for a member that needs entries which the leader has dropped."""
+    """The state up to entry ``last``, sent to a member that needs entries the leader has already compacted."""
 
     term: int
     number: int
@@ -55,7 +55,11 @@ class Snapshot(t.NamedTuple):
 
 
 class Appended(t.NamedTuple):
-    """The reply to an Append or a Snapshot. ``last``: the logs match up to there or, if not ``good``, may match."""
+    """The reply to an Append or a Snapshot.
+
+    If ``good``, the logs match up to index ``last``. Otherwise ``last`` is the index from which the leader should
+    retry.
+    """
 
     term: int
     number: int
@@ -70,7 +74,7 @@ _KINDS: dict[str, type[Message]] = {kind.__name__: kind for kind in (Vote, Voted
 
 
 def encode(message: Message) -> bytes:
-    """The message as bytes."""
+    """Encode a message as a JSON header line followed by its binary data."""
     fields: list[t.Any] = list(message)
     blobs: tuple[bytes, ...] = ()
     if isinstance(message, Append):
@@ -84,7 +88,7 @@ def encode(message: Message) -> bytes:
 
 
 def decode(data: bytes) -> Message:
-    """The message from the bytes of ``encode``; ValueError for any other bytes."""
+    """Decode a message written by ``encode``. Raises ValueError if the data is malformed."""
     head, newline, blobs = data.partition(b"\n")
     try:
         name, *fields = json.loads(head)
@@ -92,8 +96,8 @@ def decode(data: bytes) -> Message:
         position = 0
         if kind is Append:
             entries = []
-            for term, what, size in fields.pop():
-                entries.append(Entry(term, what, blobs[position : position + size]))
+            for term, entry_kind, size in fields.pop():
+                entries.append(Entry(term, entry_kind, blobs[position : position + size]))
                 position += size
             fields.append(tuple(entries))
         elif kind is Snapshot:

@@ -4,10 +4,10 @@
 
 """Authenticated connections between managers.
 
-The caller sends MAGIC and a nonce. The listener replies with its own nonce, its life (a random number of the process)
-and an HMAC over all of them. Then the caller proves itself in the same way. These three messages have fixed sizes, and
-nothing else is read before they are verified. Every later frame carries an HMAC over its content and its number, with a
-key that only this connection has. So frames can be neither forged nor replayed; they are not encrypted.
+The caller sends MAGIC and a nonce. The listener replies with its own nonce, its "life" (a random id of its process) and
+an HMAC over these values. The caller then authenticates itself with an HMAC too. These three messages have fixed sizes,
+and nothing else is read until they are verified. Every later frame carries an HMAC over its content and sequence
+number, with a per-connection key. Frames therefore cannot be forged or replayed, but they are not encrypted.
 """
 
 from __future__ import annotations
@@ -30,29 +30,29 @@ LIFE = 8
 HELLO = len(MAGIC) + NONCE
 ANSWER = NONCE + LIFE + CODE
 HEAD = struct.Struct(">I")
-LARGEST_FRAME = 256 << 20  # of an authenticated manager; a snapshot of 100 000 containers takes a fifth
-LARGEST_BACKLOG = 64 << 20  # unsent bytes to a manager that does not read
+LARGEST_FRAME = 256 << 20  # maximum frame size in bytes; a snapshot of 100 000 containers needs a fifth of this
+LARGEST_BACKLOG = 64 << 20  # frames are dropped once this many bytes are waiting to be sent to a peer
 
 HANDSHAKE_TIMEOUT = 3.0  # seconds
-STRANGERS = 32  # unauthenticated connections; one more closes the oldest
+STRANGERS = 32  # maximum unauthenticated connections; beyond this the oldest is closed
 CONNECTION_RETRY = 0.2
-KEPT_FOR_LATER = 8  # messages that wait for a connection
+KEPT_FOR_LATER = 8  # maximum messages queued per peer while connecting
 
 
-def _code(key: bytes, *parts: bytes) -> bytes:
+def _hmac(key: bytes, *parts: bytes) -> bytes:
     return hmac.digest(key, b"".join(parts), "sha256")
 
 
 def address_of(name: str) -> str:
-    """The Raft address in a member's name, which is ``address#life``."""
+    """Return the Raft address part of a member name, which has the form ``address#life``."""
     return name.rpartition("#")[0]
 
 
 class _Connection(asyncio.Protocol):
-    """One end of a connection: the handshake, then frames in both directions."""
+    """One end of a connection between managers. It runs the handshake, then sends and receives frames."""
 
     def __init__(self, network: Network) -> None:
-        self.open = False  # both ends are authenticated
+        self.open = False  # True once both ends are authenticated
         self._network = network
         self._nonce = secrets.token_bytes(NONCE)
         self._key = b""
@@ -66,7 +66,7 @@ class _Connection(asyncio.Protocol):
     def data_received(self, data: bytes) -> None:
         self._buffer += data
         if not self.open:
-            self._prove()
+            self._advance_handshake()
         while self.open and self._read_frame():
             pass
 
@@ -74,13 +74,13 @@ class _Connection(asyncio.Protocol):
         self.open = False
 
     def abort(self) -> None:
-        """Close the connection at once."""
+        """Close the connection immediately, discarding buffered data."""
         self.open = False
         self._buffer.clear()
         self._transport.abort()
 
-    def _prove(self) -> None:
-        """Continue the handshake with what is in the buffer."""
+    def _advance_handshake(self) -> None:
+        """Advance the handshake with the bytes received so far."""
         raise NotImplementedError
 
     def _take(self, size: int) -> bytes:
@@ -88,25 +88,25 @@ class _Connection(asyncio.Protocol):
         del self._buffer[:size]
         return taken
 
-    def _agree(self, caller: bytes, listener: bytes, life: bytes, address: str) -> None:
-        self._key = _code(self._network.key, caller, listener, life, address.encode())
+    def _derive_key(self, caller: bytes, listener: bytes, life: bytes, address: str) -> None:
+        self._key = _hmac(self._network.key, caller, listener, life, address.encode())
 
     def _proof(self, who: bytes) -> bytes:
-        return _code(self._key, who)
+        return _hmac(self._key, who)
 
-    def _frame_code(self, sender: type[_Connection], number: int, data: bytes) -> bytes:
-        return _code(self._key, b"L" if sender is _Listener else b"C", number.to_bytes(8, "big"), data)
+    def _frame_hmac(self, sender: type[_Connection], number: int, data: bytes) -> bytes:
+        return _hmac(self._key, b"L" if sender is _Listener else b"C", number.to_bytes(8, "big"), data)
 
     def send(self, data: bytes) -> None:
-        """Send a frame. It is dropped if the connection is closed or the peer does not read."""
+        """Send a frame, or drop it if the connection is closed or the peer has stopped reading."""
         if self.open and self._transport.get_write_buffer_size() < LARGEST_BACKLOG:
             self._sent += 1
             self._transport.write(
-                b"".join((HEAD.pack(len(data)), self._frame_code(type(self), self._sent, data), data))
+                b"".join((HEAD.pack(len(data)), self._frame_hmac(type(self), self._sent, data), data))
             )
 
     def _read_frame(self) -> bool:
-        """Deliver the first frame in the buffer; False if it is not complete."""
+        """Verify and deliver the first buffered frame. Return False if the frame is incomplete or invalid."""
         start = HEAD.size + CODE
         if len(self._buffer) < start:
             return False
@@ -118,7 +118,7 @@ class _Connection(asyncio.Protocol):
         code, data = self._take(start)[HEAD.size :], self._take(size)
         self._received += 1
         other = _Caller if isinstance(self, _Listener) else _Listener
-        if not hmac.compare_digest(code, self._frame_code(other, self._received, data)):
+        if not hmac.compare_digest(code, self._frame_hmac(other, self._received, data)):
             self.abort()
             return False
         self._network.on_frame(data, self.send)
@@ -126,7 +126,7 @@ class _Connection(asyncio.Protocol):
 
 
 class _Listener(_Connection):
-    """The listener's end. The caller may be anybody until the handshake is over."""
+    """The accepting end of a connection. The peer is untrusted until the handshake completes."""
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         super().connection_made(transport)
@@ -136,21 +136,21 @@ class _Listener(_Connection):
         super().connection_lost(exc)
         self._network.forget(self)
 
-    def _prove(self) -> None:
+    def _advance_handshake(self) -> None:
         network = self._network
         if self._key:
             if len(self._buffer) >= CODE:
                 self.open = hmac.compare_digest(self._take(CODE), self._proof(b"caller"))
                 network.trust(self) if self.open else self.abort()
         elif len(self._buffer) > HELLO or not self._buffer.startswith(MAGIC[: len(self._buffer)]):
-            self.abort()  # a manager waits for the reply before it sends more
+            self.abort()  # a real manager sends only the hello, then waits for the reply
         elif len(self._buffer) == HELLO:
-            self._agree(self._take(HELLO)[len(MAGIC) :], self._nonce, network.life, network.address)
+            self._derive_key(self._take(HELLO)[len(MAGIC) :], self._nonce, network.life, network.address)
             self._transport.write(self._nonce + network.life + self._proof(b"listener"))
 
 
 class _Caller(_Connection):
-    """The caller's end. ``life``: the listener's, once it is authenticated."""
+    """The dialling end of a connection. ``life`` resolves to the listener's random id after the handshake."""
 
     def __init__(self, network: Network, address: str) -> None:
         super().__init__(network)
@@ -166,12 +166,12 @@ class _Caller(_Connection):
         if not self.life.done():
             self.life.set_exception(ConnectionError("the program on that port does not have this cluster's key"))
 
-    def _prove(self) -> None:
+    def _advance_handshake(self) -> None:
         if len(self._buffer) < ANSWER:
             return
         answer = self._take(ANSWER)
         life = answer[NONCE:-CODE]
-        self._agree(self._nonce, answer[:NONCE], life, self._address)
+        self._derive_key(self._nonce, answer[:NONCE], life, self._address)
         if not hmac.compare_digest(answer[-CODE:], self._proof(b"listener")):
             self.abort()
             return
@@ -182,9 +182,9 @@ class _Caller(_Connection):
 
 
 class Network:
-    """This manager's connections. It listens on ``address``; its ``name`` is ``address#life``.
+    """A manager's Raft connections. It listens on ``address``, and its ``name`` is ``address#life``.
 
-    ``on_frame`` gets each frame of an authenticated manager, and a function that sends the reply.
+    ``on_frame`` is called with each frame from an authenticated manager and a function that sends the reply.
     """
 
     def __init__(self, address: str, key: bytes, on_frame: Callable[[bytes, Callable[[bytes], None]], None]) -> None:
@@ -194,48 +194,48 @@ class Network:
         self.name = f"{address}#{self.life.hex()}"
         self.on_frame = on_frame
         self._server: asyncio.Server | None = None
-        self._strangers: dict[_Listener, asyncio.TimerHandle] = {}
-        self._trusted: set[_Listener] = set()
-        self._links: dict[str, _Caller] = {}  # by the name of who listens
-        self._calls: dict[str, asyncio.Task[None]] = {}
-        self._waiting: dict[str, list[bytes]] = {}
+        self._unauthenticated: dict[_Listener, asyncio.TimerHandle] = {}
+        self._authenticated: set[_Listener] = set()
+        self._outgoing: dict[str, _Caller] = {}  # outgoing connections by peer name
+        self._dial_tasks: dict[str, asyncio.Task[None]] = {}
+        self._queued: dict[str, list[bytes]] = {}
 
     async def listen(self) -> None:
-        """Start listening; OSError if the port is taken."""
+        """Start listening. Raises OSError if the port is in use."""
         host, port = split_address(self.address)
         self._server = await asyncio.get_running_loop().create_server(lambda: _Listener(self), host, port)
 
     def close(self) -> None:
-        """Close all connections at once."""
+        """Stop listening and abort all connections."""
         if self._server:
             self._server.close()
-        for call in self._calls.values():
+        for call in self._dial_tasks.values():
             call.cancel()
-        for connection in (*self._strangers, *self._trusted, *self._links.values()):
+        for connection in (*self._unauthenticated, *self._authenticated, *self._outgoing.values()):
             connection.abort()
 
     def greet(self, connection: _Listener) -> None:
-        """Count a new connection, and make room for it."""
-        if len(self._strangers) >= STRANGERS:
-            oldest = next(iter(self._strangers))
+        """Track a new unauthenticated connection and start its handshake timeout. Evict the oldest if at the limit."""
+        if len(self._unauthenticated) >= STRANGERS:
+            oldest = next(iter(self._unauthenticated))
             self.forget(oldest)
             oldest.abort()
-        self._strangers[connection] = asyncio.get_running_loop().call_later(HANDSHAKE_TIMEOUT, connection.abort)
+        self._unauthenticated[connection] = asyncio.get_running_loop().call_later(HANDSHAKE_TIMEOUT, connection.abort)
 
     def trust(self, connection: _Listener) -> None:
-        """The caller is authenticated."""
+        """Mark an incoming connection as authenticated."""
         self.forget(connection)
-        self._trusted.add(connection)
+        self._authenticated.add(connection)
 
     def forget(self, connection: _Listener) -> None:
-        """The connection is closed, or no longer a stranger's."""
-        self._trusted.discard(connection)
-        timer = self._strangers.pop(connection, None)
+        """Stop tracking an incoming connection, and cancel its handshake timeout."""
+        self._authenticated.discard(connection)
+        timer = self._unauthenticated.pop(connection, None)
         if timer:
             timer.cancel()
 
     async def find(self, address: str) -> str:
-        """Connect to the manager on ``address`` and return its name; OSError if none has this cluster's key."""
+        """Connect to the manager at ``address`` and return its name. Raises OSError if that or the handshake fails."""
         host, port = split_address(address)
         async with asyncio_compat.timeout(HANDSHAKE_TIMEOUT):
             _transport, link = await asyncio.get_running_loop().create_connection(
@@ -246,32 +246,32 @@ class Network:
             except BaseException:
                 link.abort()
                 raise
-        old, self._links[name] = self._links.get(name), link
+        old, self._outgoing[name] = self._outgoing.get(name), link
         if old:
             old.abort()
         return name
 
     def send(self, name: str, data: bytes) -> None:
-        """Send a frame to a manager. It may be lost."""
-        link = self._links.get(name)
+        """Send a frame to a manager, connecting first if needed. Delivery is not guaranteed."""
+        link = self._outgoing.get(name)
         if link and link.open:
             link.send(data)
             return
-        waiting = self._waiting.setdefault(name, [])
+        waiting = self._queued.setdefault(name, [])
         if len(waiting) < KEPT_FOR_LATER:
             waiting.append(data)
-        if name not in self._calls:
-            self._calls[name] = asyncio.create_task(self._call(name))
+        if name not in self._dial_tasks:
+            self._dial_tasks[name] = asyncio.create_task(self._dial(name))
 
-    async def _call(self, name: str) -> None:
+    async def _dial(self, name: str) -> None:
         try:
-            # A restarted manager is another member, and these messages are not for it.
+            # A restarted manager has a new name and is a different member, so it must not get these messages.
             if await self.find(address_of(name)) == name:
-                for data in self._waiting[name]:
-                    self._links[name].send(data)
+                for data in self._queued[name]:
+                    self._outgoing[name].send(data)
                 return
             await asyncio.sleep(CONNECTION_RETRY)
         except OSError:
             await asyncio.sleep(CONNECTION_RETRY)
         finally:
-            del self._waiting[name], self._calls[name]
+            del self._queued[name], self._dial_tasks[name]

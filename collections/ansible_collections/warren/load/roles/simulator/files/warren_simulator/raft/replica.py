@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The Raft core on the event loop, with the store as its state machine."""
+"""Runs the Raft core on the event loop, with the store as its state machine."""
 
 from __future__ import annotations
 
@@ -28,32 +28,33 @@ if t.TYPE_CHECKING:
 
 LEADERSHIP_LOST = "leadership lost while committing log"
 NOT_THE_LEADER = "node is not the leader"
-_BYTES = "$bytes"
+_BYTES_KEY = "$bytes"
 
 
 class CommitError(Exception):
-    """A command that was not committed, or perhaps was; the text is that of Warren's Raft library."""
+    """A commit failed or its outcome is unknown. The message matches that of Warren's Raft library."""
 
 
-def _from_bytes(value: t.Any) -> dict[str, str]:
+def _encode_bytes(value: t.Any) -> dict[str, str]:
     if isinstance(value, bytes):
-        return {_BYTES: base64.b64encode(value).decode()}
+        return {_BYTES_KEY: base64.b64encode(value).decode()}
     raise TypeError(f"{type(value).__name__} cannot be replicated")
 
 
-def _to_bytes(value: dict[str, t.Any]) -> t.Any:
-    return base64.b64decode(value[_BYTES]) if value.keys() == {_BYTES} else value
+def _decode_bytes(value: dict[str, t.Any]) -> t.Any:
+    return base64.b64decode(value[_BYTES_KEY]) if value.keys() == {_BYTES_KEY} else value
 
 
-_dump = json.JSONEncoder(separators=(",", ":"), default=_from_bytes).encode
-_load = json.JSONDecoder(object_hook=_to_bytes).decode
+_to_json = json.JSONEncoder(separators=(",", ":"), default=_encode_bytes).encode
+_from_json = json.JSONDecoder(object_hook=_decode_bytes).decode
 
 
 class Replica:
-    """This manager's part of the Raft cluster; make it inside the running loop, then ``await start()``.
+    """A manager's Raft replica. Create it inside the running event loop, then ``await start()``.
 
-    ``address`` is its Raft address, ``key`` the cluster's. ``founds``: start as a cluster of one; otherwise wait until
-    a leader adds this manager. ``apply_seconds`` gets the seconds that each command took to apply.
+    ``address`` is its Raft address, and ``key`` is the cluster's shared key. If ``founds`` is true, the replica starts
+    a new single-member cluster; otherwise it waits for a leader to add it. ``apply_seconds`` is called with the time
+    that each command took to apply.
     """
 
     def __init__(
@@ -66,22 +67,22 @@ class Replica:
         apply_seconds: Callable[[float], None] = lambda _seconds: None,
     ) -> None:
         self.address = address
-        self.deaf = False  # defect no-leader
-        self.leading = asyncio.Event()  # set while this manager takes writes
+        self.deaf = False  # set by the no-leader defect: never report a leader
+        self.leading = asyncio.Event()  # set while this manager is the leader and accepts writes
         self._loop = asyncio.get_running_loop()
         self._store = store
         self._apply_seconds = apply_seconds
         self._network = Network(address, key, self._on_frame)
         name = self._network.name
-        self._core = Core(name, [name] if founds else [], self._state, random.Random(), self._loop.time())
-        self._waiting: dict[int, asyncio.Future[None]] = {}  # by the index of the entry
-        self._member = asyncio.Event()
+        self._core = Core(name, [name] if founds else [], self._snapshot, random.Random(), self._loop.time())
+        self._pending: dict[int, asyncio.Future[None]] = {}  # uncommitted writes by log index
+        self._joined = asyncio.Event()
         self._timer: asyncio.TimerHandle | None = None
-        self._planned = False
+        self._flush_scheduled = False
         self._closed = False
 
     async def start(self) -> None:
-        """Start listening and the timers; OSError if the port is taken."""
+        """Start the listener and the Raft timer. Raises OSError if the port is in use."""
         try:
             await self._network.listen()
         except OSError as error:
@@ -89,18 +90,18 @@ class Replica:
         self._on_timer()
 
     def close(self) -> None:
-        """Leave without a word, as a process that ends does."""
+        """Shut down without notifying the other members, as if the process had exited."""
         self._closed = True
         if self._timer:
             self._timer.cancel()
         self._network.close()
 
-    # -- events: each goes to the core, and _settle carries out what follows from it
+    # -- events: each is passed to the core, then _flush applies committed entries and sends messages
 
     def _on_timer(self) -> None:
         self._timer = None
         self._core.tick(self._loop.time())
-        self._settle()
+        self._flush()
 
     def _on_frame(self, data: bytes, answer: Callable[[bytes], None]) -> None:
         if self._closed:
@@ -109,24 +110,24 @@ class Replica:
         try:
             name, message = sender.decode(), decode(rest)
         except ValueError:
-            return  # a manager of another version
+            return  # ignore undecodable messages, which come from a manager of another version
         self._core.receive(self._loop.time(), name, message)
-        self._settle(name, answer)
+        self._flush(name, answer)
 
-    def _settle_soon(self) -> None:
-        """Settle after the current events, so that commands that arrive together travel together."""
-        if not self._planned:
-            self._planned = True
-            self._loop.call_soon(self._settle)
+    def _flush_soon(self) -> None:
+        """Schedule a flush for the next loop iteration, so that concurrent commands are sent in one batch."""
+        if not self._flush_scheduled:
+            self._flush_scheduled = True
+            self._loop.call_soon(self._flush)
 
-    def _settle(self, asker: str = "", answer: Callable[[bytes], None] | None = None) -> None:
-        self._planned = False
+    def _flush(self, requester: str = "", answer: Callable[[bytes], None] | None = None) -> None:
+        self._flush_scheduled = False
         if self._closed:
             return
         core = self._core
         core.replicate()
         if core.restored is not None:
-            self._store.load(_load(core.restored.decode()))
+            self._store.load(_from_json(core.restored.decode()))
             core.restored = None
         for index, entry in core.committed():
             if entry.kind == "command":
@@ -135,11 +136,11 @@ class Replica:
         outbox, core.outbox = core.outbox, []
         for name, message in outbox:
             data = self._frame(message)
-            if answer and name == asker and isinstance(message, (Voted, Appended)):
+            if answer and name == requester and isinstance(message, (Voted, Appended)):
                 answer(data)
             else:
                 self._network.send(name, data)
-        self._note_leadership()
+        self._update_leadership()
         if self._timer is None or core.wake_at < self._timer.when():
             if self._timer:
                 self._timer.cancel()
@@ -148,39 +149,39 @@ class Replica:
     def _frame(self, message: Message) -> bytes:
         return b"\n".join((self._network.name.encode(), encode(message)))
 
-    def _state(self) -> bytes:
-        return _dump(self._store.dump()).encode()
+    def _snapshot(self) -> bytes:
+        return _to_json(self._store.dump()).encode()
 
     def _apply(self, data: bytes) -> None:
         start = time.perf_counter()
-        command: Command = _load(data.decode())
+        command: Command = _from_json(data.decode())
         try:
             self._store.apply(command)
-        except Exception as error:  # one bad command must not stop the log for ever
+        except Exception as error:  # one bad command must not block all later entries
             print(f"Failed to apply {command[0]}: {error}", file=sys.stderr, flush=True)
         self._apply_seconds(time.perf_counter() - start)
 
-    def _note_leadership(self) -> None:
+    def _update_leadership(self) -> None:
         core = self._core
         if core.ready:
             self.leading.set()
         elif core.role != LEADER:
             self.leading.clear()
-            for index in list(self._waiting):
+            for index in list(self._pending):
                 self._finish(index, LEADERSHIP_LOST)
         if core.joined:
-            self._member.set()
+            self._joined.set()
 
     # -- leadership
 
     @property
     def is_leader(self) -> bool:
-        """Whether this manager takes writes."""
+        """Whether this manager is the leader and accepts writes."""
         return self.leading.is_set() and not self.deaf
 
     @property
     def leader_address(self) -> str:
-        """The leader's Raft address as this manager knows it, "" without one."""
+        """The Raft address of the leader that this manager knows, or "" if it knows none."""
         leader = address_of(self._core.leader)
         return "" if self.deaf or (leader == self.address and not self.is_leader) else leader
 
@@ -191,24 +192,24 @@ class Replica:
 
     @property
     def applied_index(self) -> int:
-        """Index of the last entry applied here."""
+        """Index of the last entry that this manager has applied."""
         return self._core.applied
 
     # -- writing
 
     async def commit(self, command: Command) -> None:
-        """Replicate the command and return once it is applied here; CommitError says why not."""
+        """Replicate a command and wait until this manager has applied it. Raises CommitError on failure."""
         if not self.is_leader:
             raise CommitError(NOT_THE_LEADER)
-        await self._committed(self._core.propose(_dump(command).encode()))
+        await self._wait_for_commit(self._core.propose(_to_json(command).encode()))
 
-    async def _committed(self, index: int) -> None:
-        future = self._waiting[index] = self._loop.create_future()
-        self._settle_soon()
+    async def _wait_for_commit(self, index: int) -> None:
+        future = self._pending[index] = self._loop.create_future()
+        self._flush_soon()
         await future
 
     def _finish(self, index: int, error: str) -> None:
-        future = self._waiting.pop(index, None)
+        future = self._pending.pop(index, None)
         if future is None or future.done():
             return
         if error:
@@ -216,36 +217,36 @@ class Replica:
         else:
             future.set_result(None)
 
-    # -- members
+    # -- membership
 
     async def add_voter(self, address: str) -> None:
-        """Add the manager at that Raft address to the cluster; CommitError if that is not possible now.
+        """Add the manager at the Raft ``address`` to the cluster. Raises CommitError on failure.
 
-        A restarted manager is a new member, which replaces the old one. As with Warren, a cluster of one that adds an
-        address where nobody answers loses its quorum.
+        A restarted manager joins as a new member and replaces its old entry. As in Warren, a single-member cluster
+        loses its quorum if it adds an address where no manager responds.
         """
         try:
             name = await self._network.find(address)
         except OSError:
             name = f"{address}#"
         for old in [each for each in self._core.members if address_of(each) == address and each != name]:
-            await self._change(old)
+            await self._toggle_member(old)
         if name not in self._core.members:
-            await self._change(name)
+            await self._toggle_member(name)
 
-    async def _change(self, name: str) -> None:
-        """Add the member of that name, or remove it if there is one."""
-        while self.is_leader and not self._core.may_change():  # noqa: ASYNC110 - several things end it
-            await asyncio.sleep(0.01)  # another change is under way
+    async def _toggle_member(self, name: str) -> None:
+        """Add the member ``name`` to the cluster, or remove it if it is already a member."""
+        while self.is_leader and not self._core.may_change():  # noqa: ASYNC110 - no single event to wait on
+            await asyncio.sleep(0.01)  # another membership change is in progress
         if not self.is_leader:
             raise CommitError(LEADERSHIP_LOST)
-        await self._committed(self._core.change(self._loop.time(), self._core.members ^ {name}))
+        await self._wait_for_commit(self._core.change(self._loop.time(), self._core.members ^ {name}))
 
     async def joined(self, timeout: float) -> bool:
-        """Wait until this manager is a member and has all earlier entries; False after ``timeout`` s."""
+        """Wait until this manager has joined the cluster and caught up. Return False after ``timeout`` seconds."""
         try:
             async with asyncio_compat.timeout(timeout):
-                await self._member.wait()
+                await self._joined.wait()
         except TimeoutError:
             return False
         return True
