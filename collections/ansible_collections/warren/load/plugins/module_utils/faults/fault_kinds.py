@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The kinds of faults, by name.
+"""The registry of fault kinds, by name.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on nodes.
 """
@@ -15,8 +15,8 @@ from .kind import Kind
 from .network import Cut, PacketLoss
 from .process import Kill, Pause
 
-FATAL = ("kill",)  # kinds after which the process does not come back by itself
-SILENCING = ("kill", "pause", "cut")  # kinds in which nothing is heard of the target
+FATAL = ("kill",)  # fault kinds after which the process stays down until it is restarted
+SILENCING = ("kill", "pause", "cut")  # fault kinds that make the target unresponsive
 KINDS: dict[str, Callable[[], Kind]] = {
     "kill": Kill,
     "pause": Pause,

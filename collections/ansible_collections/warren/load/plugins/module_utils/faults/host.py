@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Faults of a host: slow_disk, clock_step and memory_pressure.
+"""Faults that affect a host's disk, clock or memory: slow_disk, clock_step and memory_pressure.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on nodes.
 """
@@ -23,13 +23,13 @@ from .process import process_of
 CGROUPS = "/sys/fs/cgroup"
 BLOCK_DEVICES = "/sys/dev/block"
 ANYWAY = "set warren_load_fault_anyway to true to apply the fault to the whole machine"
-MEMORY_LEFT = 64  # MB that memory pressure leaves to the host
-SLICE = 16 << 20  # bytes taken at a time, so that the undo never waits for all of them
+MEMORY_LEFT = 64  # MB that a memory_pressure fault must leave free on the host
+SLICE = 16 << 20  # bytes allocated at a time, so that undoing the fault never waits for the whole allocation
 PAGE = mmap.PAGESIZE
 
 
 class SlowDisk(Kind):
-    """A process may read and write only so much of the disk of its data (io.max of its control group)."""
+    """Throttles a process's I/O on the disk that holds its data, through io.max of its cgroup."""
 
     def refusal(self, ask: Ask) -> str | None:
         if ask.bytes_per_second <= 0 and ask.iops <= 0:
@@ -51,13 +51,13 @@ class SlowDisk(Kind):
             )
         if not os.access(os.path.join(group, "io.max"), os.W_OK):
             return "Fault `slow_disk` needs root on the host: set ansible_become to true."
-        others = _others(group, record.pid)
+        others = _unrelated_pids(group, record.pid)
         if others:
             return (
                 f"Fault `slow_disk` would also slow process {others[0]}, which shares the control group of "
                 f"{ask.name}: run the node as a systemd unit, or set warren_load_fault to `pause`."
             )
-        if _disk(ask.path) is None:
+        if _disk_number(ask.path) is None:
             return (
                 f"Fault `slow_disk` found no disk behind {ask.path or 'no path'} (the file system is in memory, or is "
                 "an overlay): set warren_load_data_dir to a folder on a disk, or set warren_load_fault to `pause`."
@@ -65,7 +65,7 @@ class SlowDisk(Kind):
         return None
 
     def prepare(self, ask: Ask) -> dict[str, Any]:
-        group, disk = _control_group(process_of(ask).pid), _disk(ask.path)
+        group, disk = _control_group(process_of(ask).pid), _disk_number(ask.path)
         if group is None or disk is None:
             raise FaultError(str(self.refusal(ask)))
         path = os.path.join(group, "io.max")
@@ -91,7 +91,7 @@ class SlowDisk(Kind):
 
 
 class ClockStep(Kind):
-    """The host's clock goes wrong at once, by some seconds."""
+    """Steps the host's wall clock forward or back by a number of seconds."""
 
     def refusal(self, ask: Ask) -> str | None:
         if ask.offset == 0:
@@ -106,14 +106,15 @@ class ClockStep(Kind):
         return None
 
     def prepare(self, ask: Ask) -> dict[str, Any]:
-        return {"name": ask.name, "offset": ask.offset, "difference": _difference()}
+        return {"name": ask.name, "offset": ask.offset, "difference": _wall_clock_offset()}
 
     def apply(self, plan: dict[str, Any]) -> None:
         _set_clock(_now() + plan["offset"])
 
     def undo(self, plan: dict[str, Any]) -> str:
-        wrong = _difference() - plan["difference"]
-        # A time service may have put it right before us: the nearer of the two is what it is.
+        wrong = _wall_clock_offset() - plan["difference"]
+        # A time service such as NTP may have corrected the clock already. Assume so if the clock's error is at least as
+        # close to 0 as to the injected offset.
         if abs(wrong - plan["offset"]) >= abs(wrong):
             return f"the clock of {plan['name']} was right already"
         _set_clock(_now() - plan["offset"])
@@ -121,12 +122,12 @@ class ClockStep(Kind):
 
 
 class MemoryPressure(Kind):
-    """Somebody takes so much memory; who applies it holds it, and gives it back in any case by ending."""
+    """Allocates memory in the process that applies the fault, so the memory is freed even if that process dies."""
 
     held = True
 
     def __init__(self) -> None:
-        self._taken: list[mmap.mmap] = []
+        self._allocations: list[mmap.mmap] = []
 
     def refusal(self, ask: Ask) -> str | None:
         if ask.memory <= 0:
@@ -152,20 +153,20 @@ class MemoryPressure(Kind):
     def apply(self, plan: dict[str, Any]) -> None:
         try:
             with open("/proc/self/oom_score_adj", "w", encoding="ascii") as stream:
-                stream.write("1000")  # if somebody must go, it is us
+                stream.write("1000")  # make this process the OOM killer's first choice
         except OSError:
             pass
         left = plan["memory"] << 20
         while left > 0:
             part = mmap.mmap(-1, min(SLICE, left))
             for offset in range(0, len(part), PAGE):
-                part[offset] = 1  # a page that nobody wrote takes no memory
-            self._taken.append(part)
+                part[offset] = 1  # a page uses physical memory only once it is written to
+            self._allocations.append(part)
             left -= len(part)
 
     def undo(self, plan: dict[str, Any]) -> str:
-        while self._taken:
-            self._taken.pop().close()
+        while self._allocations:
+            self._allocations.pop().close()
         return f"the memory of {plan['name']} is free again"
 
 
@@ -178,8 +179,8 @@ def _now() -> float:
     return time.time()
 
 
-def _difference() -> float:
-    """The clock, seen from one that nobody sets."""
+def _wall_clock_offset() -> float:
+    """Return the wall clock minus the monotonic clock, in seconds. Setting the wall clock changes this value."""
     return time.time() - time.monotonic()
 
 
@@ -188,26 +189,26 @@ def _set_clock(seconds: float) -> None:
 
 
 def _control_group(pid: int) -> str | None:
-    """The folder of the process's control group of version 2."""
+    """Return the folder of the process's cgroup, or None without cgroup v2."""
     found = re.search(r"^0::(/.*)$", process_table.read_text(f"/proc/{pid}/cgroup"), re.MULTILINE)
     if found is None or not os.path.exists(os.path.join(CGROUPS, "cgroup.controllers")):
         return None
     return os.path.join(CGROUPS, found.group(1).strip("/"))
 
 
-def _others(group: str, pid: int) -> list[int]:
-    """Processes of the group that are neither the one nor come from it."""
-    below = process_table.children()
-    own, found = set(), [pid]
-    while found:
-        own.add(found[-1])
-        found.extend(below.get(found.pop(), []))
+def _unrelated_pids(group: str, pid: int) -> list[int]:
+    """Return the pids in the cgroup other than ``pid`` and its descendants."""
+    children = process_table.children()
+    family, pending = set(), [pid]
+    while pending:
+        family.add(pending[-1])
+        pending.extend(children.get(pending.pop(), []))
     listed = process_table.read_text(os.path.join(group, "cgroup.procs")).split()
-    return [int(each) for each in listed if int(each) not in own]
+    return [int(each) for each in listed if int(each) not in family]
 
 
-def _disk(path: str) -> str | None:
-    """The disk, as MAJOR:MINOR, that holds the path; None where none does."""
+def _disk_number(path: str) -> str | None:
+    """Return the MAJOR:MINOR number of the disk that holds ``path``, or None if no disk does."""
     try:
         device = os.stat(path).st_dev
     except OSError:

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What every kind of fault does: check that this host supports it, apply it, and undo it, also twice.
+"""The interface of a fault kind: check that the host supports the fault, apply it, and undo it idempotently.
 
-``prepare`` returns what ``undo`` will need as plain JSON, so that whoever finds it later can undo the fault.
+``prepare`` returns everything that ``undo`` needs as plain JSON data, so that another process can undo the fault later.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on nodes.
 """
@@ -15,16 +15,17 @@ from typing import Any
 
 
 class FaultError(Exception):
-    """One sentence for the user."""
+    """A fault cannot be applied or undone. The message is one sentence for the user."""
 
 
 @dataclass(frozen=True)
 class Ask:
-    """A fault that is asked for. ``name`` is its target's, for sentences; what a kind does not need is left empty.
+    """A request for a fault. Fields that the fault's kind does not need are left empty.
 
-    ``pid_file`` names the process, ``pid`` (0: any) the one that it must still name. ``addresses`` are ``host:port``,
-    ``loss`` is in percent, ``offset`` in s, ``memory`` in MB, ``bytes_per_second`` and ``iops`` are what a disk keeps.
-    ``shares_kernel``: clock and memory of the host are also those of others, which ``anyway`` are hit with it.
+    ``name`` is the target's name, for messages. ``pid_file`` identifies the target process, and must still contain
+    ``pid`` unless that is 0. ``addresses`` are ``host:port``. ``loss`` is in percent, ``offset`` in seconds and
+    ``memory`` in MB. ``bytes_per_second`` and ``iops`` are disk limits. ``shares_kernel`` means that other hosts share
+    this host's clock and memory; ``anyway`` allows a fault that affects those hosts too.
     """
 
     kind: str
@@ -44,22 +45,25 @@ class Ask:
 
 
 class Kind:
-    """What every kind does. ``held``: it lasts only as long as the process that applied it."""
+    """The base class of fault kinds. ``held`` is true if the fault ends when the process that applied it exits."""
 
     held = False
 
     def refusal(self, ask: Ask) -> str | None:
-        """Why this host cannot do it, as one sentence with the option and the remedy; None where it can."""
+        """Return why this host cannot apply the fault, as one sentence with the option and remedy; None if it can."""
         raise NotImplementedError
 
     def prepare(self, ask: Ask) -> dict[str, Any]:
-        """What undo() will need. Changes nothing. Raises FaultError."""
+        """Return the plan that apply() and undo() need, without changing anything. Raises FaultError."""
         raise NotImplementedError
 
     def apply(self, plan: dict[str, Any]) -> None:
-        """Do it. Raises FaultError, or OSError."""
+        """Apply the fault. Raises FaultError or OSError."""
         raise NotImplementedError
 
     def undo(self, plan: dict[str, Any]) -> str:
-        """Undo it, however often it is called and however much of it was done; what came of it, as a clause."""
+        """Undo the fault, and return the outcome as a clause for a message.
+
+        Safe to call repeatedly, or after the fault was only partly applied.
+        """
         raise NotImplementedError

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Faults of the network: cut and packet_loss.
+"""Network faults: cut and packet_loss.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on nodes.
 """
@@ -19,28 +19,28 @@ from ansible_collections.warren.load.plugins.module_utils.node import commands
 
 from .kind import Ask, FaultError, Kind
 
-RULE = 1913  # preference of our routing rules; by it they are found again
-FAMILIES = ("-4", "-6")  # of routing rules, as ip calls them
-NO_FAMILY = "family not supported"  # ip, of an address or of a rule: the kernel has no IPv6, or no rules for it
+RULE = 1913  # the preference (priority) of our routing rules, which also identifies them for removal
+FAMILIES = ("-4", "-6")  # the ip options that select IPv4 and IPv6 routing rules
+NO_FAMILY = "family not supported"  # part of ip's error message if the kernel lacks IPv6 or IPv6 routing rules
 LOOPBACK = re.compile(r"^(127\.|::1$|localhost$)")
-TIMEOUT = 10  # seconds for ip and tc
+TIMEOUT = 10  # timeout in seconds for the ip and tc commands
 
 
 def _ip(*words: str) -> str | None:
-    """Run ``ip``; None, or what it says against it."""
+    """Run ``ip``. Return its error message, or None on success."""
     return _run("ip", *words)
 
 
 def _run(*words: str) -> str | None:
-    """Run a program; None, or what it says against it."""
+    """Run a command. Return its error message, or None on success."""
     return commands.run(words, TIMEOUT)[1]
 
 
 class Cut(Kind):
-    """What the host sends from or to Warren's ports goes nowhere, by rules of its routing.
+    """Drops the host's outgoing TCP packets from or to Warren's ports, using blackhole routing rules.
 
-    Loopback and all other ports (SSH among them) stay. Nothing is acknowledged any more, so within one retransmission
-    what others send stops, too.
+    Loopback and all other ports, including SSH, keep working. The host no longer acknowledges packets, so incoming
+    traffic also stops within one retransmission.
     """
 
     def refusal(self, ask: Ask) -> str | None:
@@ -68,7 +68,7 @@ class Cut(Kind):
             return (
                 "Fault `cut` needs the program ip: install iproute2 on the host, or set warren_load_fault to `pause`."
             )
-        # A rule that fits nothing, for a moment.
+        # Test for kernel support by briefly adding a rule that matches no real traffic.
         trial = ("pref", str(RULE + 1), "ipproto", "tcp", "dport", "1", "blackhole")
         refused = _ip("rule", "add", *trial)
         if refused is not None:
@@ -79,7 +79,7 @@ class Cut(Kind):
             )
         _ip("rule", "del", *trial)
         try:
-            ruled = _ruled(RULE)
+            ruled = _family_with_rule(RULE)
         except FaultError as error:
             return str(error)
         if ruled:
@@ -99,18 +99,18 @@ class Cut(Kind):
                 for side in ("sport", "dport"):
                     words = ["pref", str(plan["preference"]), "ipproto", "tcp", side, str(port), "blackhole"]
                     refused = _ip(family, "rule", "add", *words)
-                    if refused is not None and not _lacked(family, refused):
+                    if refused is not None and not _ipv6_unsupported(family, refused):
                         raise FaultError(f"{plan['name']} could not be cut off: ip: {refused}.")
 
     def undo(self, plan: dict[str, Any]) -> str:
         gone = 0
         for family in FAMILIES:
-            # Each takes one away; there are no more than we made, and a few of who was interrupted.
+            # Each call deletes one rule. The limit covers our rules, plus a few left by an interrupted attempt.
             for _turn in range(8 * len(plan["ports"]) + 8):
                 if _ip(family, "rule", "del", "pref", str(plan["preference"])) is not None:
                     break
                 gone += 1
-        left = _ruled(plan["preference"])
+        left = _family_with_rule(plan["preference"])
         if left:
             raise FaultError(
                 f"{plan['name']} is still cut off: remove the rule by hand with ip {left} rule del pref "
@@ -120,7 +120,7 @@ class Cut(Kind):
 
 
 class PacketLoss(Kind):
-    """A part of what the host sends is lost (netem)."""
+    """Drops a percentage of the host's outgoing packets, using netem."""
 
     def refusal(self, ask: Ask) -> str | None:
         if not 0 < ask.loss <= 100:
@@ -135,7 +135,7 @@ class PacketLoss(Kind):
                 f"Fault `packet_loss` needs the kernel's netem, which this kernel lacks ({refused}): load module "
                 "sch_netem, or set warren_load_fault to `cut`."
             )
-        interface = ask.interface or _interface()
+        interface = ask.interface or _default_interface()
         if not interface:
             return "Fault `packet_loss` found no network interface: set warren_load_fault_interface."
         shown = commands.output(["tc", "qdisc", "show", "dev", interface])
@@ -152,7 +152,7 @@ class PacketLoss(Kind):
         return None
 
     def prepare(self, ask: Ask) -> dict[str, Any]:
-        return {"name": ask.name, "interface": ask.interface or _interface(), "loss": ask.loss}
+        return {"name": ask.name, "interface": ask.interface or _default_interface(), "loss": ask.loss}
 
     def apply(self, plan: dict[str, Any]) -> None:
         words = ["dev", plan["interface"], "root", "netem", "loss", f"{plan['loss']:g}%"]
@@ -163,7 +163,7 @@ class PacketLoss(Kind):
     def undo(self, plan: dict[str, Any]) -> str:
         interface = plan["interface"]
         shown, refused = commands.run(["tc", "qdisc", "show", "dev", interface], TIMEOUT)
-        # With an interface goes what was done to it.
+        # If the interface no longer exists, its qdisc is gone too, so the error can be ignored.
         if refused is not None and interface in [name for _number, name in socket.if_nameindex()]:
             raise FaultError(
                 f"Cannot determine whether {plan['name']} still loses packets ({refused}): check on the host with tc "
@@ -180,33 +180,36 @@ class PacketLoss(Kind):
         return f"{plan['name']} no longer loses packets"
 
 
-def _ruled(preference: int) -> str:
-    """The family that has a routing rule of that preference, else nothing. Raises FaultError where none can tell."""
+def _family_with_rule(preference: int) -> str:
+    """Return the address family ("-4" or "-6") that has a routing rule with this preference, or "" if neither has.
+
+    Raises FaultError if the rules cannot be listed.
+    """
     for family in FAMILIES:
-        shown, refused = commands.run(["ip", family, "rule", "show"], TIMEOUT)
-        if refused is not None and not _lacked(family, refused):
+        rules, error = commands.run(["ip", family, "rule", "show"], TIMEOUT)
+        if error is not None and not _ipv6_unsupported(family, error):
             raise FaultError(
-                f"The host's routing rules cannot be listed (ip {family} rule show: {refused}), so a cut may still be "
+                f"The host's routing rules cannot be listed (ip {family} rule show: {error}), so a cut may still be "
                 "in effect: fix that error, and run playbook cleanup."
             )
-        if f"\n{preference}:" in "\n" + shown:
+        if f"\n{preference}:" in "\n" + rules:
             return family
     return ""
 
 
-def _lacked(family: str, refused: str) -> bool:
-    """Whether it was refused because the kernel lacks the family: there are no such rules then, and none are needed."""
-    return family == "-6" and NO_FAMILY in refused
+def _ipv6_unsupported(family: str, error: str) -> bool:
+    """Return whether ip failed because the kernel lacks IPv6, in which case no IPv6 rules exist or are needed."""
+    return family == "-6" and NO_FAMILY in error
 
 
 def _login_ports() -> set[str]:
-    """The ports over which Ansible may have come."""
+    """Return the ports that Ansible's SSH connection may be using."""
     words = os.environ.get("SSH_CONNECTION", "").split()
     return {"22", *words[3:4]}
 
 
-def _interface() -> str:
-    """The interface of the default route, else the only one beside loopback, else nothing."""
+def _default_interface() -> str:
+    """Return the interface of the default route, else the only active non-loopback interface, else ""."""
     found = re.search(r"\bdev (\S+)", commands.output(["ip", "-o", "route", "show", "default"]))
     if found:
         return found.group(1)

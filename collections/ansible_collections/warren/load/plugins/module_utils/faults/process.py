@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Faults of a process: kill and pause.
+"""Faults that signal a process: kill and pause.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on nodes.
 """
@@ -19,7 +19,7 @@ from .kind import Ask, FaultError, Kind
 
 
 def process_of(ask: Ask) -> identity.Record:
-    """The running process that is meant. Raises FaultError where it is gone, or is another one."""
+    """Return the record of the fault's target process. Raises FaultError if the process ended or was replaced."""
     record = identity.read_record(ask.pid_file) if ask.pid_file else None
     if record is None:
         raise FaultError(
@@ -45,27 +45,30 @@ def process_of(ask: Ask) -> identity.Record:
 
 
 def send(pid: int, start: str, number: signal.Signals) -> bool:
-    """Signal the very process, and no other that got its number; False where it is gone. OSError where we may not."""
-    opened = None
+    """Signal the process with this pid and start time, never a later process that reused the pid.
+
+    Returns False if the process has ended. Raises OSError if permission is denied.
+    """
+    pidfd = None
     try:
         if sys.platform == "linux" and hasattr(os, "pidfd_open"):
-            opened = os.pidfd_open(pid)  # from here on the number cannot go to another one
+            pidfd = os.pidfd_open(pid)  # a pidfd keeps referring to this process even if the pid is reused
         if process_table.start_time(pid) != start:
             return False
-        if opened is not None:
-            signal.pidfd_send_signal(opened, number)  # type: ignore[attr-defined, unused-ignore]
+        if pidfd is not None:
+            signal.pidfd_send_signal(pidfd, number)  # type: ignore[attr-defined, unused-ignore]
         else:
             os.kill(pid, number)
     except ProcessLookupError:
         return False
     finally:
-        if opened is not None:
-            os.close(opened)
+        if pidfd is not None:
+            os.close(pidfd)
     return True
 
 
-class _OfProcess(Kind):
-    """A signal to a supervised process."""
+class _SignalFault(Kind):
+    """The base class of faults that send a signal to a supervised process."""
 
     number = signal.SIGKILL
 
@@ -97,20 +100,20 @@ class _OfProcess(Kind):
             )
 
 
-class Kill(_OfProcess):
-    """SIGKILL: the process gets no chance to say goodbye. Nothing brings it back but a new start."""
+class Kill(_SignalFault):
+    """Kills the process with SIGKILL, so it cannot shut down cleanly. It stays down until it is restarted."""
 
     def undo(self, plan: dict[str, Any]) -> str:
         return f"{plan['name']} stays down until it is restarted"
 
 
-class Pause(_OfProcess):
-    """SIGSTOP: the process keeps its connections, and says nothing."""
+class Pause(_SignalFault):
+    """Freezes the process with SIGSTOP: its connections stay open, but it does not respond."""
 
     number = signal.SIGSTOP
 
     def undo(self, plan: dict[str, Any]) -> str:
-        # A process that was never stopped takes no notice.
+        # SIGCONT is harmless if the process was never stopped.
         if send(plan["pid"], plan["start_time"], signal.SIGCONT):
             return f"{plan['name']} is running again"
         return f"{plan['name']} has ended meanwhile"

@@ -1,16 +1,16 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A fault on a host, and the watchdog that undoes it whatever becomes of those who asked for it.
+"""Applies a fault on a host through a watchdog process, which undoes the fault even if the controller dies.
 
-What undoing needs is written down first. Then a program of its own session starts, the watchdog: it alone does the
-fault, and undoes it when it is told to, when its time is over, or when nobody has renewed the lease for too long. So
-there is no moment with a fault and nobody to undo it; where the watchdog itself is killed, the record is left, and
-`undo` works from that. Below the folder of all faults each has one of its own, named by its id:
+The data needed to undo the fault is saved first. Then the watchdog starts in its own session. Only the watchdog applies
+the fault, and it undoes the fault when it is signalled, when the duration is over, or when the lease expires. So a
+fault never exists without a process to undo it. If the watchdog itself is killed, undo() works from the saved record.
+Each fault has a subfolder named after its id:
 
-    fault.json   State: what was asked, what undoing needs, what came of it
-    lease        touched by who wants the fault to last
-    pid.json     the watchdog, as node/supervision.py records it
+    fault.json   State: the request, the data needed to undo the fault, and the outcome
+    lease        touched to renew the lease
+    pid.json     the watchdog's pid file, written by node/supervision.py
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -44,19 +44,21 @@ from .kind import Ask, FaultError, Kind
 APPLIED = "Applied"
 FAILED = "Failed: "
 GOING = ("arming", "armed", "active")
-LOOK = 0.1  # seconds between two looks at the lease, and so how late an undo may begin
-TRIES = 60  # times, one each second, that the watchdog tries an undo that fails
-PATIENCE = 20.0  # seconds for the watchdog to undo before it is taken for dead
-READY_TIMEOUT = 30.0  # seconds; to take much memory takes time
-LONGEST = 3600.0  # seconds a fault may last
+LOOK = 0.1  # seconds between polls of the lease, and thus the longest delay before an undo starts
+TRIES = 60  # attempts that the watchdog makes to undo a fault, one second apart
+PATIENCE = 20.0  # seconds that the watchdog gets to undo the fault and exit before it is killed
+READY_TIMEOUT = 30.0  # seconds for the watchdog to apply the fault; allocating a lot of memory is slow
+LONGEST = 3600.0  # maximum duration of a fault, in seconds
 
 
 @dataclass
 class State:
-    """What is recorded of a fault. Times are the host's, in Unix s; ``ended`` counts a clock that nobody sets.
+    """The saved record of a fault.
 
-    ``state``: arming (not done yet), armed (the watchdog runs), active, undone, failed (was never done, or not whole,
-    and is undone). ``undone_by``: told, deadline, lease, cleanup or restart. ``error``: why an undo failed.
+    Times are Unix seconds on the host. ``ended`` is ``began`` plus the elapsed monotonic time, so clock steps do not
+    affect it. ``state`` is arming (not applied yet), armed (the watchdog is running), active, undone, or failed (not
+    fully applied, and rolled back). ``undone_by`` is told (by a signal), deadline, lease, cleanup or restart. ``error``
+    says why an undo failed.
     """
 
     id: str
@@ -74,21 +76,22 @@ class State:
     undone_by: str = ""
     outcome: str = ""
     error: str = ""
-    clock: float = field(default=0.0)  # monotonic s when it began
+    clock: float = field(default=0.0)  # time.monotonic() when the fault began
 
     @property
     def going(self) -> bool:
-        """Whether there is, or may be, something to undo."""
+        """Whether the fault is, or may be, in effect and still has to be undone."""
         return self.state in GOING
 
 
 def arm(
     folder: str, fault_id: str, ask: Ask, run_id: str, *, seconds: float, lease: float, together: bool = False
 ) -> tuple[State, bool]:
-    """Do the fault for at most ``seconds``, and for ``lease`` s beyond the last renewal (0: needs none).
+    """Apply a fault for at most ``seconds``. It ends earlier if not renewed for ``lease`` seconds (0: no lease).
 
-    Returns its state, and whether this call did it: the very same fault of the same run goes on. Raises FaultError,
-    with nothing done, where the host cannot do it, or another fault goes on and not ``together``.
+    Returns the fault's state and whether this call applied it; if the same run already has the same fault in effect,
+    that fault continues. Raises FaultError, without changing anything, if the host cannot apply the fault, or if
+    another fault is active and ``together`` is false.
     """
     kind = kind_of(ask.kind)
     check(fault_id, seconds, lease)
@@ -99,13 +102,13 @@ def arm(
             if (other.id, other.kind, other.name, other.run_id) == (fault_id, ask.kind, ask.name, run_id):
                 return other, False
             if not together or other.id == fault_id:
-                raise FaultError(_two_at_once(other))
+                raise FaultError(_conflict_message(other))
         refused = kind.refusal(ask)
         if refused is not None:
             raise FaultError(refused)
-        own = os.path.join(folder, fault_id)
-        supervision.remove([own])
-        state_folder.make(own)
+        fault_dir = os.path.join(folder, fault_id)
+        supervision.remove([fault_dir])
+        state_folder.make(fault_dir)
         state = State(
             fault_id,
             ask.kind,
@@ -117,60 +120,60 @@ def arm(
             boot=process_table.boot_id(),
             armed=time.time(),
         )
-        with open(os.open(os.path.join(own, "lease"), os.O_WRONLY | os.O_CREAT, 0o600), "wb"):
+        with open(os.open(os.path.join(fault_dir, "lease"), os.O_WRONLY | os.O_CREAT, 0o600), "wb"):
             pass
-        program = standalone.write(os.path.join(own, "watchdog.pyz"), sys.modules[__name__])
-        _write(own, state)
+        program = standalone.write(os.path.join(fault_dir, "watchdog.pyz"), sys.modules[__name__])
+        _write_state(fault_dir, state)
         try:
             supervision.start(
                 supervision.Program(
                     name=f"the watchdog of fault {ask.kind}",
-                    argv=[sys.executable, "-I", program, own],
-                    pid_file=os.path.join(own, "pid.json"),
-                    log_file=os.path.join(own, "log"),
+                    argv=[sys.executable, "-I", program, fault_dir],
+                    pid_file=os.path.join(fault_dir, "pid.json"),
+                    log_file=os.path.join(fault_dir, "log"),
                     chdir="/",
                     labels={"run_id": run_id},
-                    unit=_unit(own, fault_id),
+                    unit=_unit_name(fault_dir, fault_id),
                     ready_pattern=f"^{APPLIED}$",
                     ready_timeout=READY_TIMEOUT,
                 )
             )
         except (supervision.SupervisionError, OSError) as error:
-            left = _undo_here(own, kind, "failed").error
-            if left:
-                raise FaultError(left) from error
+            undo_error = _undo_from_record(fault_dir, kind, "failed").error
+            if undo_error:
+                raise FaultError(undo_error) from error
             if isinstance(error, OSError):
                 raise
-            said = [line[len(FAILED) :] for line in error.log_tail if line.startswith(FAILED)]
-            raise FaultError(said[-1] if said else f"{error} Nothing was done to {ask.name}.") from error
-        return read(own) or state, True
+            reasons = [line[len(FAILED) :] for line in error.log_tail if line.startswith(FAILED)]
+            raise FaultError(reasons[-1] if reasons else f"{error} Nothing was done to {ask.name}.") from error
+        return read(fault_dir) or state, True
 
 
 def busy(folder: str) -> str | None:
-    """Why a fault that is to be the only one must wait; None where none goes on."""
-    return next((_two_at_once(other) for other in states(folder) if other.going), None)
+    """Return a message about the active fault that blocks a new one, or None if no fault is active."""
+    return next((_conflict_message(other) for other in states(folder) if other.going), None)
 
 
-def _two_at_once(other: State) -> str:
+def _conflict_message(other: State) -> str:
     return (
         f"Another fault is active: fault `{other.kind}` on {other.name} (run {other.run_id}) is in effect on this "
-        f"host until {_clock(other)}; wait for it, end it with playbook cleanup, or set warren_load_fault_together to "
+        f"host until {_expiry(other)}; wait for it, end it with playbook cleanup, or set warren_load_fault_together to "
         "true."
     )
 
 
 def renew(folder: str, run_id: str) -> list[State]:
-    """Have the faults of a run last on; returns those that do."""
-    going = [state for state in states(folder) if state.going and state.run_id == run_id]
-    for state in going:
+    """Renew the leases of the run's active faults, and return those faults."""
+    active = [state for state in states(folder) if state.going and state.run_id == run_id]
+    for state in active:
         os.utime(os.path.join(folder, state.id, "lease"))
-    return going
+    return active
 
 
 def undo(folder: str, run_id: str | None = None, fault_id: str | None = None) -> list[State]:
-    """Undo the faults, of that run and that id or all of them; returns those that went on, with what came of them.
+    """Undo the active faults that match ``run_id`` and ``fault_id`` (None matches all), and return their new states.
 
-    Raises FaultError for the first that could not be undone, after all were tried.
+    Tries every fault, then raises FaultError for the first one that could not be undone.
     """
     if not os.path.isdir(folder):
         return []
@@ -180,30 +183,33 @@ def undo(folder: str, run_id: str | None = None, fault_id: str | None = None) ->
             wanted = run_id in (None, state.run_id) and fault_id in (None, state.id)
             if not wanted or not state.going:
                 continue
-            own = os.path.join(folder, state.id)
+            fault_dir = os.path.join(folder, state.id)
             try:
-                supervision.stop(os.path.join(own, "pid.json"), PATIENCE)
+                supervision.stop(os.path.join(fault_dir, "pid.json"), PATIENCE)
             except supervision.SupervisionError as error:
                 failures.append(str(error))
-            now = read(own) or state
-            if now.going:  # the watchdog was killed, or could not
-                now = _undo_here(own, kind_of(now.kind), "undone", "cleanup")
-            found.append(now)
-            failures += [now.error] if now.error else []
+            current = read(fault_dir) or state
+            if current.going:  # the watchdog was killed, or failed to undo the fault
+                current = _undo_from_record(fault_dir, kind_of(current.kind), "undone", "cleanup")
+            found.append(current)
+            failures += [current.error] if current.error else []
     if failures:
         raise FaultError(failures[0])
     return found
 
 
 def states(folder: str) -> list[State]:
-    """All faults that are recorded, in the order in which they were armed."""
+    """Return all recorded faults, in the order in which they were armed."""
     names = os.listdir(folder) if os.path.isdir(folder) else []
     found = [read(os.path.join(folder, name)) for name in names if os.path.isdir(os.path.join(folder, name))]
     return sorted((state for state in found if state is not None), key=lambda state: state.armed)
 
 
 def read(own: str) -> State | None:
-    """The record of one fault; None where there is none that can be read. FaultError if others can write to it."""
+    """Return the fault record in the folder ``own``, or None if it is missing or corrupt.
+
+    Raises FaultError if other users can write to the record.
+    """
     try:
         with state_folder.reading(os.path.join(own, "fault.json")) as stream:
             return State(**json.load(stream))
@@ -214,12 +220,12 @@ def read(own: str) -> State | None:
 
 
 def watchdog_runs(folder: str, fault_id: str) -> bool:
-    """Whether somebody is there to undo the fault."""
+    """Return whether the fault's watchdog process is running."""
     return identity.running_record(os.path.join(folder, fault_id, "pid.json")) is not None
 
 
 def kind_of(name: str) -> Kind:
-    """The kind by its name. Raises FaultError."""
+    """Return a new instance of the named fault kind. Raises FaultError for an unknown name."""
     if name not in fault_kinds.KINDS:
         raise FaultError(f"warren_load_fault is {name!r}: choose one of {', '.join(fault_kinds.KINDS)}.")
     return fault_kinds.KINDS[name]()
@@ -229,7 +235,7 @@ def kind_of(name: str) -> Kind:
 
 
 class Watchdog:
-    """Does the fault of ``own``, a folder, and undoes it."""
+    """Applies the fault that is recorded in the folder ``own``, and later undoes it."""
 
     def __init__(self, own: str) -> None:
         self.own = own
@@ -241,70 +247,79 @@ class Watchdog:
         self.kind = kind_of(state.kind)
 
     def tell(self, _number: int = 0, _frame: FrameType | None = None) -> None:
-        """Undo it now (a signal's handler)."""
+        """Handle a signal by making the watchdog undo the fault now."""
         self.told = True
 
     def run(self) -> None:
-        """To its end. Raises FaultError where the fault could not be done; what was done of it is undone then."""
+        """Apply the fault, wait until it should end, and undo it.
+
+        Raises FaultError if the fault could not be applied, after undoing any part that was.
+        """
         self.state.state = "armed"
-        _write(self.own, self.state)
+        _write_state(self.own, self.state)
         self.state.clock, self.state.began = time.monotonic(), time.time()
-        becomes, undone_by = "failed", "failed"
+        final_state, undone_by = "failed", "failed"
         try:
             self.kind.apply(self.state.plan)
             self.state.state = "active"
-            self._record()
+            self._try_save()
             sys.stdout.write(f"{APPLIED}\n")
             sys.stdout.flush()
-            becomes, undone_by = "undone", self._wait()
+            final_state, undone_by = "undone", self._wait()
         except (FaultError, OSError, MemoryError) as error:
-            raise FaultError(_sentence(error, self.state)) from error
+            raise FaultError(_error_message(error, self.state)) from error
         finally:
-            self._undo(becomes, undone_by)
+            self._undo(final_state, undone_by)
 
     def _wait(self) -> str:
-        """Until it is to be undone; why."""
+        """Wait until the fault should be undone, and return the reason: "deadline", "lease" or "told" (signalled)."""
         deadline = self.state.clock + self.state.seconds
-        renewed, mark = time.monotonic(), self._mark()
+        renewed, last_mtime = time.monotonic(), self._lease_mtime()
         while not self.told:
             now = time.monotonic()
             if now >= deadline:
                 return "deadline"
-            seen = self._mark()
-            if seen != mark:
-                renewed, mark = now, seen
-            # A folder that is gone renews nothing, and nobody will tell us any more.
-            if seen is None or (self.state.lease and now - renewed >= self.state.lease):
+            mtime = self._lease_mtime()
+            if mtime != last_mtime:
+                renewed, last_mtime = now, mtime
+            # If the fault's folder was removed, nobody can renew the lease or find our pid to signal us.
+            if mtime is None or (self.state.lease and now - renewed >= self.state.lease):
                 return "lease"
             time.sleep(min(LOOK, max(0.0, deadline - now)))
         return "told"
 
-    def _mark(self) -> int | None:
-        """What changes with each renewal; not compared with a clock, which may be what is wrong."""
+    def _lease_mtime(self) -> int | None:
+        """Return the lease file's mtime, or None if the file is gone.
+
+        Only a change of this value counts as a renewal, because the fault may have stepped the wall clock.
+        """
         try:
             return os.stat(os.path.join(self.own, "lease")).st_mtime_ns
         except OSError:
             return None
 
-    def _undo(self, becomes: str, undone_by: str) -> None:
-        for turn in range(TRIES):
-            if turn:
+    def _undo(self, final_state: str, undone_by: str) -> None:
+        for attempt in range(TRIES):
+            if attempt:
                 time.sleep(1.0)
-            _undone(self.state, self.kind, becomes, undone_by)
-            self._record()
+            _try_undo(self.state, self.kind, final_state, undone_by)
+            self._try_save()
             if not self.state.error:
                 return
 
-    def _record(self) -> None:
-        """As far as the disk lets us, for undoing must go on: who finds an older record undoes once more, in vain."""
+    def _try_save(self) -> None:
+        """Save the fault's state, ignoring write errors so that they cannot block the undo.
+
+        A stale record only causes a second, harmless undo.
+        """
         try:
-            _write(self.own, self.state)
+            _write_state(self.own, self.state)
         except OSError:
             pass
 
 
 def main(arguments: list[str]) -> int:
-    """Run with the fault's own folder."""
+    """Run the watchdog. The only argument is the fault's folder."""
     watchdog = Watchdog(arguments[0])
     for number in (signal.SIGTERM, signal.SIGINT):
         signal.signal(number, watchdog.tell)
@@ -317,38 +332,38 @@ def main(arguments: list[str]) -> int:
     return 0
 
 
-def _undo_here(own: str, kind: Kind, becomes: str, undone_by: str = "failed") -> State:
-    state = read(own)
+def _undo_from_record(fault_dir: str, kind: Kind, final_state: str, undone_by: str = "failed") -> State:
+    state = read(fault_dir)
     if state is None:
         raise FaultError(
-            f"{own}: the record of the fault is gone; run playbook diagnose to see whether the fault is still in "
+            f"{fault_dir}: the record of the fault is gone; run playbook diagnose to see whether the fault is still in "
             "effect."
         )
     if state.going:
         if state.boot == process_table.boot_id():
-            _undone(state, kind, becomes, undone_by)
+            _try_undo(state, kind, final_state, undone_by)
         else:
             state.state, state.undone_by, state.outcome = "undone", "restart", f"{state.name}'s host rebooted"
         try:
-            _write(own, state)
-        except OSError as error:  # so the next one undoes it once more
-            state.error = state.error or _sentence(error, state)
+            _write_state(fault_dir, state)
+        except OSError as error:  # the record stays active, so the next caller repeats the undo
+            state.error = state.error or _error_message(error, state)
     return state
 
 
-def _undone(state: State, kind: Kind, becomes: str, undone_by: str) -> None:
-    """One try to undo, and what came of it."""
+def _try_undo(state: State, kind: Kind, final_state: str, undone_by: str) -> None:
+    """Make one attempt to undo the fault, and store the outcome or error in ``state``."""
     try:
         state.outcome = kind.undo(state.plan)
     except (FaultError, OSError) as error:
-        state.error = _sentence(error, state)
+        state.error = _error_message(error, state)
     else:
-        state.error, state.state, state.undone_by = "", becomes, undone_by
+        state.error, state.state, state.undone_by = "", final_state, undone_by
         if state.began is not None:
             state.ended = round(state.began + time.monotonic() - state.clock, 6)
 
 
-def _sentence(error: BaseException, state: State) -> str:
+def _error_message(error: BaseException, state: State) -> str:
     if isinstance(error, OSError):
         where = f" ({error.filename})" if error.filename else ""
         return f"Fault `{state.kind}` on {state.name}: {error.strerror or error}{where}."
@@ -358,10 +373,10 @@ def _sentence(error: BaseException, state: State) -> str:
 
 
 def check(fault_id: str, seconds: float, lease: float) -> None:
-    """Raises FaultError for what no host can do."""
-    wrong = state_folder.name_error("id", fault_id)
-    if wrong:
-        raise FaultError(wrong)
+    """Raise FaultError if the fault's id, duration or lease is invalid."""
+    problem = state_folder.name_error("id", fault_id)
+    if problem:
+        raise FaultError(problem)
     if not 0 < seconds <= LONGEST:
         raise FaultError(
             f"seconds is {seconds:g}: set warren_load_fault_seconds to more than 0 and at most {LONGEST:g} s."
@@ -370,29 +385,29 @@ def check(fault_id: str, seconds: float, lease: float) -> None:
         raise FaultError(f"lease is {lease:g}: give a number of seconds, or 0 for none.")
 
 
-def _unit(own: str, fault_id: str) -> str:
-    """What systemd calls the watchdog; clusters that share a host have faults of the same name."""
-    return f"warren-load-fault-{fault_id}-{hashlib.sha256(own.encode()).hexdigest()[:8]}"
+def _unit_name(fault_dir: str, fault_id: str) -> str:
+    """Return the watchdog's systemd unit name. A hash of the folder separates clusters that use the same fault id."""
+    return f"warren-load-fault-{fault_id}-{hashlib.sha256(fault_dir.encode()).hexdigest()[:8]}"
 
 
-def _clock(state: State) -> str:
+def _expiry(state: State) -> str:
     return time.strftime("%H:%M:%S", time.localtime((state.began or state.armed) + state.seconds)) + " at the latest"
 
 
-def _write(own: str, state: State) -> None:
-    """For the caller's eyes only, whole, and on the disk: it is what undoing works from."""
+def _write_state(fault_dir: str, state: State) -> None:
+    """Write fault.json atomically with mode 0600, and fsync it, because undoing the fault depends on this file."""
     try:
-        with replacing(os.path.join(own, "fault.json"), 0o600) as stream:
+        with replacing(os.path.join(fault_dir, "fault.json"), 0o600) as stream:
             stream.write(json.dumps(asdict(state)).encode())
             stream.flush()
             os.fsync(stream.fileno())
     except FileNotFoundError:
-        pass  # the folder was removed under a fault that is undone all the same
+        pass  # the fault's folder was removed; the fault is still undone
 
 
 @contextmanager
 def _guard(folder: str) -> Iterator[None]:
-    """Two who arm or undo at once wait for each other; the kernel drops the guard of a dead one."""
+    """Hold a file lock that serialises arming and undoing. The kernel releases the lock if its holder dies."""
     state_folder.make(folder)
     with locked(os.path.join(folder, "guard")):
         yield

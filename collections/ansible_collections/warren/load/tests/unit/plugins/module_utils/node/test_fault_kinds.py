@@ -284,7 +284,7 @@ def clock(monkeypatch):
     """A clock of this module's own, and how far it is off."""
     state = {"off": 0.0}
     monkeypatch.setattr(host_faults, "_now", lambda: time.time() + state["off"])
-    monkeypatch.setattr(host_faults, "_difference", lambda: 1000.0 + state["off"])
+    monkeypatch.setattr(host_faults, "_wall_clock_offset", lambda: 1000.0 + state["off"])
 
     def set_clock(seconds):
         state["off"] = seconds - time.time()

@@ -84,10 +84,10 @@ def counted(monkeypatch):
 @pytest.fixture
 def full_disk(monkeypatch):
     """From when it is called, nothing can be recorded; called again with False, it can."""
-    write = faults._write
+    write = faults._write_state
 
     def fill(is_full=True):
-        monkeypatch.setattr(faults, "_write", refuse if is_full else write)
+        monkeypatch.setattr(faults, "_write_state", refuse if is_full else write)
 
     def refuse(own, state):
         raise no_space(f"{own}/fault.json")
@@ -106,7 +106,7 @@ def recorded(place, fault_id="one"):
     state = faults.State(
         fault_id, "counted", "manager-1", RUN, {}, seconds=0.05, lease=0.0, boot=process_table.boot_id()
     )
-    faults._write(own, state)
+    faults._write_state(own, state)
     Path(own, "lease").touch()
     return own
 
@@ -445,7 +445,7 @@ def test_whatever_ends_the_wait_the_fault_is_undone(place, counted, monkeypatch)
     def fail():
         raise KeyError("never thought of")
 
-    monkeypatch.setattr(watchdog, "_mark", fail)
+    monkeypatch.setattr(watchdog, "_lease_mtime", fail)
     with pytest.raises(KeyError):
         watchdog.run()
     assert counted.done == ["applied", "undone"]
