@@ -2,24 +2,25 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A run's claim of a cluster, and until when it binds others. Ansible's own process reads it too: no gRPC here."""
+"""A run's claim on a cluster, and when the claim expires. The controller imports this module, so it avoids gRPC."""
 
 from __future__ import annotations
 
 import dataclasses
 import time
 
-RENEWAL = 20.0  # seconds between two renewals of a claim while a phase runs
-SILENCE = 90.0  # seconds without a renewal after which a run is dead; there may be none between two phases
+RENEWAL = 20.0  # seconds between renewals of a claim while a phase runs
+SILENCE = 90.0  # seconds without a renewal before a run counts as dead; claims are not renewed between phases
 
 
 @dataclasses.dataclass(frozen=True)
 class Claim:
-    """A run's claim. ``since``: Unix time in s by the leader's clock; ``seconds``: how long the run can take at most.
+    """A run's claim on a cluster.
 
-    ``renewed``: the leader's clock when the run last showed that it lives. Clocks are set, so only its changes count.
-
-    ``machine``, ``pid`` and ``start`` name the ansible-playbook that made it, for whoever is on the same machine.
+    ``since`` is when the claim was made and ``renewed`` when it was last renewed, in Unix seconds on the leader's
+    clock. That clock can be stepped, so only a change of ``renewed`` is meaningful. ``seconds`` is the run's maximum
+    duration. ``machine``, ``pid`` and ``start`` identify the claiming ansible-playbook process, so that others on the
+    same machine can check whether it is alive.
     """
 
     service_id: str
@@ -33,7 +34,7 @@ class Claim:
     renewed: float
 
     def refusal(self, now: float) -> str:
-        """The sentence for anybody else who wants the cluster at ``now``, by the leader's clock."""
+        """Return the message that tells another user that the cluster is in use. ``now`` is the leader's time."""
         since = time.strftime("%H:%M:%S", time.localtime(self.since))
         end = self.since + self.seconds
         until = "" if now > end else time.strftime(", until %H:%M:%S at the latest", time.localtime(end))
@@ -43,9 +44,10 @@ class Claim:
         )
 
     def expired(self, now: float, machine: str) -> bool:
-        """Whether the run should have ended by ``now``, by the leader's clock, for somebody on that ``machine``.
+        """Return whether the claiming run is overdue, for a caller on ``machine``. ``now`` is the leader's time.
 
-        Never on the owner's own machine, where its process tells: it may have been suspended. The clock here, which is
-        the controller's, has to agree. Both may have been set, so a claim that is renewed still binds.
+        A claim never expires on its owner's machine: the run may only have been suspended, and its process can be
+        checked directly. Elsewhere, both the leader's and the controller's clock must be past the deadline. Both clocks
+        may be wrong, so callers must still respect an expired claim that is being renewed.
         """
         return machine != self.machine and min(now, time.time()) > self.since + self.seconds

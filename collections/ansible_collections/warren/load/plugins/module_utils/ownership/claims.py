@@ -2,14 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""One load test at a time on a cluster, whoever starts it.
+"""Allows only one load test at a time on a cluster, no matter who starts it.
 
-A run claims the cluster with a service that has no replicas and names the run's owner. Everybody who can reach the
-cluster sees it: another user, another controller, an inventory that lists other hosts, or one that has only an address.
-Warren accepts two services of one name and has no compare-and-set, so a run looks again after it has made its claim,
-and the older claim wins.
+A run claims the cluster by creating a service that has no replicas and names the run's owner. The claim is visible to
+anyone who can reach the cluster, even with another user, controller or inventory, or with only an address. Warren
+allows duplicate service names and has no compare-and-set, so a run lists the claims again after creating its own, and
+the oldest claim wins.
 
-Each phase renews the claim, so that a run is known to live even where clocks were set.
+Each phase renews the claim, which proves that the run is alive even if clocks were changed.
 """
 
 from __future__ import annotations
@@ -33,17 +33,18 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.phases.retries import Retries
 
-IMAGE = "warren-load/claim"  # never pulled: a claim has no replicas
-DEADLINE = 10.0  # seconds for a write, changes of the leader included
-RENEWAL_DEADLINE = 3.0  # seconds for a renewal, for which the end of a phase waits
-LATEST = 1e11  # Unix time in s that every system can still print
-_ENV = "WARREN_LOAD_"
+IMAGE = "warren-load/claim"  # never pulled, because a claim's service has no replicas
+DEADLINE = 10.0  # timeout in seconds for creating or deleting a claim, including any leader changes
+RENEWAL_DEADLINE = 3.0  # timeout in seconds for a renewal call; short, because a phase waits for it before ending
+LATEST = 1e11  # upper limit for a claim's Unix time, so that every platform can format it
+_ENV_PREFIX = "WARREN_LOAD_"
 
 
 class Claimed(ValueError):
-    """Another run has the cluster. str() is the sentence for the user, ``returned`` what the module returns with it.
+    """Another run has claimed the cluster.
 
-    ``now``: the leader's clock, as leaders_time() has it.
+    str() is the message for the user, and ``returned`` holds extra values for the Ansible module's result. ``now`` is
+    the leader's time, from leaders_time().
     """
 
     def __init__(self, claim: Claim, now: float) -> None:
@@ -52,41 +53,42 @@ class Claimed(ValueError):
 
 
 def claim_of(service: t.Any) -> Claim | None:
-    """The claim that a service stands for; None for any other service."""
+    """Return the claim that a service represents, or None for an ordinary service."""
     run_id = claiming_run(service.name)
     if run_id is None:
         return None
-    told = service.env
+    env = service.env
     return Claim(
         service_id=service.id,
         run_id=run_id,
-        owner=told.get(f"{_ENV}OWNER") or "an unknown user",
-        machine=told.get(f"{_ENV}MACHINE", ""),
-        pid=int(_number(told.get(f"{_ENV}PID", ""))),
-        start=told.get(f"{_ENV}START", ""),
-        since=_number(nanoseconds(service.created_at) / 1e9, LATEST),
-        seconds=_number(told.get(f"{_ENV}SECONDS", "")),
+        owner=env.get(f"{_ENV_PREFIX}OWNER") or "an unknown user",
+        machine=env.get(f"{_ENV_PREFIX}MACHINE", ""),
+        pid=int(_bounded_number(env.get(f"{_ENV_PREFIX}PID", ""))),
+        start=env.get(f"{_ENV_PREFIX}START", ""),
+        since=_bounded_number(nanoseconds(service.created_at) / 1e9, LATEST),
+        seconds=_bounded_number(env.get(f"{_ENV_PREFIX}SECONDS", "")),
         renewed=nanoseconds(service.updated_at) / 1e9,
     )
 
 
 def claims_among(services: Iterable[t.Any]) -> list[Claim]:
-    """All claims, the oldest first."""
+    """Return the claims among the services, oldest first."""
     found = (claim_of(service) for service in services)
     return sorted((claim for claim in found if claim is not None), key=lambda claim: (claim.since, claim.service_id))
 
 
 def leaders_time(nodes: Iterable[t.Any]) -> float:
-    """The leader's clock as Unix time in s, some seconds late: the newest heartbeat that it noted. 0: there is none."""
+    """Estimate the leader's Unix time from the newest node heartbeat, which lags by a few seconds; 0 without nodes."""
     return max((nanoseconds(node.last_heartbeat) / 1e9 for node in nodes), default=0.0)
 
 
 @dataclasses.dataclass(frozen=True)
 class Claimant:
-    """Who wants the cluster: a run, its ``owner`` (the fields of Claim that name one), for ``seconds`` at most.
+    """A run that wants to claim the cluster for at most ``seconds``.
 
-    ``ended``: runs that have ended, as the controller knows. Nothing here judges that: a generator on the leader's host
-    has the leader's clock, and would believe it when it is wrong.
+    ``owner`` holds the Claim fields that identify the owner. ``ended`` lists the runs that the controller knows to have
+    ended. The generator does not decide that itself: it may share the leader's host, and so could not notice that the
+    leader's clock is wrong.
     """
 
     run_id: str
@@ -95,13 +97,13 @@ class Claimant:
     ended: Collection[str] = ()
 
     def check(self, claims: Iterable[Claim], now: float) -> None:
-        """Raise Claimed where one of the claims binds us. ``now``: the leader's clock, as leaders_time() has it."""
+        """Raise Claimed if any of the claims belongs to a run that has not ended. ``now`` is from leaders_time()."""
         for claim in claims:
             if claim.run_id not in self.ended:
                 raise Claimed(claim, now)
 
     async def take(self, cluster: Cluster, now: float, retries: Retries) -> None:
-        """Claim the cluster, and remove claims that bind nobody any more. Raises Claimed, and WarrenError."""
+        """Claim the cluster, and delete the older claims of runs that have ended. Raises Claimed or WarrenError."""
         created = await cluster.create_service(self._request(), DEADLINE)
         if created.service is None:
             raise created.error or WarrenError("the cluster could not be claimed")
@@ -115,55 +117,57 @@ class Claimant:
         await release(cluster, [claim.service_id for claim in claims[:own]], retries)
 
     def _request(self) -> t.Any:
-        told = {**self.owner, "seconds": round(self.seconds)}
+        fields = {**self.owner, "seconds": round(self.seconds)}
         return message("CreateServiceRequest")(
             name=claim_name(self.run_id),
             image=IMAGE,
             replicas=0,
             mode="replicated",
-            env={f"{_ENV}{name.upper()}": str(value) for name, value in told.items()},
+            env={f"{_ENV_PREFIX}{name.upper()}": str(value) for name, value in fields.items()},
         )
 
 
 @contextlib.asynccontextmanager
 async def renewing(cluster: Cluster, run_id: str | None) -> AsyncIterator[None]:
-    """Renew the run's claim now and every RENEWAL s, or none for None: Warren notes when a service was last updated.
+    """Renew the run's claim on entry and then every RENEWAL seconds. Do nothing if ``run_id`` is None.
 
-    A renewal on its way is waited for, since it would bring back a claim that is deleted meanwhile.
+    A renewal is an empty update, which makes Warren refresh the service's ``updated_at``. On exit, wait for any renewal
+    in flight, because it could recreate a claim that has just been deleted.
     """
     if run_id is None:
         yield
         return
-    over = Stop()
+    stop = Stop()
 
     async def renew() -> None:
-        while not over.reason:
-            with contextlib.suppress(WarrenError):  # without a leader nobody can take the cluster either
-                asked = message("GetServiceRequest")(name=claim_name(run_id))
-                claim = (await cluster.read("GetService", asked, timeout=RENEWAL_DEADLINE)).service
+        while not stop.reason:
+            # Safe to ignore: without a leader, no other run can claim the cluster.
+            with contextlib.suppress(WarrenError):
+                request = message("GetServiceRequest")(name=claim_name(run_id))
+                claim = (await cluster.read("GetService", request, timeout=RENEWAL_DEADLINE)).service
                 await cluster.write("UpdateService", message("UpdateServiceRequest")(id=claim.id), RENEWAL_DEADLINE)
-            await over.pause(RENEWAL)
+            await stop.pause(RENEWAL)
 
     task = asyncio.create_task(renew())
     try:
         yield
     finally:
-        over.set("the phase is over")
+        stop.set("the phase is over")
         await task
 
 
 async def release(cluster: Cluster, service_ids: Iterable[str], retries: Retries) -> None:
-    """Delete claims. WarrenError where that fails."""
+    """Delete the services that represent these claims. Raises WarrenError on failure."""
     for service_id in service_ids:
         request = message("DeleteServiceRequest")(id=service_id)
-        # To delete it twice does no harm.
+        # Deleting is idempotent, so it is safe to retry.
         await retries(lambda request=request: cluster.write("DeleteService", request, DEADLINE))  # type: ignore[misc]
 
 
-def _number(value: str | float, most: float = 2**31 - 1) -> float:
-    """A number from 0 to ``most``, and 0 for anything else: whoever reaches the API can write a claim."""
+def _bounded_number(value: str | float, maximum: float = 2**31 - 1) -> float:
+    """Return ``value`` as a number from 0 to ``maximum``, or 0 if invalid: any API client can write a claim."""
     try:
         number = float(value)
     except ValueError:
         return 0.0
-    return number if 0 <= number <= most else 0.0
+    return number if 0 <= number <= maximum else 0.0

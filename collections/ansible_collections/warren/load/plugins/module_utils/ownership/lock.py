@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One run at a time on a cluster: a lock file that names its owner and ends by itself.
+"""Allows only one run at a time on a cluster, using a lock file that names its owner and expires automatically.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer.
 """
@@ -22,18 +22,19 @@ from typing import Any
 from ansible_collections.warren.load.plugins.module_utils.files import locked
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
 
-SILENCE = 600.0  # seconds without a sign of an owner whose process cannot be seen from here; bringing up gives none
+# Seconds without a lease renewal before a remote owner's lock is stale; cluster startup sends no renewals.
+SILENCE = 600.0
 
-LOOK = 2.5  # seconds in which an owner that lives renews a lease
+LOOK = 2.5  # seconds to watch a lease file; a live owner renews its lease within this time
 
 
 @dataclass(frozen=True)
 class Lock:
-    """A lock file's content; owner is user@host:pid of the ansible-playbook.
+    """The content of a lock file. ``owner`` is user@host:pid of the ansible-playbook process.
 
-    ``since`` and ``expires`` are Unix times in s, for people. What counts is ``clock``, the uptime in s at which the
-    lock was taken, since nobody sets that. ``machine`` is where the file lies; ``pid`` is 0 for an owner elsewhere, who
-    may give no sign of life for ``silence`` s.
+    ``since`` and ``expires`` are Unix times for display. Expiry is measured from ``clock``, the uptime in seconds when
+    the lock was taken, because uptime cannot be set. ``machine`` identifies the machine that holds the file. ``pid`` is
+    0 for a remote owner, whose lock goes stale after ``silence`` seconds without a lease renewal.
     """
 
     cluster: str
@@ -46,14 +47,15 @@ class Lock:
     machine: str = ""
     clock: float = 0.0
     silence: float = SILENCE
-    controller: dict[str, Any] | None = None  # the owner's process, which only its own machine can look for
+    # Identifies the owner's process, which can be checked only on the owner's machine.
+    controller: dict[str, Any] | None = None
 
     def stale(self, now: float, runs_dir: str | None = None, dead: str | None = None) -> str | None:
-        """Why the lock binds nobody any more, or None while it does. ``now``: the uptime in s.
+        """Return why the lock is stale, or None if it is still valid. ``now`` is the uptime in seconds.
 
-        An owner on this machine counts as long as it runs, however long that is. Of one elsewhere, signs of life are
-        the renewals of its run's lease below ``runs_dir``, where that is given. ``dead``: a run that the controller
-        knows to have ended.
+        A local owner keeps the lock for as long as its process runs. A remote owner shows that it is alive by renewing
+        its run's lease under ``runs_dir``, if given. ``dead`` is the id of a run that the controller knows to have
+        ended.
         """
         if self.machine != process_table.machine() and self.machine.partition(" ")[0] != process_table.boot_id():
             return "the machine has been restarted since"
@@ -63,10 +65,10 @@ class Lock:
         lease = os.path.join(runs_dir, self.run_id, "lease") if runs_dir else ""
         if self.run_id == dead or (lease and os.path.lexists(lease) and not os.path.exists(lease)):
             return f"its owner {self.owner} has ended"
-        over = now - self.clock - (self.expires - self.since)
+        overdue = now - self.clock - (self.expires - self.since)
         silent = min(now - self.clock, _age(lease))
-        if over > 0:
-            reason = f"it expired {int(over)} s ago"
+        if overdue > 0:
+            reason = f"it expired {int(overdue)} s ago"
         elif lease and silent > self.silence:
             reason = f"its owner {self.owner} has been silent for {int(silent)} s"
         else:
@@ -75,7 +77,7 @@ class Lock:
 
 
 class Locked(Exception):
-    """Somebody else holds the cluster; str() is the sentence for the user."""
+    """Another run holds the cluster's lock. str() is the message for the user."""
 
     def __init__(self, lock: Lock) -> None:
         since = time.strftime("%H:%M:%S", time.localtime(lock.since))
@@ -89,51 +91,57 @@ class Locked(Exception):
 
 
 def controller_pid(pid: int | None = None) -> int | None:
-    """The ansible-playbook above this process, if it is on this host: the top of the row of ansible programs."""
+    """Return the pid of the outermost Ansible process among ``pid`` (default: this process) and its ancestors.
+
+    Returns None if there is none, as on a remote host.
+    """
     found = None
     pid = os.getpid() if pid is None else pid
     while pid is not None and pid > 1:
-        if any(re.match(r"ansible(-playbook|-runner)?$", os.path.basename(word)) for word in _program(pid)):
+        if any(re.match(r"ansible(-playbook|-runner)?$", os.path.basename(word)) for word in _command_head(pid)):
             found = pid
         pid = process_table.parent(pid)
     return found
 
 
 def uptime() -> float:
-    """Seconds since this machine started, its sleep included where the system counts that. Nobody sets this clock."""
+    """Return the seconds since boot, including suspended time where supported. This clock cannot be set."""
     return time.clock_gettime(getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC))
 
 
 def new_lock(cluster: str, run_id: str, expiry: float, now: float, pid: int | None, silence: float = SILENCE) -> Lock:
-    """A lock owned by this user, on this host, for the controller `pid` (None: its end cannot be seen from here).
+    """Return a lock owned by the current user and the controller process ``pid`` (None for a remote controller).
 
-    ``now`` is the uptime() here and below; `expiry` and `silence` in s.
+    ``now`` is uptime(), as everywhere in this module. ``expiry`` and ``silence`` are in seconds.
     """
-    mark = (process_table.start_time(pid) or "") if pid else ""
+    pid_start = (process_table.start_time(pid) or "") if pid else ""
     since = time.time()
     machine = process_table.machine()
-    return Lock(cluster, run_id, owner_name(pid), pid or 0, mark, since, since + expiry, machine, now, silence)
+    return Lock(cluster, run_id, owner_name(pid), pid or 0, pid_start, since, since + expiry, machine, now, silence)
 
 
 def read(path: str) -> Lock | None:
-    """The lock, or None where there is none, or a broken one. OSError: it may bind, but we may not look."""
+    """Return the lock, or None if its file is missing or corrupt.
+
+    Raises OSError if the file cannot be read, because the lock may still be valid.
+    """
     try:
         with state_folder.reading(path) as stream:
             raw: Any = json.load(stream)
-        return _migrated(raw) if "host" in raw else Lock(**raw)
+        return _from_old_format(raw) if "host" in raw else Lock(**raw)
     except (FileNotFoundError, NotADirectoryError, ValueError, TypeError, KeyError):
         return None
 
 
-def _migrated(raw: dict[str, Any]) -> Lock:
-    """A lock of commit 2c78807, which named its machine by host name and had only the wall clock."""
+def _from_old_format(raw: dict[str, Any]) -> Lock:
+    """Convert a lock written by release 2c78807, which stored only a host name and wall-clock times."""
     if raw.pop("host") != socket.gethostname():
         raw["pid"] = 0
     return Lock(**raw, machine=process_table.machine(), clock=uptime() - (time.time() - raw["since"]))
 
 
 def acquire(path: str, lock: Lock, now: float, runs_dir: str | None = None, dead: str | None = None) -> str | None:
-    """Take the lock; returns a note if a stale one of somebody else's was taken over. Raises Locked."""
+    """Take the lock. Return a note if this replaced another run's stale lock. Raises Locked if it is in use."""
     with _guard(path):
         held = read(path)
         note = None
@@ -149,9 +157,9 @@ def acquire(path: str, lock: Lock, now: float, runs_dir: str | None = None, dead
 def release(
     path: str, run_id: str | None, now: float, runs_dir: str | None = None, dead: str | None = None
 ) -> tuple[Lock, str] | None:
-    """Give up the lock of `run_id`, or, with None, whatever stale lock is there; returns what was removed, and why.
+    """Release the lock of ``run_id``. Return the removed lock and the reason, or None if nothing was removed.
 
-    With None, raises Locked if the lock is in use.
+    If ``run_id`` is None, remove any stale lock, and raise Locked if the lock is in use.
     """
     if not state_folder.check(os.path.dirname(path)):
         return None
@@ -169,37 +177,37 @@ def release(
 
 
 def end_runs(runs_dir: str, patience: float) -> list[str]:
-    """Make the engines of runs that nobody waits for any more stop, by taking away their lease; returns the runs' ids.
+    """Stop the load engines of abandoned runs by revoking their leases, and return the ids of those runs.
 
-    Call it only when no run holds the lock. Waits up to `patience` seconds for the engines to be gone.
+    Call this only when no run holds the lock. Waits up to ``patience`` seconds for the engines to exit.
     """
     waiting, ended = {}, []
     for run_id in sorted(os.listdir(runs_dir)) if state_folder.check(runs_dir) else []:
         for folder in _work_folders(os.path.join(runs_dir, run_id)):
             status, lease = os.path.join(folder, "status.json"), os.path.join(folder, "lease")
-            pid = _engine(status)
+            pid = _engine_pid(status)
             if pid is not None:
                 waiting[pid] = process_table.start_time(pid)
                 ended.append(run_id)
-            # An engine that only starts has not said anything yet.
+            # An engine that is still starting has a lease, but no status file yet.
             if pid is not None or (os.path.isfile(lease) and not os.path.exists(status)):
-                _take_lease(lease)
+                _revoke_lease(lease)
     deadline = time.monotonic() + patience
-    while any(process_table.start_time(pid) == mark for pid, mark in waiting.items()) and time.monotonic() < deadline:
+    while any(process_table.start_time(pid) == start for pid, start in waiting.items()) and time.monotonic() < deadline:
         time.sleep(0.1)
     return list(dict.fromkeys(ended))
 
 
 def _work_folders(run: str) -> list[str]:
-    """A run's own folder, and those below it of the engines that run beside its phases."""
+    """Return a run's folder and its subfolders, which belong to engines that run in parallel with its phases."""
     try:
         return [run, *sorted(entry.path for entry in os.scandir(run) if entry.is_dir(follow_symlinks=False))]
     except OSError:
         return []
 
 
-def _engine(status_file: str) -> int | None:
-    """The pid of an engine that still runs; None if it has ended."""
+def _engine_pid(status_file: str) -> int | None:
+    """Return the pid of the load engine that wrote the status file, or None if that engine is not running."""
     try:
         with open(status_file, encoding="utf-8") as stream:
             status = json.load(stream)
@@ -209,7 +217,7 @@ def _engine(status_file: str) -> int | None:
 
 
 def _age(path: str) -> float:
-    """Seconds since a file was touched, if the clock is right; infinite where there is none."""
+    """Return the seconds since the file was modified, by the wall clock; infinity if the file is missing."""
     try:
         return time.time() - os.stat(path).st_mtime
     except OSError:
@@ -217,7 +225,7 @@ def _age(path: str) -> float:
 
 
 def _is_renewed(path: str) -> bool:
-    """Whether somebody touches the file while we look: its time alone says nothing where the clock was set."""
+    """Return whether the file is touched within LOOK seconds. Its age alone is unreliable if the clock was set."""
     try:
         before = os.stat(path).st_mtime_ns
         time.sleep(LOOK)
@@ -226,30 +234,30 @@ def _is_renewed(path: str) -> bool:
         return False
 
 
-def _take_lease(path: str) -> None:
-    """A lease that is gone and that a worker of a killed ansible-playbook cannot renew by touching it."""
-    part = f"{path}.{os.getpid()}"
-    os.symlink(os.path.join(path + ".taken", "nowhere"), part)
-    os.replace(part, path)
+def _revoke_lease(path: str) -> None:
+    """Replace the lease with a dangling symlink, which leftover workers of a killed ansible-playbook cannot touch."""
+    temporary = f"{path}.{os.getpid()}"
+    os.symlink(os.path.join(path + ".taken", "nowhere"), temporary)
+    os.replace(temporary, path)
 
 
 @contextmanager
 def _guard(path: str) -> Iterator[None]:
-    """Two takers at once wait for each other; the kernel drops the guard of a dead one."""
+    """Hold a file lock that serialises changes to the cluster's lock. The kernel releases it if its holder dies."""
     folder = os.path.dirname(path)
     state_folder.check(folder)
-    state_folder.make(os.path.dirname(folder))  # the cluster's, which is then marked as ours
+    state_folder.make(os.path.dirname(folder))  # create the cluster's folder first, so that it gets our marker file
     state_folder.make(folder)
     with locked(path + ".guard"):
         yield
 
 
-def _program(pid: int) -> list[str]:
+def _command_head(pid: int) -> list[str]:
     return process_table.command_line(pid)[:2]
 
 
 def owner_name(pid: int | None) -> str:
-    """Who starts a run here, for people: user@host:pid, of the ansible-playbook ``pid``."""
+    """Return the display name of a run's owner: user@host:pid, where ``pid`` is the ansible-playbook process."""
     return f"{_user()}@{socket.gethostname()}:{pid or '?'}"
 
 
