@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Take profiles on a host at once, or leave a program (profiling.py) there that takes them while a load runs.
+"""Captures Go profiles on a host, either immediately or through a background profiler (profiling.py) during a load.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -29,12 +29,12 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import sa
 from . import profiling
 
 READY_TIMEOUT = 15.0
-GRACE = 20.0  # seconds, besides those of a CPU profile, that a program which is to end may take
+GRACE = 20.0  # seconds that the profiler gets to exit, in addition to the duration of a CPU profile
 ARCHIVE = "profiles.tar"
 
 
 def take(folder: str, targets: list[sampling.Target], moment: str, cpu_seconds: float) -> dict[str, Any]:
-    """The profiles of now, in a fresh folder. Raises OSError."""
+    """Capture the profiles for ``moment`` into a fresh folder, and return them as packed() does. Raises OSError."""
     supervision.remove([folder])
     state_folder.make(folder)
     profiling.Taker(targets, folder, cpu_seconds).take(moment)
@@ -44,9 +44,9 @@ def take(folder: str, targets: list[sampling.Target], moment: str, cpu_seconds: 
 def start(
     folder: str, run_id: str, targets: list[sampling.Target], *, cpu_seconds: float, interval: float, seconds: float
 ) -> tuple[int, str]:
-    """Take the baseline, and leave the program running. Returns (pid, the run whose program it replaced).
+    """Capture the baseline profiles, and start the background profiler.
 
-    Raises SupervisionError, OSError.
+    Returns its pid, and the id of the run whose profiler it replaced ("" if none). Raises SupervisionError or OSError.
     """
     replaced = stop(folder)
     supervision.remove([folder])
@@ -74,7 +74,7 @@ def start(
 
 
 def load_begins(folder: str) -> bool:
-    """Tell the program that the load begins; False where none runs, which collect() will tell."""
+    """Notify the profiler that the load is starting. Return False if no profiler is running; collect() reports that."""
     if not state_folder.check(folder):
         return False
     with open(os.path.join(folder, profiling.LOAD), "w", encoding="utf-8"):
@@ -82,7 +82,10 @@ def load_begins(folder: str) -> bool:
 
 
 def settled(folder: str) -> int:
-    """Take what is held now that a load is removed, beside the program that runs; how many profiles. OSError."""
+    """Capture goroutine and heap profiles after a load was removed, and return how many were saved.
+
+    The background profiler keeps running. Raises OSError.
+    """
     try:
         targets, _settings = sampling.load(os.path.join(folder, "settings.json"))
     except (OSError, ValueError, TypeError):
@@ -91,9 +94,9 @@ def settled(folder: str) -> int:
 
 
 def stop(folder: str, patiently: bool = False) -> str:
-    """End the program of this folder, if one runs; ``patiently``: after the profile that is on its way.
+    """Stop the folder's profiler, and return the id of its run, or "" if no profiler was running.
 
-    Returns the run that it worked for, or nothing.
+    With ``patiently``, let a capture in progress finish first.
     """
     record = identity.running_record(os.path.join(folder, "pid.json"))
     wait = float(record.labels.get("cpu_seconds") or 0) + GRACE if record is not None and patiently else 1.0
@@ -102,7 +105,7 @@ def stop(folder: str, patiently: bool = False) -> str:
 
 
 def collect(folder: str, run_id: str) -> dict[str, Any]:
-    """End the program, take what is there after the load, and hand over all: ``rows``, and ``archive`` of the files."""
+    """Stop the profiler, capture the final profiles, and return all of the run's profiles as packed() does."""
     try:
         targets, settings = sampling.load(os.path.join(folder, "settings.json"))
     except (OSError, ValueError, TypeError):
@@ -111,26 +114,33 @@ def collect(folder: str, run_id: str) -> dict[str, Any]:
         note = f"No profiles of this run are on this host: the profiles here belong to run {settings['run_id']}."
         return {"rows": [], "archive": "", "unavailable": [note]}
     ran = bool(stop(folder, patiently=True))
-    lost = list(_lost(folder, targets, settings, ran=ran))
+    lost = list(_missing_profile_notes(folder, targets, settings, ran=ran))
     profiling.Taker(targets, folder, 0.0).take("after")
     return packed(folder, lost)
 
 
-def _lost(folder: str, targets: list[sampling.Target], settings: dict[str, Any], *, ran: bool) -> Iterator[str]:
-    """A sentence for each manager without a CPU profile of the load that nothing else tells of, or on the program."""
-    said = [line for line in supervision.log_tail(os.path.join(folder, "log")) if line.strip() != profiling.READY]
+def _missing_profile_notes(
+    folder: str, targets: list[sampling.Target], settings: dict[str, Any], *, ran: bool
+) -> Iterator[str]:
+    """Yield a message for each manager that has neither a CPU profile of the load nor a recorded error.
+
+    If there are no such managers but the profiler died early, yield a message about the profiler instead.
+    """
+    log = [line for line in supervision.log_tail(os.path.join(folder, "log")) if line.strip() != profiling.READY]
     began = os.path.getmtime(os.path.join(folder, "settings.json"))
     died = not ran and time.time() - began < settings["seconds"]
     if died:
         reason = "the profiler was no longer running"
-        reason += f" (last log line: {said[-1].strip().rstrip('.')})" if said else ""
+        reason += f" (last log line: {log[-1].strip().rstrip('.')})" if log else ""
     elif not os.path.exists(os.path.join(folder, profiling.LOAD)):
         reason = "the profiler was not notified that the load had started"
     else:
-        reason = said[-1].strip().rstrip(".") if said else "the run ended before the profile started"
+        reason = log[-1].strip().rstrip(".") if log else "the run ended before the profile started"
     rows = profiling.read_rows(folder)
-    told = {row["process"] for row in rows if row["moment"] == "load" and row["profile"] in ("cpu", "")}
-    lost = [each for each in targets if each.kind == "manager" and each.name not in told and settings["cpu_seconds"]]
+    recorded = {row["process"] for row in rows if row["moment"] == "load" and row["profile"] in ("cpu", "")}
+    lost = [
+        each for each in targets if each.kind == "manager" and each.name not in recorded and settings["cpu_seconds"]
+    ]
     for target in lost:
         where = f"{urlsplit(profiling.base_url(target)).netloc} on {platform.node()}"
         yield f"{target.name} has no CPU profile of the load: {where}, {reason}."
@@ -139,9 +149,9 @@ def _lost(folder: str, targets: list[sampling.Target], settings: dict[str, Any],
 
 
 def packed(folder: str, lost: Sequence[str] = ()) -> dict[str, Any]:
-    """``rows`` of what was taken, and ``archive``: one file that holds the profiles, for one transfer.
+    """Pack the profiles into one archive for transfer, and return ``rows``, ``archive`` and ``unavailable``.
 
-    ``lost``: sentences on what no row tells of.
+    ``unavailable`` lists the errors of failed captures, followed by the messages in ``lost``.
     """
     damaged: list[str] = []
     rows = profiling.read_rows(folder, damaged)
@@ -151,12 +161,13 @@ def packed(folder: str, lost: Sequence[str] = ()) -> dict[str, Any]:
             *lost,
             f"Profiles are missing: {where} has damaged lines ({len(damaged)}), such as {damaged[0][:80]!r}.",
         ]
-    there = [row["file"] for row in rows if row.get("file")]
-    target = os.path.join(folder, ARCHIVE) if there else ""
-    if there:
-        private = os.open(target, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
-        with open(private, "wb") as raw, tarfile.open(fileobj=raw, mode="w") as archive:  # each is gzipped already
-            for name in there:
+    files = [row["file"] for row in rows if row.get("file")]
+    target = os.path.join(folder, ARCHIVE) if files else ""
+    if files:
+        fd = os.open(target, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
+        # No compression: the profiles are already gzipped.
+        with open(fd, "wb") as raw, tarfile.open(fileobj=raw, mode="w") as archive:
+            for name in files:
                 archive.add(os.path.join(folder, name), arcname=name)
     unavailable = list(dict.fromkeys([*(row["error"] for row in rows if row["error"]), *lost]))
     return {"rows": [row for row in rows if row.get("file")], "archive": target, "unavailable": unavailable}

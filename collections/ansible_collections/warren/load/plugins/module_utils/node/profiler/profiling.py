@@ -1,12 +1,12 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Takes profiles of Go programs from their own listeners, on the node: they listen on loopback alone.
+"""Captures pprof profiles from Go programs. Runs on the node, because they serve profiles only on loopback.
 
-As a program of its own it takes them while a load runs, beside what it profiles: when it is told that the load begins,
-a profile of CPU and, beside that, what the memory holds; that also every so many seconds. It ends when it is told to,
-when its time is over, or when its folder is gone. Each profile is a file as it was served, which `go tool pprof` opens,
-and a line in ROWS.
+As a standalone program, it captures profiles during a load: a CPU profile and, in parallel, memory profiles when the
+load starts, then more memory profiles periodically. It exits when it is signalled, when its time limit is reached, or
+when its folder is removed. Each profile is saved unchanged, so that `go tool pprof` can open it, and is listed in the
+file ROWS.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -34,15 +34,16 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import me
 
 READY = "Profiling"
 ROWS = "profiles.jsonl"
-LOAD = "load"  # the file whose appearance says that the load begins
-FIELDS = 15  # of profile.proto's outermost message
-LARGEST = untrusted.PROFILE  # bytes of a profile as it is served: one of a large program has 1 MB
-PATIENCE = 15.0  # seconds for a profile, besides those that it takes
-PAGE_PATIENCE = 1.0  # seconds for the page that tells the load
-IDLE = 0.25  # seconds before, in which the process's own use of CPU is seen
-LOOK = 0.2  # seconds between two looks whether there is something to do
-SOON = 2.0  # seconds into the load at which memory is looked at: also a short load is there then
-FIRST = 4.0  # seconds to the next look, and twice as many to each of EARLY, where the interval is longer
+LOAD = "load"  # name of the file that is created to signal the start of the load
+FIELDS = 15  # highest field number in the top-level message of profile.proto
+LARGEST = untrusted.PROFILE  # maximum bytes of a compressed profile; a large program's is about 1 MB
+PATIENCE = 15.0  # timeout in seconds for fetching a profile, in addition to the profile's own duration
+PAGE_PATIENCE = 1.0  # timeout in seconds for the metrics page that gives the service and container counts
+IDLE = 0.25  # seconds for which a process's background CPU use is measured before a capture
+LOOK = 0.2  # seconds between checks for a capture that is due
+SOON = 2.0  # seconds from the start of the load to the first memory profiles; early enough for short loads
+# Seconds until the first periodic capture; doubles for each of the first EARLY captures, up to the interval.
+FIRST = 4.0
 EARLY = 3
 SERVED = {
     "heap": "heap",
@@ -53,7 +54,7 @@ SERVED = {
     "block": "block",
 }
 MEMORY = ("goroutine", "heap", "allocs")
-# What each moment is worth; heaps beside a load are not collected before, so that it is not disturbed.
+# The profiles to capture at each moment. No garbage collection is forced during a load, to avoid disturbing it.
 MOMENTS: dict[str, tuple[str, ...]] = {
     "baseline": MEMORY,
     "load": ("cpu", *MEMORY),
@@ -62,33 +63,34 @@ MOMENTS: dict[str, tuple[str, ...]] = {
     "after": MEMORY,
     "now": (*MEMORY, "cpu", "mutex", "block"),
 }
-COLLECTED = ("baseline", "settled", "after", "now")  # a collection of garbage comes first: what is held then, is held
+# Moments at which a garbage collection is forced first, so that the heap profile shows only live memory.
+COLLECTED = ("baseline", "settled", "after", "now")
 PORTS = {"manager": 9090, "worker": 6060}
 GZIP = b"\x1f\x8b"
 
 
 class CaptureError(Exception):
-    """Half a sentence: why there is no profile."""
+    """A profile could not be captured. The message is a clause to embed in a sentence."""
 
 
 class NotServed(CaptureError):
-    """The program answers, and has no such profile."""
+    """The server responded, but does not serve the requested profile."""
 
 
 class Silent(CaptureError):
-    """Nothing listens: the other profiles need not be asked for."""
+    """The server is unreachable, so requesting its other profiles is pointless."""
 
 
 class Stuck(Silent):
-    """Something listens, and does not answer in time."""
+    """The server did not respond before the timeout."""
 
 
 class NoWay(Silent):
-    """There is no connection to the address."""
+    """Connecting failed for a reason other than a refusal or timeout, such as an invalid address."""
 
 
 def base_url(target: sampling.Target) -> str:
-    """Where the profiles of a process are: ``http://127.0.0.1:9090/debug/pprof``."""
+    """Return the base URL of a process's profiles, such as ``http://127.0.0.1:9090/debug/pprof``."""
     if target.pprof_url:
         return target.pprof_url.partition("/debug/pprof")[0] + "/debug/pprof"
     if target.metrics_url:
@@ -97,22 +99,22 @@ def base_url(target: sampling.Target) -> str:
 
 
 def get(url: str, patience: float, largest: int = LARGEST) -> bytes:
-    """The whole gzipped profile at an address, within ``patience`` seconds in all. Raises CaptureError."""
-    where = urlsplit(url)
+    """Download and validate a gzipped profile, with a total timeout of ``patience`` seconds. Raises CaptureError."""
+    parts = urlsplit(url)
     deadline = time.monotonic() + patience
-    # No proxy of the environment, and no redirection: it is this machine.
-    connection = http.client.HTTPConnection(where.hostname or "", where.port or 80, timeout=min(patience, PATIENCE))
+    # The server is local, so use http.client, which ignores proxy variables and does not follow redirects.
+    connection = http.client.HTTPConnection(parts.hostname or "", parts.port or 80, timeout=min(patience, PATIENCE))
     try:
         _connect(connection)
         connection.sock.settimeout(patience)
-        connection.request("GET", f"{where.path}?{where.query}" if where.query else where.path)
-        answer = connection.getresponse()
-        content = _body(answer, deadline, largest)
+        connection.request("GET", f"{parts.path}?{parts.query}" if parts.query else parts.path)
+        response = connection.getresponse()
+        content = _read_body(response, deadline, largest)
     except http.client.IncompleteRead as error:
         raise CaptureError(
             "the profile was cut short: the connection closed before the profile was complete"
         ) from error
-    except (socket.timeout, TimeoutError) as error:  # one and the same from 3.10 on
+    except (socket.timeout, TimeoutError) as error:  # these are the same class from Python 3.10 on
         raise Stuck(f"no answer came within {patience:.0f} s") from error
     except ConnectionResetError as error:
         raise CaptureError("the profile was cut short: the connection ended without an answer") from error
@@ -122,10 +124,10 @@ def get(url: str, patience: float, largest: int = LARGEST) -> bytes:
         raise CaptureError(f"the profile was cut short: {error.strerror or error}") from error
     finally:
         connection.close()
-    if answer.status == 404:
+    if response.status == 404:
         raise NotServed("the server has no such profile")
-    if answer.status != 200:
-        raise CaptureError(f"the server answers {answer.status}: {_said(content)}")
+    if response.status != 200:
+        raise CaptureError(f"the server answers {response.status}: {_first_line(content)}")
     check(content)
     return content
 
@@ -141,33 +143,33 @@ def _connect(connection: http.client.HTTPConnection) -> None:
         raise NoWay(f"the connection failed: {error.strerror or error}") from error
 
 
-def _body(answer: http.client.HTTPResponse, deadline: float, largest: int) -> bytes:
+def _read_body(response: http.client.HTTPResponse, deadline: float, largest: int) -> bytes:
     content = bytearray()
     while True:
         if time.monotonic() > deadline:
             raise TimeoutError
-        part = answer.read1(65536)
+        part = response.read1(65536)
         if not part:
-            # read1() says nothing where a length was promised and less came.
-            if answer.length:
-                raise http.client.IncompleteRead(bytes(content), answer.length)
+            # read1() does not raise an error if the body is shorter than its Content-Length.
+            if response.length:
+                raise http.client.IncompleteRead(bytes(content), response.length)
             return bytes(content)
         content += part
         if len(content) > largest:
             raise CaptureError(f"it has more than {largest >> 20} MB")
 
 
-def _said(content: bytes) -> str:
+def _first_line(content: bytes) -> str:
     lines = content.decode("utf-8", "replace").split("\n")
     return next((untrusted.line(line.strip()[:120]) for line in lines if line.strip()), "nothing")
 
 
 def check(content: bytes) -> None:
-    """Raises CaptureError where this is no whole profile: gzip to its end, around what begins as a profile does."""
+    """Raise CaptureError unless ``content`` is a complete gzip stream that contains a pprof profile."""
     if not content:
         raise CaptureError("the profile is empty")
     if content[:2] != GZIP:
-        raise CaptureError(f"the response is not a profile: {_said(content)!r}")
+        raise CaptureError(f"the response is not a profile: {_first_line(content)!r}")
     limit = untrusted.profile_limit(len(content))
     try:
         unpacked = untrusted.unpack(content, "it", limit)
@@ -177,31 +179,31 @@ def check(content: bytes) -> None:
         raise CaptureError(f"it unpacks to more than {untrusted.megabytes(limit)}") from error
     except EOFError as error:
         raise CaptureError("the profile was cut short") from error
-    if not _is_message(unpacked):
+    if not _is_profile_message(unpacked):
         raise CaptureError("the response is not a profile")
 
 
-def _is_message(content: bytes) -> bool:
-    """Whether this is a message of profile.proto, by its outermost fields. The controller reads the rest."""
-    place, types, fields = 0, 0, 0
+def _is_profile_message(content: bytes) -> bool:
+    """Return whether the top-level fields of ``content`` match profile.proto. The controller parses the rest."""
+    offset, types, fields = 0, 0, 0
     try:
-        while place < len(content):
+        while offset < len(content):
             fields += 1
             if fields > untrusted.PROFILE_FIELDS:
                 return False
-            tag, place = untrusted.varint(content, place)
-            size, place = untrusted.varint(content, place)
+            tag, offset = untrusted.varint(content, offset)
+            size, offset = untrusted.varint(content, offset)
             if not 1 <= tag >> 3 <= FIELDS or tag & 7 not in (0, 2):
                 return False
-            place += size if tag & 7 else 0
-            types += tag == 0x0A  # the types of its samples
+            offset += size if tag & 7 else 0
+            types += tag == 0x0A  # 0x0A is the tag of the sample_type field
     except (IndexError, OverflowError):
         return False
-    return place == len(content) and types > 0
+    return offset == len(content) and types > 0
 
 
 def cpu_of(pid: int) -> float | None:
-    """Seconds of CPU that a process has used, to the microsecond where the kernel tells; None where it does not."""
+    """Return the CPU seconds that a process has used, from schedstat if available for precision; None if unknown."""
     total = 0
     folder = os.path.join(process_table.PROC, str(pid), "task")
     try:
@@ -217,22 +219,22 @@ def cpu_of(pid: int) -> float | None:
 
 
 def load_of(target: sampling.Target) -> dict[str, float | None]:
-    """What the manager's own page says of the cluster: services and running containers, None where it is silent."""
-    told: dict[str, float] = {}
+    """Return the numbers of services and running containers from a manager's metrics page; each is None if unknown."""
+    metrics: dict[str, float] = {}
     if target.kind == "manager" and target.metrics_url:
         try:
-            told = metrics_page.values(metrics_page.get(target.metrics_url, PAGE_PATIENCE))
+            metrics = metrics_page.values(metrics_page.get(target.metrics_url, PAGE_PATIENCE))
         except (OSError, ValueError):
             pass
     names = ('warren_containers_total{state="running"}', 'warren_tasks_total{state="running"}')
     return {
-        "services": told.get("warren_services_total"),
-        "containers": next((told[name] for name in names if name in told), None),
+        "services": metrics.get("warren_services_total"),
+        "containers": next((metrics[name] for name in names if name in metrics), None),
     }
 
 
 def taken_port(target: sampling.Target, pid: int) -> str:
-    """The sentence for a process whose port another one has."""
+    """Return the error message for a target whose profiling port is held by another process."""
     where = urlsplit(base_url(target))
     owner = process_table.listener(where.port or 80)
     sentence = f"{target.name} has no profile: {where.netloc} on {platform.node()}, "
@@ -246,7 +248,10 @@ def taken_port(target: sampling.Target, pid: int) -> str:
 
 
 def unreachable(target: sampling.Target, error: CaptureError, pid: int | None, why: str) -> str:
-    """The sentence for a process whose profiles cannot be had, with its remedy; ``why`` it was not found, if so."""
+    """Return the error message, with a remedy, for a process whose profiles cannot be fetched.
+
+    If ``pid`` is None, ``why`` is the reason that the process was not found.
+    """
     where = urlsplit(base_url(target)).netloc
     sentence = f"{target.name} has no profile: {where} on {platform.node()}, {error}"
     if isinstance(error, NoWay):
@@ -264,7 +269,7 @@ def unreachable(target: sampling.Target, error: CaptureError, pid: int | None, w
 
 
 class Taker:
-    """Takes profiles of ``targets`` into ``folder``; several processes at a time, one profile of each."""
+    """Captures profiles of ``targets`` into ``folder``: all processes in parallel, one profile at a time for each."""
 
     def __init__(self, targets: list[sampling.Target], folder: str, seconds: float) -> None:
         self.targets = targets
@@ -273,14 +278,17 @@ class Taker:
         self._lock = threading.Lock()
 
     def take(self, moment: str, kind: str = "", profiles: tuple[str, ...] = ()) -> list[dict[str, Any]]:
-        """The ``profiles`` of a moment or all, of processes of a kind or all: rows, of failures too. OSError."""
+        """Capture profiles, and return a row for each attempt, including failed ones. Raises OSError.
+
+        ``kind`` selects the processes (default: all). ``profiles`` defaults to MOMENTS[moment].
+        """
         rows: list[dict[str, Any]] = []
         errors: list[OSError] = []
 
         def work(target: sampling.Target) -> None:
             try:
-                self._of(target, moment, profiles or MOMENTS[moment], rows)
-            except OSError as error:  # a full disk, for one
+                self._capture_target(target, moment, profiles or MOMENTS[moment], rows)
+            except OSError as error:  # for example, a full disk
                 errors.append(error)
 
         threads = [
@@ -296,32 +304,34 @@ class Taker:
             raise errors[0]
         return rows
 
-    def _of(self, target: sampling.Target, moment: str, profiles: tuple[str, ...], rows: list[dict[str, Any]]) -> None:
+    def _capture_target(
+        self, target: sampling.Target, moment: str, profiles: tuple[str, ...], rows: list[dict[str, Any]]
+    ) -> None:
         pid, why = sampling.find(target)
         base = {"process": target.name, "kind": target.kind, "moment": moment, "pid": pid}
         if pid is not None and not sampling.owns_page(target, pid):
-            self._note(rows, {**base, "profile": "", "error": taken_port(target, pid)})
+            self._append_row(rows, {**base, "profile": "", "error": taken_port(target, pid)})
             return
-        idle = self._idle(pid) if pid is not None else 0.0
+        idle = self._background_cpu(pid) if pid is not None else 0.0
         for profile in profiles:
             if profile == "cpu" and not self.seconds:
                 continue
-            row = self._one(target, profile, moment, (pid, why), idle)
+            row = self._capture_one(target, profile, moment, (pid, why), idle)
             if row is None:
                 continue
             silent = row.pop("silent", False)
-            self._note(rows, {**base, "profile": profile, **row})
+            self._append_row(rows, {**base, "profile": profile, **row})
             if silent:
                 return
 
-    def _idle(self, pid: int) -> float:
-        """The process's use of CPU by itself, in seconds a second."""
+    def _background_cpu(self, pid: int) -> float:
+        """Measure the process's CPU use while no profile is being captured, in CPU seconds per second."""
         before = cpu_of(pid)
         time.sleep(IDLE)
         after = cpu_of(pid)
         return (after - before) / IDLE if before is not None and after is not None else 0.0
 
-    def _one(
+    def _capture_one(
         self, target: sampling.Target, profile: str, moment: str, found: tuple[int | None, str], idle: float
     ) -> dict[str, Any] | None:
         pid, why = found
@@ -331,14 +341,14 @@ class Taker:
             url += f"?seconds={max(1, round(seconds))}"
         elif profile == "heap" and moment in COLLECTED:
             url += "?gc=1"
-        load = load_of(target)  # not after a profile of CPU, in whose time it changes
+        load = load_of(target)  # read the counts first, because they change during a CPU profile
         before, used = (process_table.usage(pid), cpu_of(pid)) if pid else (None, None)
         began, clock = time.time(), time.monotonic()
         row: dict[str, Any] = {"url": url, "began": round(began, 3), "error": "", "file": ""}
         content = b""
         try:
             if url.endswith("?gc=1"):
-                get(url, PATIENCE)  # pools of buffers are emptied by the second collection only
+                get(url, PATIENCE)  # Go frees pooled buffers only in the second garbage collection
             content = get(url, PATIENCE + seconds)
         except Stuck as error:
             where = f"{urlsplit(url).netloc} on {platform.node()}"
@@ -355,8 +365,8 @@ class Taker:
         spent = time.monotonic() - clock
         after, used_after = (process_table.usage(pid), cpu_of(pid)) if pid else (None, None)
         if pid and (before is None or after is None or before.start != after.start):
-            now, _why = sampling.find(target)
-            instead = f", and process {now} runs in its place" if now not in (None, pid) else ""
+            new_pid, _why = sampling.find(target)
+            instead = f", and process {new_pid} runs in its place" if new_pid not in (None, pid) else ""
             what = f"{target.name} has no complete {profile} profile"
             row["error"] = f"{what}: its process {pid} ended during the capture{instead}; see its log."
             row["silent"] = True
@@ -367,44 +377,46 @@ class Taker:
             rss_before=before.rss if before else None,
             rss_after=after.rss if after else None,
             cpu=None if cpu is None else round(cpu, 6),
-            # That of a CPU profile cannot be told from the load that it shows.
+            # The overhead of a CPU profile cannot be separated from the load that it measures.
             cost=None if cpu is None or seconds else round(max(0.0, cpu - idle * spent), 6),
             load=load,
         )
         if not row["error"]:
-            row["file"] = self._keep(f"{_safe(target.name)}-{self._when(moment, began)}-{profile}", content)
+            row["file"] = self._save(
+                f"{_safe_file_name(target.name)}-{self._moment_label(moment, began)}-{profile}", content
+            )
         return row
 
     @staticmethod
-    def _when(moment: str, began: float) -> str:
+    def _moment_label(moment: str, began: float) -> str:
         return moment if moment != "during" else time.strftime("during-%H%M%S", time.gmtime(began))
 
-    def _keep(self, stem: str, content: bytes) -> str:
+    def _save(self, stem: str, content: bytes) -> str:
         for number in range(1, 1000):
             name = f"{stem}{f'-{number}' if number > 1 else ''}.pb.gz"
             try:
-                private = os.open(os.path.join(self.folder, name), os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
+                fd = os.open(os.path.join(self.folder, name), os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
             except FileExistsError:
                 continue
-            with open(private, "wb") as stream:
+            with open(fd, "wb") as stream:
                 stream.write(content)
             return name
         raise OSError(f"{self.folder} holds too many profiles")
 
-    def _note(self, rows: list[dict[str, Any]], row: dict[str, Any]) -> None:
+    def _append_row(self, rows: list[dict[str, Any]], row: dict[str, Any]) -> None:
         with self._lock:
             rows.append(row)
             with open(os.path.join(self.folder, ROWS), "a", encoding="utf-8") as stream:
                 stream.write(json.dumps(row) + "\n")
 
 
-def _safe(name: str) -> str:
-    """A name from an inventory as a part of a file's."""
+def _safe_file_name(name: str) -> str:
+    """Make an inventory name safe for use in a file name."""
     return re.sub(r"[^A-Za-z0-9._-]+", "_", name).lstrip(".") or "process"
 
 
 def read_rows(folder: str, damaged: list[str] | None = None) -> list[dict[str, Any]]:
-    """What was taken into a folder. A line that cannot be parsed is added to ``damaged``."""
+    """Return the rows that describe the folder's captures. Lines that cannot be parsed are added to ``damaged``."""
     rows = []
     for line in process_table.read_text(os.path.join(folder, ROWS)).splitlines():
         try:
@@ -415,8 +427,8 @@ def read_rows(folder: str, damaged: list[str] | None = None) -> list[dict[str, A
     return rows
 
 
-class _Ends:
-    """Whether somebody asked the program to end; a profile that is on its way is finished first."""
+class _StopFlag:
+    """A flag that a signal handler sets to make the profiler exit after the capture in progress."""
 
     asked = False
 
@@ -425,44 +437,44 @@ class _Ends:
 
 
 def wait(taken: int, interval: float) -> float:
-    """Seconds to the next look, after so many.
+    """Return the seconds until the next periodic capture, after ``taken`` captures.
 
-    The first come early, as a load may be short, later ones ever further apart, so that a long run has no more of them
-    than can be looked at.
+    The first captures come quickly, because a load may be short. Later ones are further and further apart, so that a
+    long run produces a manageable number of profiles.
     """
     if not interval:
         return float("inf")
     return min(FIRST * 2**taken, interval) if taken < EARLY else interval * 2 ** (taken // 10)
 
 
-def run(taker: Taker, interval: float, seconds: float, ends: _Ends) -> None:
-    """Take what is due until the end is asked for, ``seconds`` are over, or the folder is gone."""
+def run(taker: Taker, interval: float, seconds: float, ends: _StopFlag) -> None:
+    """Capture profiles on schedule until a stop is requested, ``seconds`` have passed, or the folder is removed."""
     begin = time.monotonic()
     due, soon, taken = begin + wait(0, interval), float("inf"), 0
     cpu: threading.Thread | None = None
     while not ends.asked and time.monotonic() - begin < seconds and os.path.isdir(taker.folder):
         now = time.monotonic()
         if cpu is None and os.path.exists(os.path.join(taker.folder, LOAD)):
-            # Beside the rest, which would come too late after it.
-            cpu = threading.Thread(target=_taken, args=(taker, "load", "manager", ("cpu",)), daemon=True)
+            # Capture the CPU profile in a thread, so that it does not delay the memory profiles.
+            cpu = threading.Thread(target=_try_capture, args=(taker, "load", "manager", ("cpu",)), daemon=True)
             cpu.start()
             soon, taken = now + SOON, 0
             due = soon + wait(0, interval)
         elif now >= soon:
             soon = float("inf")
-            _taken(taker, "load", "", MEMORY)
+            _try_capture(taker, "load", "", MEMORY)
         elif now >= due:
-            taken += _taken(taker, "during")
+            taken += _try_capture(taker, "during")
             due = time.monotonic() + wait(taken, interval)
         time.sleep(LOOK)
     if cpu is not None and os.path.isdir(taker.folder):
         cpu.join()
 
 
-def _taken(taker: Taker, *what: Any) -> bool:
-    """Whether it could be kept: a disk may be full, or the folder is being removed."""
+def _try_capture(taker: Taker, *arguments: Any) -> bool:
+    """Capture profiles. Return False if they cannot be saved, as when the disk is full or the folder was removed."""
     try:
-        taker.take(*what)
+        taker.take(*arguments)
     except OSError as error:
         sys.stderr.write(f"profiles cannot be kept: {error.strerror or error}\n")
         sys.stderr.flush()
@@ -471,18 +483,18 @@ def _taken(taker: Taker, *what: Any) -> bool:
 
 
 def settings_of(targets: list[sampling.Target], **rest: Any) -> dict[str, Any]:
-    """What main() reads."""
+    """Return the content of the settings file that main() reads."""
     return {"targets": [dataclasses.asdict(target) for target in targets], **rest}
 
 
 def main(arguments: list[str]) -> int:
-    """Run with the path of the file of settings; its folder is where the profiles go."""
+    """Run the profiler. The only argument is the settings file; profiles are saved in the same folder."""
     targets, settings = sampling.load(arguments[0])
-    ends = _Ends()
+    stop_flag = _StopFlag()
     for number in (signal.SIGTERM, signal.SIGINT):
-        signal.signal(number, ends.ask)
+        signal.signal(number, stop_flag.ask)
     taker = Taker(targets, os.path.dirname(arguments[0]), settings["cpu_seconds"])
     sys.stdout.write(f"{READY}\n")
     sys.stdout.flush()
-    run(taker, settings["interval"], settings["seconds"], ends)
+    run(taker, settings["interval"], settings["seconds"], stop_flag)
     return 0

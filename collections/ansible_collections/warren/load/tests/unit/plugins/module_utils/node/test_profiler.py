@@ -261,7 +261,7 @@ def full(_taker, _stem, _content):
 
 
 def test_a_full_disk_is_told(monkeypatch, listener, folder):
-    monkeypatch.setattr(profiling.Taker, "_keep", full)
+    monkeypatch.setattr(profiling.Taker, "_save", full)
     with pytest.raises(OSError, match="No space left"):
         take(listener, folder)
 
@@ -294,7 +294,7 @@ def test_memory_is_looked_at_beside_the_cpu_profile_and_of_workers_too(monkeypat
     listener.slow = 2.0
     monkeypatch.setattr(profiling, "SOON", 0.3)
     targets = [target(listener), target(listener, "worker")]
-    taker, ends = profiling.Taker(targets, str(tmp_path), 1.0), profiling._Ends()
+    taker, ends = profiling.Taker(targets, str(tmp_path), 1.0), profiling._StopFlag()
     (tmp_path / profiling.LOAD).touch()
     running = threading.Thread(target=profiling.run, args=(taker, 30.0, 60.0, ends))
     running.start()
@@ -338,10 +338,10 @@ def test_a_disk_that_was_full_is_told_of(monkeypatch, capfd, listener, tmp_path)
     settings = {"run_id": "run-1", "cpu_seconds": 1.0, "seconds": 60.0}
     (tmp_path / "settings.json").touch()
     (tmp_path / profiling.LOAD).touch()
-    monkeypatch.setattr(profiling.Taker, "_keep", full)
-    assert not profiling._taken(profiling.Taker([target(listener)], str(tmp_path), 1.0), "load")
+    monkeypatch.setattr(profiling.Taker, "_save", full)
+    assert not profiling._try_capture(profiling.Taker([target(listener)], str(tmp_path), 1.0), "load")
     (tmp_path / "log").write_text(f"{profiling.READY}\n{capfd.readouterr().err}", encoding="utf-8")
-    (sentence,) = profiler._lost(str(tmp_path), [target(listener)], settings, ran=True)
+    (sentence,) = profiler._missing_profile_notes(str(tmp_path), [target(listener)], settings, ran=True)
     assert sentence.endswith(", profiles cannot be kept: No space left on device.")
 
 
