@@ -12,11 +12,12 @@ from typing import Any
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 
-COUNTERS = ("heartbeats", "polls", "missed_deadlines", "errors", "cpu_seconds")  # they grow while the process lives
+# Stats that accumulate over the lifetime of the process.
+COUNTERS = ("heartbeats", "polls", "missed_deadlines", "errors", "cpu_seconds")
 
 
 def read(path: str) -> dict[str, Any]:
-    """The content of the file; empty if it is missing or damaged."""
+    """Return the content of a stats file, or an empty dict if the file is missing or corrupt."""
     try:
         found = untrusted.load_json(untrusted.read_file(path))
     except (OSError, ValueError):
@@ -25,16 +26,16 @@ def read(path: str) -> dict[str, Any]:
 
 
 def since(before: dict[str, Any], now: dict[str, Any]) -> dict[str, Any]:
-    """``now`` without what the same process had counted ``before``: hollow workers can outlive many runs."""
+    """Return the stats ``now`` minus ``before`` if both are from one process, which can serve many runs."""
     if before.get("pid") != now.get("pid"):
         return now
-    found = {**now, **{name: _less(now[name], before.get(name)) for name in COUNTERS if name in now}}
+    found = {**now, **{name: _subtract(now[name], before.get(name)) for name in COUNTERS if name in now}}
     if isinstance(found.get("errors"), dict):
         found["errors"] = {text: count for text, count in found["errors"].items() if count}
     return found
 
 
-def _less(now: Any, before: Any) -> Any:
+def _subtract(now: Any, before: Any) -> Any:
     if isinstance(now, dict) and isinstance(before, dict):
-        return {name: _less(count, before.get(name)) for name, count in now.items()}
+        return {name: _subtract(count, before.get(name)) for name, count in now.items()}
     return now - before if isinstance(now, (int, float)) and isinstance(before, (int, float)) else now

@@ -1,15 +1,16 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lines of level error and warning in a Warren process's log.
+"""Counts the errors and warnings in a Warren process's log.
 
-Several loggers write into one file: zerolog (console or JSON), the Raft library (`[ERROR]`, `[WARN]`), Go's own
-(`2026/11/30 03:30:22 http: Accept error: ...`), libraries with logfmt or klog lines, and Warren's prints (`Scheduler
-error: ...`, `Failed to ...`, `Warning: ...`); a Go program's last words count as an error.
-Scheduler and reconciler run on every manager, and what they write on a follower is refused: such lines are counted for
-themselves, as each healthy cluster has hundreds of them.
+Several loggers share the file: zerolog (console or JSON), the Raft library (`[ERROR]`, `[WARN]`), Go's standard logger
+(`2026/11/30 03:30:22 http: Accept error: ...`), libraries that use logfmt or klog, and Warren's print statements
+(`Scheduler error: ...`, `Failed to ...`, `Warning: ...`). A Go crash message counts as an error.
 
-Whoever rotates the log may rename, copy, compress or number it: a file is known again by how it begins.
+The scheduler and reconciler run on every manager, and followers refuse their writes. These errors are counted
+separately as ``refused``, because every healthy cluster logs hundreds of them.
+
+Log rotation may rename, copy, compress or renumber files, so a file is identified by its first bytes.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -29,17 +30,17 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from ansible_collections.warren.load.plugins.module_utils.node import journald, process_table
 
-LONGEST = 240  # characters of a line that is shown
+LONGEST = 240  # maximum characters of a log line to display
 CHUNK = 1 << 20
-BEGINNING = 1024  # bytes by which a file is known again
-SHORTEST = 64  # bytes of a line of the journal, so that not more of them are read than are wanted
+BEGINNING = 1024  # number of leading bytes that identify a log file after rotation
+SHORTEST = 64  # assumed minimum bytes per journal line, for converting a byte limit into a line limit
 LEVELS = ("error", "warning", "refused")
 COLOURS = re.compile(rb"\x1b\[[0-9;]*m")
-# What stands before the level: date and time in any form, and Go's place in the source.
+# Matches the text before the log level: a date and time in any format, and a Go source location.
 HEAD = rb"^(?:(?:[^\s\d]{0,40}\d\S{0,60}|[A-Z][a-z]{2})[ \t]+){0,5}"
 ERROR = re.compile(
     HEAD + rb"(?:\[?(?:ERR|ERROR|FTL|FATAL|PNC|PANIC|CRITICAL)\]?[:\s]"
-    # Warren's prints, and what a Go program says last
+    # Warren's print statements, and Go crash messages
     rb"|(?!(?:TRC|DBG|INF|WRN|TRACE|DEBUG|INFO|WARN|WARNING) )[A-Z][\w ]{0,40} error: |Error: |Failed to "
     rb"|panic: |fatal error: |SIG(?:ABRT|BUS|FPE|ILL|SEGV): "
     rb"|http2?: (?:panic serving|.{0,40}\berror\b))"  # Go's HTTP server
@@ -56,12 +57,12 @@ WARNING = re.compile(
     rb'|"@?(?i:level|severity)"\s*:\s*"(?i:warn|warning)"'
     rb'|^(?:time=(?:"[^"]*"|\S+) )?level="?(?i:warn)'
 )
-# A line that may hide an error: JSON without a level that we know, or journald's note of lines that it dropped.
+# Matches lines that may hide an error: JSON without a known level, or journald's notice that it dropped messages.
 UNREADABLE = re.compile(
     rb'^\{"(?!(?:.*")?@?(?i:level|severity)"\s*:\s*"(?i:trace|debug|info|notice)")|^Suppressed \d+ messages from '
 )
 REFUSED = re.compile(rb"not the leader|no leader elected|leadership lost")
-# What logrotate, Go's loggers and supervision.py put into the name of a log: a number, a date, or a word.
+# The suffixes that logrotate, Go loggers and supervision.py give a rotated log: a number, a date or a word.
 DATE = r"[-.]\d{4}[-\dT:._Z]*"
 ROTATED = rf"(?:\.(?P<number>\d{{1,3}})|{DATE}|\.(?:old|bak|prev))"
 PACKED = ".gz"
@@ -69,7 +70,7 @@ ENDLESS = 1 << 62
 
 
 class Held(NamedTuple):
-    """What a file held: the length and the hash of its beginning, and its size."""
+    """A snapshot of a log file: the length and hash of its first bytes, and its size."""
 
     length: int
     beginning: str
@@ -78,7 +79,7 @@ class Held(NamedTuple):
 
 @dataclass
 class Mark:
-    """Where a log stood: what each of its files held, those that were rotated first, or the journal's cursor."""
+    """A position in a log: a snapshot of each file (rotated files first), or the journal's cursor."""
 
     path: str
     held: list[Held]
@@ -87,10 +88,11 @@ class Mark:
 
 @dataclass
 class Counts:
-    """Lines by level, and the first of each, shortened, secrets masked. ``place``: where a person finds them.
+    """The number of log lines at each level, and the first line of each level, truncated and with secrets masked.
 
-    ``lost``: whether some of the log was gone before it was read. ``unreadable``: lines whose level cannot be told, the
-    first of which is in ``first``. Plain text without a level is of no interest: Warren prints much of that.
+    ``place`` tells the user where to find the log. ``lost`` is true if part of the log was gone before it could be
+    read. ``unreadable`` counts the lines whose level cannot be determined; ``first`` has an example of those too. Plain
+    text without a level is ignored, because Warren prints a lot of it.
     """
 
     place: str = ""
@@ -100,7 +102,7 @@ class Counts:
     unreadable: int = 0
 
     def add(self, line: bytes) -> None:
-        """Count a line."""
+        """Classify a log line by level, and count it."""
         line = COLOURS.sub(b"", line)
         level = "error" if ERROR.search(line) else "warning" if WARNING.search(line) else None
         if level == "error" and REFUSED.search(line):
@@ -114,12 +116,12 @@ class Counts:
             self.first[level] = shown(line.decode("utf-8", "replace"))
 
     def row(self) -> dict[str, Any]:
-        """As results have it."""
+        """Return the counts and first lines in the format of a run's results."""
         return {"place": self.place, **self.counts, **{f"first_{level}": self.first.get(level) for level in LEVELS}}
 
 
 def place(log_file: str | None, pid: int | None, kind: str) -> str | None:
-    """Where a process logs: the file that is given, the one that it writes its output to, or the journal."""
+    """Return where a process logs: the given file, else its stdout file, else the journal; None if unknown."""
     if log_file and (os.path.isfile(log_file) or log_file.startswith(journald.PREFIX)):
         return log_file
     if pid is not None:
@@ -128,22 +130,22 @@ def place(log_file: str | None, pid: int | None, kind: str) -> str | None:
 
 
 def mark(path: str) -> Mark:
-    """Where the log stands now; ``path`` may be a place in the journal."""
+    """Return the current end position of a log. ``path`` is a file or ``journal:UNIT``."""
     if path.startswith(journald.PREFIX):
         return Mark(path, [], journald.cursor(path))
-    held = []
+    snapshots = []
     for file in rotated(path):
         with contextlib.suppress(OSError, EOFError, zlib.error):
-            held.append(_held(file))
+            snapshots.append(_snapshot(file))
     try:
-        held.append(_held(path))
+        snapshots.append(_snapshot(path))
     except OSError:
-        held.append(Held(0, _hash(b""), 0))
-    return Mark(path, held)
+        snapshots.append(Held(0, _hash(b""), 0))
+    return Mark(path, snapshots)
 
 
 def since(begin: Mark) -> Counts | None:
-    """What was logged since then; None if the log cannot be read."""
+    """Count the errors and warnings logged after the position ``begin``. Return None if the log cannot be read."""
     counts = Counts(journald.shown(begin.path))
     try:
         if begin.path.startswith(journald.PREFIX):
@@ -152,24 +154,24 @@ def since(begin: Mark) -> Counts | None:
             with journald.reading(begin.path, begin.cursor) as stream:
                 _count(stream, counts)
             return counts
-        held = [Held(*each) for each in begin.held]
-        marked = held[-1]
+        snapshots = [Held(*each) for each in begin.held]
+        marked = snapshots[-1]
         older = rotated(begin.path)
         for file in older:
             try:
-                _count_new(file, held, counts)
+                _count_new(file, snapshots, counts)
             except (OSError, EOFError, zlib.error):
                 counts.lost = True
         if os.path.exists(begin.path) or not older:
-            _count_new(begin.path, held, counts)
+            _count_new(begin.path, snapshots, counts)
     except OSError:
         return None
-    counts.lost = counts.lost or (marked in held and marked.size > 0)
+    counts.lost = counts.lost or (marked in snapshots and marked.size > 0)
     return counts
 
 
 def rotated(path: str) -> list[str]:
-    """The files that were the log before, the oldest first."""
+    """Return the paths of the log's rotated files, oldest first."""
     folder, name = os.path.split(path)
     stem, extension = map(re.escape, os.path.splitext(name))
     pattern = re.compile(rf"(?:{stem}{DATE}{extension}|{stem}{extension}{ROTATED})(?:{re.escape(PACKED)})?")
@@ -182,20 +184,20 @@ def rotated(path: str) -> list[str]:
         match = pattern.fullmatch(each)
         file = os.path.join(folder, each)
         if match is None or (each.endswith(PACKED) and each[: -len(PACKED)] in names):
-            continue  # the second is being packed just now
-        if os.path.realpath(file) != os.path.realpath(path):  # the log may be a link to the newest of its files
+            continue  # not a rotated log, or a .gz file that is still being written
+        if os.path.realpath(file) != os.path.realpath(path):  # the log may be a symlink to its newest file
             found.append((-int(match["number"] or 0), each, file))
     return [file for _number, _name, file in sorted(found)]
 
 
 def shown(line: str) -> str:
-    """A line as it may be shown: without secrets and control characters, and not too long."""
+    """Return a log line for display: truncated, with secrets masked and without control characters."""
     line = masked(untrusted.line(" ".join(line.split())))
     return line if len(line) <= LONGEST else line[: LONGEST - 1] + "…"
 
 
 def tail(path: str, most: int) -> bytes:
-    """The log's last ``most`` bytes; nothing where it cannot be read. ``path`` may be a place in the journal."""
+    """Return the last ``most`` bytes of a log, or b"" if it is unreadable. ``path`` is a file or ``journal:UNIT``."""
     try:
         if path.startswith(journald.PREFIX):
             with journald.reading(path, lines=most // SHORTEST) as lines:
@@ -208,7 +210,7 @@ def tail(path: str, most: int) -> bytes:
         return b""
 
 
-def _opened(path: str) -> IO[bytes]:
+def _open_log(path: str) -> IO[bytes]:
     return cast("IO[bytes]", gzip.open(path)) if path.endswith(PACKED) else open(path, "rb")
 
 
@@ -216,25 +218,28 @@ def _hash(beginning: bytes) -> str:
     return hashlib.sha256(beginning).hexdigest()
 
 
-def _held(path: str) -> Held:
-    with _opened(path) as stream:
+def _snapshot(path: str) -> Held:
+    with _open_log(path) as stream:
         size = ENDLESS if path.endswith(PACKED) else os.fstat(stream.fileno()).st_size
         beginning = stream.read(min(BEGINNING, size))
     return Held(len(beginning), _hash(beginning), size)
 
 
-def _count_new(path: str, held: list[Held], counts: Counts) -> None:
-    """Count what a file holds beyond what is known of it, and take that out of ``held``."""
-    with _opened(path) as stream:
+def _count_new(path: str, snapshots: list[Held], counts: Counts) -> None:
+    """Count the lines added to a file since its snapshot in ``snapshots``, and remove that snapshot from the list.
+
+    A file without a snapshot is counted from its start.
+    """
+    with _open_log(path) as stream:
         beginning = stream.read(BEGINNING)
-        known = [each for each in held if _hash(beginning[: each.length]) == each.beginning]
-        begin = 0
-        if known:
-            nearest = max(known, key=lambda each: each.length)
-            held.remove(nearest)
-            begin = nearest.size
-        if begin < ENDLESS:
-            stream.seek(begin)
+        matching = [each for each in snapshots if _hash(beginning[: each.length]) == each.beginning]
+        offset = 0
+        if matching:
+            best = max(matching, key=lambda each: each.length)
+            snapshots.remove(best)
+            offset = best.size
+        if offset < ENDLESS:
+            stream.seek(offset)
             _count(stream, counts)
 
 
@@ -244,9 +249,9 @@ def _count(stream: IO[bytes], counts: Counts) -> None:
         chunk = stream.read(CHUNK)
         if not chunk:
             break
-        # A log that was cut while its writer did not append begins with a hole.
+        # A log that was truncated while open without O_APPEND starts with NUL bytes.
         lines = (rest + chunk.replace(b"\0", b"")).split(b"\n")
-        rest = lines.pop()[:CHUNK]  # of a line without end, its beginning
+        rest = lines.pop()[:CHUNK]  # carry over the incomplete last line, truncated to limit memory use
         for line in lines:
             counts.add(line)
     if rest:

@@ -1,10 +1,11 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A Warren process's own pages: /metrics of a manager, the goroutines of a worker that was started with --enable-pprof.
+"""Fetches and parses a manager's /metrics page, and the goroutine count of a worker started with --enable-pprof.
 
-PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes, every few seconds,
-beside what it measures. Hence a plain socket: http.client and its parsers cost more memory than all of the rest.
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes every few seconds,
+next to the processes that it measures. It uses a plain socket, because http.client and its parsers would need more
+memory than the rest of the sampler.
 """
 
 from __future__ import annotations
@@ -16,20 +17,21 @@ import time
 from collections.abc import Callable
 from urllib.parse import urlsplit
 
-LARGEST = 4 << 20  # bytes of a page
-# A whole line: a page may be cut within a number. Labels are quoted, and may hold anything; a time may follow, and in
-# OpenMetrics an exemplar. What is no number or endless says nothing.
-# No two parts of it can share what they match, or a page of others could keep us busy for ever.
+LARGEST = 4 << 20  # maximum size of an HTTP response, in bytes
+# Matches one Prometheus sample. The newline is required, because a page may be truncated in the middle of a number.
+# Label values are quoted and may contain anything. A timestamp and an OpenMetrics exemplar may follow the value. NaN
+# and Inf do not match. No two parts of the pattern can match the same text, so a hostile page cannot cause runaway
+# backtracking.
 SAMPLE = re.compile(
     r"""^[ \t]*([A-Za-z_:][\w:]*)(?:[ \t]*(\{(?:[^"}\n]|"(?:[^"\\\n]|\\.)*")*\})[ \t]*|[ \t]+)"""
     r"([+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?)(?:[ \t]+-?[\d.eE+]+)?[ \t]*(?:#[^\n]*)?\r?\n",
     re.MULTILINE | re.ASCII,
 )
-# Lines that are valid, and hold no number.
+# Matches valid lines without a usable value: comments, blank lines, and samples that are NaN or Inf.
 IDLE = re.compile(r"[ \t]*(?:#|\r?$)|.*[ \t}](?:NaN|[+-]?Inf)(?:[ \t]+-?\d+)?[ \t]*\r?$")
 GOROUTINES = re.compile(r"^goroutine profile: total (\d+)\r?\n")
-# Buckets are most of a page, and what its runtime counts besides is Go's own business.
-# The buckets of two histograms are kept, because Warren publishes targets for their p99.
+# The metrics to drop: histogram buckets, which make up most of a page, and most of Go's runtime metrics. The buckets of
+# two histograms are kept, because Warren publishes targets for their p99.
 NOISE = re.compile(
     r"^(?!warren_(raft_apply|reconciliation)_duration_seconds_bucket\{)[\w:]*_bucket\{"
     r"|^go_(?!goroutines|threads|memstats_((heap_(alloc|inuse)|sys)_bytes|alloc_bytes_total))|^promhttp_"
@@ -37,49 +39,49 @@ NOISE = re.compile(
 
 
 def get(url: str, timeout: float, *, first_line: bool = False, largest: int = LARGEST) -> str:
-    """The text at an http:// address, within ``timeout`` seconds in all, ``largest`` bytes of it at most.
+    """Return the body of an http:// URL, with a total ``timeout`` in seconds and a size limit of ``largest`` bytes.
 
     Raises OSError or ValueError.
     """
-    where = urlsplit(url)
-    if where.scheme != "http" or not where.hostname:
+    parts = urlsplit(url)
+    if parts.scheme != "http" or not parts.hostname:
         raise ValueError(f"{url} is not an http:// address")
     deadline = time.monotonic() + timeout
-    path = (where.path or "/") + (f"?{where.query}" if where.query else "")
-    answer = bytearray()
-    with socket.create_connection((where.hostname, where.port or 80), timeout=timeout) as connection:
-        connection.sendall(f"GET {path} HTTP/1.0\r\nHost: {where.netloc}\r\n\r\n".encode("ascii"))
+    path = (parts.path or "/") + (f"?{parts.query}" if parts.query else "")
+    response = bytearray()
+    with socket.create_connection((parts.hostname, parts.port or 80), timeout=timeout) as connection:
+        connection.sendall(f"GET {path} HTTP/1.0\r\nHost: {parts.netloc}\r\n\r\n".encode("ascii"))
         while True:
-            if len(answer) > largest:
+            if len(response) > largest:
                 raise ValueError(f"its page has more than {largest >> 20} MB")
             if time.monotonic() > deadline:
                 raise TimeoutError("timed out")
             part = connection.recv(65536)
             if not part:
                 break
-            answer += part
-            if first_line and b"\n" in bytes(answer).partition(b"\r\n\r\n")[2]:
+            response += part
+            if first_line and b"\n" in bytes(response).partition(b"\r\n\r\n")[2]:
                 break
-    head, _empty, body = bytes(answer).partition(b"\r\n\r\n")
+    head, _empty, body = bytes(response).partition(b"\r\n\r\n")
     words = head.split(b" ", 2)
     if len(words) < 2 or words[1] != b"200":
         raise OSError(f"it answers {head.splitlines()[0].decode('ascii', 'replace') if head else 'nothing'}")
     if re.search(rb"\ntransfer-encoding:[^\n]*chunked", head, re.IGNORECASE):
         raise ValueError(
             "its page uses chunked encoding, which HTTP/1.0 does not allow"
-        )  # a chunk may end within a number
+        )  # chunked encoding is rejected, because a chunk boundary could split a number
     return body.decode("utf-8", "replace")
 
 
 def values(text: str, unreadable: Callable[[str], None] | None = None) -> dict[str, float]:
-    """``{name{labels}: value}`` of a manager's page. ValueError for the page of anything but Warren.
+    """Parse a manager's metrics page into ``{name{labels}: value}``. Raises ValueError if the page is not Warren's.
 
-    ``unreadable`` gets each line that cannot be parsed.
+    ``unreadable`` is called with each line that cannot be parsed.
     """
-    # Prometheus itself listens on 9090 too, and tells its own memory under the same name.
+    # Prometheus also listens on port 9090, and reports its own memory under the same metric name as Warren.
     if "\nwarren_" not in "\n" + text:
         raise ValueError("it is not the metrics page of a Warren manager")
-    parts = SAMPLE.split(text)  # what lies between two samples, then a sample's name, labels and value
+    parts = SAMPLE.split(text)  # repeating groups of four: unmatched text, then a sample's name, labels and value
     found = {name + (labels or ""): float(value) for name, labels, value in zip(parts[1::4], parts[2::4], parts[3::4])}
     if unreadable is not None:
         for line in "".join(parts[::4]).split("\n"):
@@ -89,7 +91,7 @@ def values(text: str, unreadable: Callable[[str], None] | None = None) -> dict[s
 
 
 def goroutines(text: str) -> int:
-    """The number in the first line of /debug/pprof/goroutine?debug=1. ValueError where it is not there."""
+    """Return the goroutine count from the first line of /debug/pprof/goroutine?debug=1. Raises ValueError if absent."""
     found = GOROUTINES.match(text)
     if found is None:
         raise ValueError("it is not a goroutine profile")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Start the sampler (node/sampler/sampling.py) on a host, end it, and say what its series mean.
+"""Starts and stops the sampler (node/sampler/sampling.py) on a host, and summarises the series that it recorded.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -39,19 +39,21 @@ from ansible_collections.warren.load.plugins.module_utils.unreadable import Tall
 
 from . import counters, fleet_stats, log_lines, metrics_page, sampling
 
-MEGABYTE = 1 << 20  # the guide's MB: its script divides ps's KiB by 1024
+MEGABYTE = 1 << 20  # MB as in Warren's load testing guide, whose script divides ps's KiB by 1024
 FILES = {"resources": "resources.csv", "metrics": "metrics.csv"}
-LOG = "the log"  # a source of unreadable records
-STALE = 60.0  # seconds: a running sampler that is this late with its next sample can no longer write
-GLUED = re.compile(r"\d{10}\.\d\d,")  # a second time stamp within a line
+LOG = "the log"  # how the report of unparsable records names a process's log
+STALE = 60.0  # seconds; if a running sampler's next sample is this late, assume that it can no longer write
+GLUED = re.compile(r"\d{10}\.\d\d,")  # matches a second timestamp in a line, which means that two lines were joined
 READY_TIMEOUT = 15.0
-ORDINARY = 0.005  # CPU seconds that an ordinary host takes for sampling.WORK; an emulated one takes ten times as much
-SHORTEST = 300.0  # seconds: two and a half of the cycles in which Go collects its garbage at the latest
-SHORTEST_COUNT = 90.0  # and of less than that, a trend of numbers, which no collector moves
-CONFIDENCE = 0.99  # of a process's interval: several are looked at, and the worst counts
-LIMITS = (4.0, 1.0)  # MB/min, of loads that end soon and of those that are held (roles/load/files/objectives.yml)
-RESOLUTION = LIMITS[0]  # an interval that reaches from no growth to more than that says nothing yet
-MAX_WAIT_POINTS = 7200  # of a manager's cpu_wait: longer series are thinned
+# CPU seconds that a typical host needs for the benchmark sampling.WORK; an emulated host needs ten times as long.
+ORDINARY = 0.005
+SHORTEST = 300.0  # minimum seconds for a memory trend: 2.5 times Go's longest gap between garbage collections
+SHORTEST_COUNT = 90.0  # minimum seconds for a trend in open files or goroutines, which GC does not affect
+CONFIDENCE = 0.99  # confidence level of each process's trend; high, because the worst of several processes counts
+# Memory growth limits in MB/min for short and for sustained loads (roles/load/files/objectives.yml).
+LIMITS = (4.0, 1.0)
+RESOLUTION = LIMITS[0]  # MB/min; a confidence interval that includes both 0 and this rate is too wide to report
+MAX_WAIT_POINTS = 7200  # a manager's cpu_wait series is downsampled to at most this many points
 KINDS = ("manager", "worker", "other")
 IN_MANAGER = (
     "{} runs inside its host's manager (Warren's hybrid mode), so the manager's memory and CPU figures cover both."
@@ -64,7 +66,7 @@ LOST = (
 
 @dataclass
 class Series:
-    """What the sampler wrote down of one process; lists are equally long, None where the system was silent."""
+    """The samples of one process. All lists have the same length, with None where the OS gave no value."""
 
     times: list[float] = field(default_factory=list)
     identities: list[tuple[int, str]] = field(default_factory=list)
@@ -73,8 +75,8 @@ class Series:
     cpu: list[float | None] = field(default_factory=list)
     open_files: list[int | None] = field(default_factory=list)
     threads: list[int | None] = field(default_factory=list)
-    absent: bool = False  # its last line says that it does not run
-    began_absent: bool = False  # its first line does
+    absent: bool = False  # the process was not running at the last sample
+    began_absent: bool = False  # the process was not running at the first sample
 
 
 # --- start and stop ---------------------------------------------------------------------------------------------------
@@ -91,10 +93,11 @@ def start(
     images: Sequence[str] = (),
     at_hand: bool | None = None,
 ) -> tuple[int, str]:
-    """Let a sampler run for at most ``seconds``; the one of an earlier run ends. Returns (pid, whose it replaced).
+    """Start a sampler that runs for at most ``seconds``, replacing the sampler of any earlier run.
 
-    With ``images``, which are those that Warren's containers are to run, these are watched; ``at_hand`` is kept.
-    Raises SupervisionError.
+    Returns its pid, and the id of the run whose sampler it replaced ("" if none). If ``images`` lists the run's
+    container images, the sampler also records container events. ``at_hand`` says whether those images were already
+    pulled, and is stored for collect(). Raises SupervisionError.
     """
     replaced = stop(folder)
     supervision.remove([folder])
@@ -109,7 +112,7 @@ def start(
         "image_at_hand": at_hand,
         "stats": {target.name: fleet_stats.read(target.stats_file) for target in targets if target.stats_file},
     }
-    paths = {target.name: _log_of(target) for target in targets}
+    paths = {target.name: _log_location(target) for target in targets}
     marks = {name: asdict(log_lines.mark(path)) for name, path in paths.items() if path}
     for name, content in (("settings.json", settings), ("logs.json", marks)):
         state_folder.write(os.path.join(folder, name), json.dumps(content))
@@ -130,7 +133,7 @@ def start(
 
 
 def stop(folder: str) -> str:
-    """End the sampler of this folder, if one runs; returns the run that it worked for, or nothing."""
+    """Stop the folder's sampler, and return the id of its run, or "" if no sampler was running."""
     record = identity.running_record(os.path.join(folder, "pid.json"))
     supervision.stop(os.path.join(folder, "pid.json"), 5.0)
     return record.labels.get("run_id", "?") if record is not None else ""
@@ -139,47 +142,49 @@ def stop(folder: str) -> str:
 def collect(
     folder: str, run_id: str, window: tuple[float | None, float | None], shortest: float = SHORTEST
 ) -> dict[str, Any]:
-    """End the sampler and say what it saw: ``rows``, ``containerd``, ``sampler``, ``unavailable``, ``files`` (packed).
+    """Stop the sampler, and return a summary of its data.
 
-    ``unreadable``: the records that could not be parsed; ``containerd`` has its own.
-    ``window`` (Unix s) is when the load was steady; of less than ``shortest`` seconds no trend is told. The result's
-    size is bounded by the number of processes.
+    The result has ``rows``, ``containerd``, ``sampler``, ``unavailable``, ``files`` (gzipped) and ``unreadable``, which
+    lists the records that could not be parsed; ``containerd`` has a separate such list. The size of the result is
+    bounded by the number of processes.
+
+    ``window`` is the period of steady load, in Unix seconds. No trend is reported for less than ``shortest`` seconds.
     """
     try:
         targets, settings = sampling.load(os.path.join(folder, "settings.json"))
         with open(os.path.join(folder, "logs.json"), encoding="utf-8") as stream:
             marks = {name: log_lines.Mark(**raw) for name, raw in json.load(stream).items()}
     except (OSError, ValueError, TypeError):
-        return _nothing(f"There is no process data for {platform.node()}: no sampler was started there.")
+        return _empty_result(f"There is no process data for {platform.node()}: no sampler was started there.")
     if settings["run_id"] != run_id:
-        return _nothing(
+        return _empty_result(
             f"There is no process data for {platform.node()}: its sampler belongs to run {settings['run_id']}."
         )
-    # Who went away since the last sample is missed by nobody else.
+    # The sampler cannot see processes that exited after its last sample, so the loop below checks for those.
     ran = bool(stop(folder))
-    # What it uses from here on is the next run's.
+    # Resource use after this time belongs to the next run.
     now = time.time()
-    unreadable = _reported(os.path.join(folder, sampling.UNREADABLE_FILE))
+    unreadable = _read_unreadable(os.path.join(folder, sampling.UNREADABLE_FILE))
     series = read_series(os.path.join(folder, FILES["resources"]), unreadable.of(FILES["resources"]))
     metrics = read_metrics(os.path.join(folder, FILES["metrics"]), unreadable.of(FILES["metrics"]))
-    alive = read_metric(os.path.join(folder, FILES["metrics"]), sampling.GOROUTINES)
+    goroutines = read_metric(os.path.join(folder, FILES["metrics"]), sampling.GOROUTINES)
     own = series.pop(sampling.OWN, Series())
-    told: dict[str, Any] = {"rows": [], "containerd": None, "unavailable": [], "sampler": None, "files": []}
+    result: dict[str, Any] = {"rows": [], "containerd": None, "unavailable": [], "sampler": None, "files": []}
     missing: dict[str, list[str]] = {}
     for target in targets:
         known = series.get(target.name, Series())
         if known.times and not target.transient and not known.absent:
-            known.absent = not _runs(known.identities[-1])
+            known.absent = not _is_running(known.identities[-1])
         pages = metrics.get(target.name, {})
         row = (
-            row_of(target, known, pages, window, alive.get(target.name), shortest)
+            row_of(target, known, pages, window, goroutines.get(target.name), shortest)
             if known.times
             else row_of_page(target, pages)
         )
         if row is None:
             if not target.transient:
                 hybrid = target.kind == "worker" and any(_is_hybrid(other) for other in targets)
-                told["unavailable"].append(IN_MANAGER.format(target.name) if hybrid else _why_not(target))
+                result["unavailable"].append(IN_MANAGER.format(target.name) if hybrid else _no_data_message(target))
             continue
         row["host"] = platform.node()
         begin = marks.get(target.name)
@@ -189,28 +194,28 @@ def collect(
             unreadable.add(LOG, counts.first["unreadable"], target.name, counts.unreadable)
         if counts is not None and counts.lost:
             row["log"]["lost"] = True
-        told["rows"].append(row)
-        for sentence in [*_missing(target, row), *([LOST] if counts is not None and counts.lost else [])]:
+        result["rows"].append(row)
+        for sentence in [*_missing_data_notes(target, row), *([LOST] if counts is not None and counts.lost else [])]:
             missing.setdefault(sentence, []).append(target.name)
-    told["unavailable"] += [sentence.format(all_of(names)) for sentence, names in missing.items()]
-    _add_disturbance(told["rows"], series, os.path.join(folder, FILES["metrics"]), window)
-    _add_counters(told["rows"], series, os.path.join(folder, FILES["metrics"]))
+    result["unavailable"] += [sentence.format(all_of(names)) for sentence, names in missing.items()]
+    _add_disturbance(result["rows"], series, os.path.join(folder, FILES["metrics"]), window)
+    _add_counters(result["rows"], series, os.path.join(folder, FILES["metrics"]))
     if not ran and own.times:
-        told["unavailable"].append(
+        result["unavailable"].append(
             f"The sampler on {platform.node()} ended {now - own.times[-1]:.0f} s before the run did: there is no data "
             "for that time."
         )
     if not process_table.has_proc():
-        told["unavailable"].append(
+        result["unavailable"].append(
             f"{platform.node()} has no /proc: its processes were sampled with ps, without open files and threads."
         )
-    told["sampler"] = sampler_row(own, metrics.get(sampling.OWN, {}), settings["interval"])
-    if told["sampler"]:
-        told["sampler"]["missed"] = 0.0 if ran else round(now - own.times[-1], 1)
-    told["files"] = [_packed(folder, name) for name in FILES.values()]
-    told["unreadable"] = unreadable.rows()
+    result["sampler"] = sampler_row(own, metrics.get(sampling.OWN, {}), settings["interval"])
+    if result["sampler"]:
+        result["sampler"]["missed"] = 0.0 if ran else round(now - own.times[-1], 1)
+    result["files"] = [_compress(folder, name) for name in FILES.values()]
+    result["unreadable"] = unreadable.rows()
     stats = {target.name: fleet_stats.read(target.stats_file) for target in targets if target.stats_file}
-    told["hollow"] = [fleet_stats.since(settings["stats"][name], found) for name, found in stats.items() if found]
+    result["hollow"] = [fleet_stats.since(settings["stats"][name], found) for name, found in stats.items() if found]
     if settings["images"]:
         events = Tally()
         lines = _lines(os.path.join(folder, containerd.WATCH_FILE), events.of(containerd.WATCH_FILE))
@@ -218,19 +223,19 @@ def collect(
         stale = bool(own.times) and now - own.times[-1] > settings["interval"] + STALE
         if (stale or not ran) and seen["until"] is None:
             seen["until"] = own.times[-1] if own.times else seen["since"]
-        told["containerd"] = {**seen, "image_at_hand": settings["image_at_hand"]}
-    return told
+        result["containerd"] = {**seen, "image_at_hand": settings["image_at_hand"]}
+    return result
 
 
-# --- what the series mean ---------------------------------------------------------------------------------------------
+# --- summarising the series -------------------------------------------------------------------------------------------
 
 
 def _ignore(_record: str) -> None:
-    """For a second pass over a file whose unreadable lines are counted already."""
+    """Discard an unparsable line. Used on a second pass over a file, when such lines have already been counted."""
 
 
-def _reported(path: str) -> Tally:
-    """The records that the sampler could not parse."""
+def _read_unreadable(path: str) -> Tally:
+    """Read the sampler's file of records that it could not parse, and return them as a tally."""
     tally = Tally()
     damaged = tally.of(sampling.UNREADABLE_FILE)
     for line in _lines(path, damaged):
@@ -243,15 +248,15 @@ def _reported(path: str) -> Tally:
 
 
 def read_series(path: str, unreadable: Callable[[str], None] = _ignore) -> dict[str, Series]:
-    """Series by name of process. ``unreadable`` gets each damaged line."""
+    """Read resources.csv into a Series for each process name. ``unreadable`` is called with each corrupt line."""
     found: dict[str, Series] = {}
     for line in _lines(path, unreadable):
         words = line.rstrip("\n").split(",")
-        # A full disk can take the end of a line, and the next line then continues it.
+        # A full disk can truncate a line, and the next line is then joined to it.
         if len(words) < 9 or GLUED.search(",".join(words[1:-7])):
             unreadable(line)
             continue
-        # The name alone may hold commas: it comes from an inventory.
+        # The process name comes from the inventory, and is the only field that may contain commas.
         name = parsed(",".join(words[1:-7]))
         pid, start_time, rss, private, cpu, files, threads = words[-7:]
         series = found.setdefault(name, Series())
@@ -277,7 +282,7 @@ def read_series(path: str, unreadable: Callable[[str], None] = _ignore) -> dict[
 
 
 def read_metrics(path: str, unreadable: Callable[[str], None] = _ignore) -> dict[str, dict[str, dict[str, float]]]:
-    """{process: {metric: {start, end, max}}}; a metric that did not change was written once."""
+    """Read metrics.csv into ``{process: {metric: {start, end, max}}}``. An unchanged metric has only one line."""
     found: dict[str, dict[str, dict[str, float]]] = {}
     for _time, name, metric, value in _metric_lines(path, unreadable):
         if value is not None:
@@ -288,7 +293,10 @@ def read_metrics(path: str, unreadable: Callable[[str], None] = _ignore) -> dict
 
 
 def read_metric(path: str, metric: str) -> dict[str, dict[float, float | None]]:
-    """{process: {Unix time: value}} of one metric, whenever it had changed; None from when its page was silent."""
+    """Return one metric's recorded values as ``{process: {Unix time: value}}``.
+
+    Most metrics are recorded only when they change. None marks the time at which a page stopped giving the metric.
+    """
     found: dict[str, dict[float, float | None]] = {}
     for when, name, each, value in _metric_lines(path, _ignore, metric):
         if each == metric:
@@ -299,12 +307,12 @@ def read_metric(path: str, metric: str) -> dict[str, dict[float, float | None]]:
 def _metric_lines(
     path: str, unreadable: Callable[[str], None], containing: str = ""
 ) -> Iterator[tuple[float, str, str, float | None]]:
-    """(Unix time, process, metric, value) of each line."""
+    """Yield ``(Unix time, process, metric, value)`` for each line of metrics.csv."""
     for line in _lines(path, unreadable):
         if containing.partition("{")[0] not in line:
             continue
         try:
-            # Line by line: a quote that was left open would swallow the lines after it.
+            # Parse each line separately, so that an unclosed quote cannot swallow the following lines.
             when, name, metric, value = map(unguarded, next(csv.reader([line]), []))
             yield _finite(when), name, metric, None if (metric, value) == (sampling.GOROUTINES, "") else _finite(value)
         except (ValueError, csv.Error):
@@ -326,11 +334,11 @@ def row_of(
     alive: dict[float, float | None] | None = None,
     shortest: float = SHORTEST,
 ) -> dict[str, Any]:
-    """A process's row, from its series; ``alive``: its goroutines whenever their number had changed."""
+    """Summarise a process's samples as a result row. ``alive`` maps the time of each change to its goroutine count."""
     cpu, peak, peak_at = cpu_use(series)
     span = series.times[-1] - series.times[0]
     count = len(series.times)
-    lives = len(dict.fromkeys(series.identities))
+    instances = len(dict.fromkeys(series.identities))
     goroutines = pages.get(sampling.GOROUTINES)
     row = {
         "name": target.name,
@@ -340,16 +348,16 @@ def row_of(
         "rss": _megabytes(series.rss[-1], 1),
         "rss_peak": _megabytes(max(series.rss), count),
         "rss_peak_at": series.times[series.rss.index(max(series.rss))],
-        "cpu": _number(cpu, "s", count, 2),
-        "cpu_share": _number(100 * cpu / span if cpu is not None and span else None, "%", count, 2),
-        "cpu_share_peak": _number(peak, "%", count, 1),
+        "cpu": _measurement(cpu, "s", count, 2),
+        "cpu_share": _measurement(100 * cpu / span if cpu is not None and span else None, "%", count, 2),
+        "cpu_share_peak": _measurement(peak, "%", count, 1),
         "cpu_share_peak_at": peak_at,
-        **_ends("open_files", series.open_files),
-        **_ends("threads", series.threads),
+        **_last_and_peak("open_files", series.open_files),
+        **_last_and_peak("threads", series.threads),
         "goroutines": int(goroutines["end"]) if goroutines else None,
         "goroutines_peak": int(goroutines["max"]) if goroutines else None,
         "goroutines_peak_at": max(alive.items(), key=lambda seen: seen[1] or 0)[0] if alive and goroutines else None,
-        "restarts": 0 if target.transient else lives - 1,
+        "restarts": 0 if target.transient else instances - 1,
         "ended": series.absent and not target.transient,
         "growth": None if target.kind == "other" else growth(series, window, shortest),
         "open_files_growth": None,
@@ -358,7 +366,7 @@ def row_of(
     if target.kind != "other":
         row["open_files_growth"] = count_growth(series, series.open_files, window, min(shortest, SHORTEST_COUNT))
         row["goroutines_growth"] = count_growth(
-            series, _at(series.times, alive or {}), window, min(shortest, SHORTEST_COUNT)
+            series, _values_at(series.times, alive or {}), window, min(shortest, SHORTEST_COUNT)
         )
     if target.kind == "manager":
         row["metrics"] = {
@@ -372,7 +380,7 @@ def row_of(
 
 
 def containers_of(pages: dict[str, dict[str, float]]) -> dict[str, Any] | None:
-    """What a worker's containers took, apart from its own memory; None where none ran or none can be seen."""
+    """Return the number and peak memory of a worker's containers, or None if no containers were seen."""
     count, memory, shims = (pages.get(name) for name in sampling.CONTAINERS)
     if count is None or memory is None or shims is None:
         return None
@@ -385,7 +393,7 @@ def containers_of(pages: dict[str, dict[str, float]]) -> dict[str, Any] | None:
 
 
 def row_of_page(target: sampling.Target, pages: dict[str, dict[str, float]]) -> dict[str, Any] | None:
-    """A row from nothing but the process's own page, as where only an address is known; None without one."""
+    """Build a result row from a process's metrics page alone, as when only its address is known; None without data."""
     rss, cpu = pages.get("process_resident_memory_bytes"), pages.get("process_cpu_seconds_total")
     if rss is None:
         return None
@@ -399,7 +407,7 @@ def row_of_page(target: sampling.Target, pages: dict[str, dict[str, float]]) -> 
         "rss": _megabytes(rss["end"], 1),
         "rss_peak": _megabytes(rss["max"], 1),
         "rss_peak_at": None,
-        "cpu": _number(cpu["end"] - cpu["start"] if cpu else None, "s", 1, 2),
+        "cpu": _measurement(cpu["end"] - cpu["start"] if cpu else None, "s", 1, 2),
         "cpu_share": None,
         "cpu_share_peak": None,
         "open_files": int(files["end"]) if files else None,
@@ -418,7 +426,7 @@ def row_of_page(target: sampling.Target, pages: dict[str, dict[str, float]]) -> 
 
 
 def cpu_use(series: Series) -> tuple[float | None, float | None, float | None]:
-    """CPU seconds over every life of the process, the largest share of a core in %, and when that was (Unix s)."""
+    """Return a process's total CPU seconds across restarts, its peak use in % of a core, and the peak's Unix time."""
     total = 0.0
     shares: list[tuple[float, float]] = []
     before: tuple[float, float] | None = None
@@ -429,7 +437,7 @@ def cpu_use(series: Series) -> tuple[float | None, float | None, float | None]:
             return None, None, None
         now = series.times[index]
         if index and series.identities[index] != series.identities[index - 1]:
-            # Whatever a process that began meanwhile has used, it used meanwhile.
+            # The process restarted since the previous sample, so all of its CPU time is new.
             total, before = total + spent, (now, spent)
             continue
         if before is not None:
@@ -441,11 +449,11 @@ def cpu_use(series: Series) -> tuple[float | None, float | None, float | None]:
 
 
 def _add_counters(rows: list[dict[str, Any]], series: dict[str, Series], path: str) -> None:
-    """Add ``counters`` to each manager's row: ``cpu`` (s), ``allocated`` and ``rss`` (bytes), see counters.py."""
+    """Add ``counters`` to each manager's row: ``cpu`` (s), ``allocated`` and ``rss`` (bytes); see counters.py."""
     managers = [row for row in rows if row["kind"] == "manager"]
     if not managers:
         return
-    used, paged, allocated = (
+    used, page_cpu, allocated = (
         read_metric(path, name) for name in (sampling.USED, sampling.PAGE_CPU, sampling.ALLOCATED)
     )
     for row in managers:
@@ -454,7 +462,7 @@ def _add_counters(rows: list[dict[str, Any]], series: dict[str, Series], path: s
         restarts = sorted(
             now for now, one, last in zip(own.times[1:], own.identities[1:], own.identities) if one != last
         )
-        cpu = used.get(name) or dict(zip(own.times, own.cpu)) or paged.get(name, {})
+        cpu = used.get(name) or dict(zip(own.times, own.cpu)) or page_cpu.get(name, {})
         row["counters"] = {
             "cpu": counters.encode(cpu, restarts),
             "allocated": counters.encode(allocated.get(name, {}), restarts),
@@ -465,11 +473,12 @@ def _add_counters(rows: list[dict[str, Any]], series: dict[str, Series], path: s
 def _add_disturbance(
     rows: list[dict[str, Any]], series: dict[str, Series], path: str, window: tuple[float | None, float | None]
 ) -> None:
-    """Add to each manager's row how long it waited for a CPU that others used, or None if not known.
+    """Add to each manager's row how long the manager waited for a CPU because of contention, or None if unknown.
 
-    ``disturbed``: other programs of its host. ``stolen``: other machines of its hypervisor. ``cpu_wait``: both over
-    time, as ``Unix s:ms so far`` with spaces between, then ``@Unix s`` for each sample at which it was asleep.
-    One text costs Ansible far less than a list of numbers. The row of hollow workers gets only ``cpu_wait``.
+    ``disturbed`` is the wait caused by other programs on the host, and ``stolen`` the wait caused by the hypervisor.
+    ``cpu_wait`` is their sum over time: space-separated ``Unix time:cumulative ms`` pairs, then ``@Unix time`` for each
+    sample at which the manager was idle. It is one string, which Ansible handles much faster than a list of numbers.
+    The row of hollow workers gets only ``cpu_wait``.
     """
     stolen = read_metric(path, sampling.STOLEN).get(sampling.OWN, {})
     waited, busy = read_metric(path, sampling.WAITED), read_metric(path, sampling.BUSY).get(sampling.OWN, {})
@@ -479,9 +488,9 @@ def _add_disturbance(
     for row in rows:
         if row["kind"] == "manager":
             share = disturbance(waited.get(row["name"], {}), busy, own, window)
-            row["disturbed"] = _number(share, "ms/s", None, 1)
+            row["disturbed"] = _measurement(share, "ms/s", None, 1)
             share = steal(stolen, busy, series.get(row["name"], Series()), window)
-            row["stolen"] = _number(share, "ms/s", None, 1)
+            row["stolen"] = _measurement(share, "ms/s", None, 1)
         if row["kind"] == "manager" or row["name"] in waited:
             points = cpu_wait(waited.get(row["name"], {}), stolen, busy, own)
             kept = points[:: -max(1, math.ceil(len(points) / MAX_WAIT_POINTS))][::-1]
@@ -496,26 +505,26 @@ def cpu_wait(
     busy: dict[float, float | None],
     own: list[Series],
 ) -> list[tuple[float, float]]:
-    """``(Unix time, seconds so far)`` that other programs and the hypervisor can have delayed a manager.
+    """Estimate how long other programs and the hypervisor delayed a manager, as ``(Unix time, cumulative seconds)``.
 
-    The arguments are those of disturbance() and steal(). A stolen CPU stops whatever runs on it, so within one sample
-    the manager can have lost all of the steal time, up to the stolen fraction of the time that was wanted.
+    The arguments are as for disturbance() and steal(). A stolen CPU stalls whatever runs on it, so between two samples
+    the manager may have lost all of the steal time, capped at the stolen fraction of the demanded CPU time.
     """
     used_by_warren = [dict(zip(each.times, each.cpu)) for each in own]
     times = sorted(busy)
     points = [(now, 0.0) for now in times[:1]]
     for before, now in zip(times, times[1:]):
-        used, lost = _step(busy, before, now), _step(stolen, before, now)
-        warren = sum(_step(each, before, now) for each in used_by_warren)
-        delay = _step(waited, before, now) * (max(0.0, 1 - warren / used) if used else 0.0)
+        used, lost = _increase(busy, before, now), _increase(stolen, before, now)
+        warren = sum(_increase(each, before, now) for each in used_by_warren)
+        delay = _increase(waited, before, now) * (max(0.0, 1 - warren / used) if used else 0.0)
         if lost:
             delay += min(lost, (now - before) * lost / (lost + used))
         points.append((now, points[-1][1] + delay))
     return points
 
 
-def _step(counter: dict[float, float | None], before: float, now: float) -> float:
-    """How much a counter grew from one sample to the next; 0 if it lacks one, or was reset."""
+def _increase(counter: dict[float, float | None], before: float, now: float) -> float:
+    """Return how much a counter grew between two samples; 0 if either sample is missing or the counter was reset."""
     first, last = counter.get(before), counter.get(now)
     return 0.0 if first is None or last is None else max(0.0, last - first)
 
@@ -526,19 +535,20 @@ def disturbance(
     own: list[Series],
     window: tuple[float | None, float | None],
 ) -> float | None:
-    """How many ms of each second a manager's threads waited for a CPU because of other programs; None if not known.
+    """Return the ms per second that a manager's threads waited for a CPU because of other programs; None if unknown.
 
-    ``waited`` and ``busy``: seconds so far, of the manager and of the machine, by Unix time. Warren's processes, which
-    are ``own``, wait for each other as well, so only the others' share of the CPU time counts.
+    ``waited`` is the manager's cumulative wait and ``busy`` the machine's cumulative CPU time, in seconds by Unix time.
+    Warren's processes (``own``) also wait for each other, so the wait is scaled by the other programs' share of the CPU
+    time.
     """
     times = _shared_times(waited, busy, window)
     if len(times) < 2:
         return None
     first, last = min(times), max(times)
-    used = _between(busy, first, last)
-    warren = sum(_between(dict(zip(each.times, each.cpu)), first, last) for each in own)
+    used = _increase_between(busy, first, last)
+    warren = sum(_increase_between(dict(zip(each.times, each.cpu)), first, last) for each in own)
     others = min(1.0, max(0.0, 1 - warren / used)) if used > 0 else 0.0
-    return 1e3 * _between(waited, first, last) * others / (last - first)
+    return 1e3 * _increase_between(waited, first, last) * others / (last - first)
 
 
 def steal(
@@ -547,84 +557,84 @@ def steal(
     manager: Series,
     window: tuple[float | None, float | None],
 ) -> float | None:
-    """How many ms of each second a manager waited because the hypervisor withheld the CPU; None if not known.
+    """Return the ms per second that a manager waited because the hypervisor withheld the CPU; None if unknown.
 
-    The kernel counts steal time only for the whole machine, and only while something wants to run. So the manager gets
-    the share of it that it has of the CPU time. However many cores it uses, it is slowed by no more than the fraction
-    of the wanted time that was stolen.
+    The kernel counts steal time only for the whole machine, and only while something is runnable. So the manager is
+    charged in proportion to its share of the CPU time. However many cores it uses, the result is capped at the stolen
+    fraction of the demanded CPU time.
     """
     times = _shared_times(stolen, busy, window)
     if len(times) < 2 or not manager.times:
         return None
     first, last = min(times), max(times)
-    lost, used = _between(stolen, first, last), _between(busy, first, last)
+    lost, used = _increase_between(stolen, first, last), _increase_between(busy, first, last)
     if not used:
         return 0.0
-    share = min(1.0, _between(dict(zip(manager.times, manager.cpu)), first, last) / used)
+    share = min(1.0, _increase_between(dict(zip(manager.times, manager.cpu)), first, last) / used)
     return 1e3 * min(lost * share / (last - first), lost / (lost + used))
 
 
 def _shared_times(
     one: dict[float, float | None], other: dict[float, float | None], window: tuple[float | None, float | None]
 ) -> list[float]:
-    """The times within the window at which both counters were read."""
+    """Return the times within the window at which both counters were read."""
     begin, end = window
     return [now for now in one if now in other and (begin is None or now >= begin) and (end is None or now <= end)]
 
 
-def _between(values: dict[float, float | None], first: float, last: float) -> float:
-    """How much a counter grew between two moments; that of a process that was started again begins at 0."""
+def _increase_between(values: dict[float, float | None], first: float, last: float) -> float:
+    """Return how much a counter grew from time ``first`` to ``last``, ignoring drops caused by a process restart."""
     known = [value for now, value in sorted(values.items()) if first <= now <= last and value is not None]
     return sum(max(0.0, later - before) for before, later in zip(known, known[1:]))
 
 
 def growth(series: Series, window: tuple[float | None, float | None], shortest: float = SHORTEST) -> dict[str, Any]:
-    """How fast memory that no file backs kept growing while the load was steady, or ``why`` that cannot be told.
+    """Return the growth rate of a process's anonymous memory under steady load, or ``why`` the rate is unknown.
 
-    ``rate`` in MB/min is that of the half of the time in which it grew less, see stats/trends.py; ``needs`` says how
-    many seconds would be enough for each limit where it was too short.
+    ``rate`` is in MB/min, and comes from the half of the window with the slower growth (see stats/trends.py). If the
+    window was too short, ``needs`` is the number of seconds that would be enough to judge every limit.
     """
-    told: dict[str, Any] = {"rate": None, "window": None, "needs": None, "why": ""}
+    result: dict[str, Any] = {"rate": None, "window": None, "needs": None, "why": ""}
     begin, end = window
     if begin is None:
-        return {**told, "why": "the load was never steady, because not all containers ran"}
+        return {**result, "why": "the load was never steady, because not all containers ran"}
     kept = [
         (now, size / MEGABYTE)
-        for now, size, who in zip(series.times, series.private, series.identities)
-        if now >= begin and (end is None or now <= end) and who == series.identities[-1]
+        for now, size, process in zip(series.times, series.private, series.identities)
+        if now >= begin and (end is None or now <= end) and process == series.identities[-1]
     ]
     span = kept[-1][0] - kept[0][0] if kept else 0.0
-    told["window"] = _number(span, "s", len(kept), 1)
+    result["window"] = _measurement(span, "s", len(kept), 1)
     short = f"the load was steady for only {span:.0f} s"
     if span < shortest or len(kept) < 4:
-        return {**told, "needs": shortest, "why": f"{short}, and a trend needs {shortest:.0f} s"}
+        return {**result, "needs": shortest, "why": f"{short}, and a trend needs {shortest:.0f} s"}
     found = trends.sustained([now / 60 for now, _size in kept], [size for _now, size in kept], CONFIDENCE)
     rate = (found.slope, found.low, found.high)
     gap = max(later[0] - before[0] for before, later in zip(kept, kept[1:]))
     if found.high is None and gap > span / trends.BLOCKS:
-        return {**told, "why": f"nothing was sampled for {gap:.0f} of the {span:.0f} s of steady load"}
+        return {**result, "why": f"nothing was sampled for {gap:.0f} of the {span:.0f} s of steady load"}
     if found.high is None or (found.high >= RESOLUTION and (found.low is None or found.low <= 0)):
-        # The interval of a slope shrinks with the time watched to the power of 3/2.
+        # The width of a slope's confidence interval is proportional to the observation time to the power of -3/2.
         reach = found.high - found.slope if found.high is not None else 0.0
-        first, told["needs"] = (-(-span * max(1.5, (reach / limit) ** (2 / 3)) // 30) * 30 for limit in LIMITS)
+        first, result["needs"] = (-(-span * max(1.5, (reach / limit) ** (2 / 3)) // 30) * 30 for limit in LIMITS)
         needs = f"about {first:.0f} s to detect"
-        if told["needs"] > first:
-            needs += f" growth of {LIMITS[0]:g} MB a minute, and {told['needs']:.0f} s to detect {LIMITS[1]:g}"
-        return {**told, "why": f"{short}, and its memory changes so unevenly that a trend needs {needs}"}
+        if result["needs"] > first:
+            needs += f" growth of {LIMITS[0]:g} MB a minute, and {result['needs']:.0f} s to detect {LIMITS[1]:g}"
+        return {**result, "why": f"{short}, and its memory changes so unevenly that a trend needs {needs}"}
     value, low, high = (None if part is None else round(part, 3) for part in rate)
-    told["rate"] = {"value": value, "unit": "MB/min", "low": low, "high": high, "n": int(found.effective)}
-    return told
+    result["rate"] = {"value": value, "unit": "MB/min", "low": low, "high": high, "n": int(found.effective)}
+    return result
 
 
 def count_growth(
     series: Series, values: list[Any], window: tuple[float | None, float | None], shortest: float = SHORTEST_COUNT
 ) -> dict[str, Any] | None:
-    """How fast a number of things kept growing while the load was steady, each minute; None where nobody can tell."""
+    """Return the growth per minute of a count, such as open files, under steady load; None if data is insufficient."""
     begin, end = window
     steady = [
         (now / 60, value)
-        for now, value, who in zip(series.times, values, series.identities)
-        if begin is not None and now >= begin and (end is None or now <= end) and who == series.identities[-1]
+        for now, value, process in zip(series.times, values, series.identities)
+        if begin is not None and now >= begin and (end is None or now <= end) and process == series.identities[-1]
     ]
     kept = [(now, float(value)) for now, value in steady if value is not None]
     if len(kept) < 4 or 60 * (kept[-1][0] - kept[0][0]) < shortest:
@@ -633,27 +643,27 @@ def count_growth(
     if found.low is None or found.high is None:
         return None
     if 2 * len(kept) < len(steady) and found.low <= 0:
-        return None  # in most of the time nobody told
+        return None  # most values are missing, which is too little evidence to rule out growth
     value, low, high = (round(part, 3) for part in (found.slope, found.low, found.high))
     return {"value": value, "unit": "1/min", "low": low, "high": high, "n": int(found.effective)}
 
 
-def _at(times: list[float], changes: dict[float, float | None]) -> list[float | None]:
-    """What a number was at each of the times, from when it changed to what; None where nobody told."""
+def _values_at(times: list[float], changes: dict[float, float | None]) -> list[float | None]:
+    """Return the value in effect at each of ``times``, given ``{time of change: new value}``; None where unknown."""
     found: list[float | None] = []
-    left = sorted(changes.items(), key=lambda change: change[0])
-    place = 0
+    ordered = sorted(changes.items(), key=lambda change: change[0])
+    index = 0
     last: float | None = None
     for now in times:
-        while place < len(left) and left[place][0] <= now:
-            last = left[place][1]
-            place += 1
+        while index < len(ordered) and ordered[index][0] <= now:
+            last = ordered[index][1]
+            index += 1
         found.append(last)
     return found
 
 
 def sampler_row(own: Series, pages: dict[str, dict[str, float]], interval: float) -> dict[str, Any] | None:
-    """What the sampler itself cost; None where it wrote nothing."""
+    """Return a result row with the sampler's own overhead, or None if it recorded no samples."""
     if not own.times:
         return None
     cpu = cpu_use(own)[0]
@@ -666,22 +676,22 @@ def sampler_row(own: Series, pages: dict[str, dict[str, float]], interval: float
         "samples": len(own.times),
         "began": own.times[0],
         "ended": own.times[-1],
-        "interval": _number(interval, "s", None, 2),
-        "duration": _number(span, "s", None, 1),
-        "cpu_share": _number(100 * cpu / span if cpu is not None and span else None, "%", len(own.times), 2),
+        "interval": _measurement(interval, "s", None, 2),
+        "duration": _measurement(span, "s", None, 1),
+        "cpu_share": _measurement(100 * cpu / span if cpu is not None and span else None, "%", len(own.times), 2),
         "rss": _megabytes(max(own.rss), len(own.times)),
         "scrapes": int(scrapes),
-        "scrape_time": _number(1000 * spent / scrapes if scrapes else None, "ms", int(scrapes), 2),
+        "scrape_time": _measurement(1000 * spent / scrapes if scrapes else None, "ms", int(scrapes), 2),
         "scrapes_failed": int(failed),
-        "slowness": _number(work / ORDINARY if work else None, "1", 1, 1),
+        "slowness": _measurement(work / ORDINARY if work else None, "1", 1, 1),
     }
 
 
-# --- sentences and small parts ----------------------------------------------------------------------------------------
+# --- messages and helpers ---------------------------------------------------------------------------------------------
 
 
-def _why_not(target: sampling.Target) -> str:
-    """Why nothing is known of a process."""
+def _no_data_message(target: sampling.Target) -> str:
+    """Return a message that explains why a process has no memory and CPU data."""
     _pid, why = sampling.find(target)
     sentence = f"Memory and CPU of {target.name} are not known: {why}"
     url = target.metrics_url
@@ -694,7 +704,7 @@ def _why_not(target: sampling.Target) -> str:
 
 
 def images_at_hand(images: Sequence[str]) -> bool | None:
-    """Whether containerd has all of the images; None where it does not say."""
+    """Return whether containerd already has all of the images, or None if it cannot be queried."""
     try:
         return not containerd.missing(containerd.socket(), images)
     except containerd.ContainerdError:
@@ -702,7 +712,7 @@ def images_at_hand(images: Sequence[str]) -> bool | None:
 
 
 def _is_hybrid(target: sampling.Target) -> bool:
-    """Whether a manager is its host's worker, too: it is where the program knows a flag against that, and got none."""
+    """Return whether a manager also acts as a worker: its binary supports --manager-only, but runs without the flag."""
     pid = sampling.find(target)[0] if target.kind == "manager" else None
     if pid is None or "--manager-only" in process_table.command_line(pid):
         return False
@@ -713,47 +723,50 @@ def _is_hybrid(target: sampling.Target) -> bool:
         return False
 
 
-def _missing(target: sampling.Target, row: dict[str, Any]) -> list[str]:
-    """What is known of other processes but not of this one: sentences with {} for its name."""
-    told = []
+def _missing_data_notes(target: sampling.Target, row: dict[str, Any]) -> list[str]:
+    """Return messages about the data that is missing from a process's row, with {} in place of the process name."""
+    notes = []
     if row["source"] == "metrics":
-        told.append(
+        notes.append(
             f"Only the metrics page {target.metrics_url} is available for {{}}: the process's CPU share, threads, "
             "crashes and log are unknown. To measure them, list the process's host in the inventory."
         )
     elif row["log"] is None and target.kind != "other":
-        told.append(
+        notes.append(
             "Errors and warnings in the log of {} were not counted: the login user cannot read the log file or "
             "journal, or journalctl failed or timed out. To name the log file, set the host variable "
             "warren_load_log_file."
         )
     if target.metrics_url and row["goroutines"] is None:
         if row["pid"] and not sampling.owns_page(target, row["pid"]):
-            told.append(
+            notes.append(
                 f"Goroutines and metrics of {{}} are not known: {target.metrics_url} belongs to another process "
                 "(Warren's HTTP address is fixed, and only one manager per host can listen on it)."
             )
         else:
-            told.append(f"Goroutines and metrics of {{}} are not known: {target.metrics_url} does not answer.")
-    return told
+            notes.append(f"Goroutines and metrics of {{}} are not known: {target.metrics_url} does not answer.")
+    return notes
 
 
-def _log_of(target: sampling.Target) -> str | None:
-    """Where it logs; nothing for what comes and goes."""
+def _log_location(target: sampling.Target) -> str | None:
+    """Return where the target logs, or None. For a transient target, only an explicit log file is used."""
     pid = None if target.transient else sampling.find(target)[0]
     return log_lines.place(target.log_file, pid, "other" if target.transient else target.kind)
 
 
-def _runs(identity: tuple[int, str]) -> bool:
+def _is_running(identity: tuple[int, str]) -> bool:
     return process_table.start_time(identity[0]) == identity[1]
 
 
-def _nothing(sentence: str) -> dict[str, Any]:
+def _empty_result(sentence: str) -> dict[str, Any]:
     return {"rows": [], "containerd": None, "unavailable": [sentence], "unreadable": [], "sampler": None, "files": []}
 
 
 def _lines(path: str, unreadable: Callable[[str], None] = _ignore) -> Iterator[str]:
-    """The lines of a series after its heading. A last line without its end may be cut within a number."""
+    """Yield the lines of a CSV file after its header.
+
+    A last line without a newline may be truncated in the middle of a number, so it goes to ``unreadable`` instead.
+    """
     try:
         with open(path, encoding="utf-8", errors="replace", newline="") as stream:
             next(stream, None)
@@ -768,18 +781,18 @@ def _lines(path: str, unreadable: Callable[[str], None] = _ignore) -> Iterator[s
         unreadable(f"{error.strerror}")
 
 
-def _packed(folder: str, name: str) -> str:
-    """The path of the packed series."""
+def _compress(folder: str, name: str) -> str:
+    """Gzip a file in the folder, and return the path of the compressed copy."""
     path = os.path.join(folder, name)
     try:
         with open(path, "rb") as plain, gzip.open(path + ".gz", "wb", compresslevel=6) as packed:
             shutil.copyfileobj(plain, packed)
     except OSError:
-        pass  # a full disk; what was computed is kept
+        pass  # probably a full disk; the computed summary is still returned
     return path + ".gz"
 
 
-def _ends(name: str, values: list[int | None]) -> dict[str, int | None]:
+def _last_and_peak(name: str, values: list[int | None]) -> dict[str, int | None]:
     known = [value for value in values if value is not None]
     return {name: known[-1] if known else None, f"{name}_peak": max(known) if known else None}
 
@@ -788,7 +801,7 @@ def _megabytes(size: float, count: int) -> dict[str, Any]:
     return {"value": round(size / MEGABYTE, 2), "unit": "MB", "low": None, "high": None, "n": count}
 
 
-def _number(value: float | None, unit: str, count: int | None, digits: int) -> dict[str, Any] | None:
+def _measurement(value: float | None, unit: str, count: int | None, digits: int) -> dict[str, Any] | None:
     if value is None:
         return None
     return {"value": round(value, digits), "unit": unit, "low": None, "high": None, "n": count}

@@ -1,18 +1,20 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The sampler: a small program that writes down, second by second, what the processes of a host use, and no more.
+"""The sampler: a small program that records the resource use of a host's processes every second.
 
-It stands beside what it measures, so it computes nothing: sampler.py does that when the run is over. It ends when
-it is told to, when its time is over, or when its folder is gone; nobody has to be alive for that.
+It runs next to the processes that it measures, so it only records; sampler.py analyses the data after the run. It exits
+when it is signalled, when its time limit is reached, or when its folder is removed, even if the controller has died.
 
-    resources.csv   COLUMNS: a line each second; one without pid says that the process does not run (any more)
-    metrics.csv     METRIC_COLUMNS: COUNTERS, and what else has changed since the last page; GOROUTINES without a value
-                    where a page that told them is silent from then on
-    containers.csv  with images in the settings: what containerd.Watch writes of Warren's containers
-    unreadable.csv  UNREADABLE_COLUMNS: records of a page or of the process table that could not be parsed
+    resources.csv   COLUMNS: a line per process and sample; a line without a pid means that the process is not running
+    metrics.csv     METRIC_COLUMNS: COUNTERS, and every other metric that changed since the previous scrape;
+                    GOROUTINES without a value marks the time at which a page stopped giving that metric
+    containers.csv  container events from containerd.Watch, if the settings list images
+    unreadable.csv  UNREADABLE_COLUMNS: records from a page or the process table that could not be parsed
 
-The row named ``-`` is the sampler itself. PRIVATE to the collection. Standard library only, Python 3.9 and newer.
+The rows named ``-`` describe the sampler itself.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer.
 """
 
 from __future__ import annotations
@@ -43,36 +45,39 @@ COLUMNS = "time,name,pid,start,rss_bytes,private_bytes,cpu_s,open_files,threads"
 METRIC_COLUMNS = "time,name,metric,value"
 UNREADABLE_FILE = "unreadable.csv"
 UNREADABLE_COLUMNS = "source,name,count,example"
-PAGE, PROCESS_TABLE = "the metrics page", "the process table"  # sources of unreadable records
+PAGE, PROCESS_TABLE = "the metrics page", "the process table"  # source names in the report of unparsable records
 GOROUTINES = "go_goroutines"
-JUDGED = (GOROUTINES, "process_resident_memory_bytes")  # objectives depend on these, so a page must not drop them
-ASLEEP = "cpu_asleep"  # of a manager: written at each sample at which none of its threads wants a CPU
-WAITED = "cpu_waited_s"  # of a manager or of hollow workers: what the threads have waited for a CPU so far
-USED = "cpu_used_s"  # of a manager: its CPU time so far, more exact than that in resources.csv
+# Objectives depend on these metrics, so a page that stops giving one is reported.
+JUDGED = (GOROUTINES, "process_resident_memory_bytes")
+ASLEEP = "cpu_asleep"  # metric written at each sample at which none of a manager's threads is runnable
+WAITED = "cpu_waited_s"  # metric: total time that the threads of a manager or of hollow workers have waited for a CPU
+USED = "cpu_used_s"  # metric: a manager's total CPU time, more precise than the value in resources.csv
 ALLOCATED = "go_memstats_alloc_bytes_total"
 PAGE_CPU = "process_cpu_seconds_total"
-COUNTERS = (ALLOCATED, PAGE_CPU)  # matched with calls, so written for every page, with the moment at which it came
-BUSY = "cpu_busy_s"  # of the whole machine: what all programs have used so far
-STOLEN = "cpu_stolen_s"  # of the whole machine: what the hypervisor has withheld so far
-CONTAINERS = ("containers", "containers_bytes", "shims_bytes")  # of a worker, as if they stood on a page of its own
-SEARCH = 5.0  # seconds between two searches of the whole process table
-LOOKING = 0.005  # of a core: what it may cost to look at containers, which then is done less often
-LOOK = 10.0  # seconds between two looks whether the folder is still there
-PAGE_TIMEOUT = 1.0  # seconds: a page that hangs must not stop the clock of the rest
-PAGE_RETRY = 60.0  # seconds at most until a page that did not answer is asked again
-WORK = 50_000  # squares that are added up to see how fast this host is
-PROFILE_EVERY = 3  # a goroutine profile stops its program for a moment: only every so-manyth time
-SLOW = 10.0  # seconds between samples where each costs a ps
+# These metrics are correlated with API calls, so they are written at every scrape, with the time of the response.
+COUNTERS = (ALLOCATED, PAGE_CPU)
+BUSY = "cpu_busy_s"  # metric: total CPU time used by all programs on the machine
+STOLEN = "cpu_stolen_s"  # metric: total CPU time that the hypervisor has withheld from the machine
+# Worker metrics that the sampler measures itself, and records like scraped metrics.
+CONTAINERS = ("containers", "containers_bytes", "shims_bytes")
+SEARCH = 5.0  # minimum seconds between scans of the whole process table for a missing process
+LOOKING = 0.005  # fraction of a core that measuring containers may use; slower scans run less often
+LOOK = 10.0  # seconds between checks that the sampler's folder still exists
+PAGE_TIMEOUT = 1.0  # timeout in seconds for a scrape; short, so that a hung page does not stall other sampling
+PAGE_RETRY = 60.0  # maximum backoff in seconds before a failed scrape is retried
+WORK = 50_000  # number of squares to sum in the benchmark of the host's CPU speed
+PROFILE_EVERY = 3  # fetch a goroutine profile only on every Nth scrape, because it briefly pauses the program
+SLOW = 10.0  # minimum seconds between samples on hosts without /proc, where each sample runs ps
 
 
 @dataclass(frozen=True)
 class Target:
-    """One process and the ways to find it, tried in this order: pid, pid file, command line. Its pages, and its log.
+    """A process to sample, with its metrics and pprof URLs and its log file.
 
-    ``listens``: its address as ``host:port``, which tells it from others with the same command line.
-
-    ``transient``: it comes and goes with the phases of a run, as our own engine does; that it ends says nothing.
-    ``stats_file``: where a process with hollow workers writes its stats.
+    The process is found by ``pid``, ``pid_file`` or command line (``match``), in that order. ``listens`` is its
+    ``host:port``, which distinguishes it from processes with the same command line. A ``transient`` process, such as
+    the load engine, starts and stops with the phases of a run, so its exit is not a crash. ``stats_file`` is where a
+    process that runs hollow workers writes its stats.
     """
 
     name: str
@@ -90,7 +95,7 @@ class Target:
 
 @dataclass
 class Watch:
-    """What the sampler remembers of a target."""
+    """The state that the sampler keeps for one target between samples."""
 
     target: Target
     pid: int | None = None
@@ -99,16 +104,16 @@ class Watch:
     seen: bool = False
     search_at: float = 0.0
     page_at: float = 0.0
-    contained: bool = False  # it had containers
-    failures: int = 0  # of its page, one after another
-    answered: bool = False  # its page did, once
-    owner: tuple[int, bool] | None = None  # the pid that was looked at, and whether the page is its own
+    contained: bool = False  # whether the worker has had any containers
+    failures: int = 0  # consecutive failed scrapes
+    answered: bool = False  # whether any scrape has succeeded
+    owner: tuple[int, bool] | None = None  # cached check: (pid, whether that process serves the page)
     told: dict[str, float] = field(default_factory=dict)
-    expected: set[str] = field(default_factory=set)  # those of JUDGED that its page has had
+    expected: set[str] = field(default_factory=set)  # the JUDGED metrics seen on the page so far
 
 
 def find(target: Target, *, everywhere: bool = True) -> tuple[int | None, str]:
-    """(pid, "") of the target's process, or (None, half a sentence that says why not)."""
+    """Return ``(pid, "")`` for the target's process, or ``(None, reason)``, where the reason is a clause."""
     if target.pid:
         runs = process_table.start_time(target.pid) is not None
         return (target.pid, "") if runs else (None, f"no process has pid {target.pid}")
@@ -116,7 +121,10 @@ def find(target: Target, *, everywhere: bool = True) -> tuple[int | None, str]:
 
 
 def owns_page(target: Target, pid: int) -> bool:
-    """Whether a page on loopback is that process's own: Warren's HTTP address is fixed, and one manager gets it."""
+    """Return False if the target's page is on loopback and is known to be served by a process other than ``pid``.
+
+    Warren's HTTP port is fixed, so only one manager on a host can listen on it.
+    """
     where = urlsplit(target.metrics_url or target.pprof_url or "")
     if where.hostname not in ("127.0.0.1", "localhost", "::1"):
         return True
@@ -124,17 +132,17 @@ def owns_page(target: Target, pid: int) -> bool:
 
 
 def seconds_of_work() -> float:
-    """CPU seconds that this host takes for a fixed piece of work, the least of three."""
-    taken = []
+    """Return the CPU seconds that this host needs for a fixed benchmark, as the best of three runs."""
+    durations = []
     for _attempt in range(3):
         began = time.process_time()
         sum(number * number for number in range(WORK))
-        taken.append(time.process_time() - began)
-    return min(taken)
+        durations.append(time.process_time() - began)
+    return min(durations)
 
 
 class Sampler:
-    """Watches ``targets``, writes into ``folder``. ``scrape`` seconds lie between two looks at a page."""
+    """Samples ``targets`` every ``interval`` seconds into ``folder``, and scrapes them every ``scrape`` seconds."""
 
     def __init__(self, targets: list[Target], folder: str, interval: float, scrape: float) -> None:
         self.watches = [Watch(target) for target in targets]
@@ -144,8 +152,8 @@ class Sampler:
         self.rounds = 0
         self.scrapes = 0
         self.scrape_seconds = 0.0
-        self.scrapes_failed = 0  # of pages that had answered before
-        self._look_at = 0.0
+        self.scrapes_failed = 0  # counts only pages that were scraped successfully before
+        self._next_container_scan = 0.0
         self._containerd: containerd.Watch | None = None
         self._resources = open(os.path.join(folder, "resources.csv"), "w", encoding="utf-8")  # noqa: SIM115
         self._metrics = open(os.path.join(folder, "metrics.csv"), "w", encoding="utf-8")  # noqa: SIM115
@@ -155,26 +163,26 @@ class Sampler:
         self._write(self._metrics, f"{METRIC_COLUMNS}\n{time.time():.2f},{OWN},work_s,{seconds_of_work():.6f}\n")
 
     def tick(self, now: float, *, pages: bool) -> None:
-        """One sample of every process and, if ``pages``, of what the pages say. ``now`` in Unix seconds."""
+        """Sample every process once and, if ``pages`` is true, scrape their metrics too. ``now`` is a Unix time."""
         clock = time.monotonic()
         rows = []
         for watch in self.watches:
             try:
-                rows.append(self._row(watch, now, clock))
+                rows.append(self._sample_target(watch, now, clock))
             except ValueError as error:
-                self._report(PROCESS_TABLE, watch, [str(error)])
-        rows.append(self._line(now, OWN, process_table.usage(os.getpid())))
+                self._record_unreadable(PROCESS_TABLE, watch, [str(error)])
+        rows.append(self._usage_line(now, OWN, process_table.usage(os.getpid())))
         self._write(self._resources, "".join(rows))
-        self._write(self._metrics, self._contention(now))
+        self._write(self._metrics, self._contention_lines(now))
         if pages:
             self.rounds += 1
-            lines = [self._pages(watch, now, clock) for watch in self.watches]
+            lines = [self._scrape_target(watch, now, clock) for watch in self.watches]
             workers = [watch for watch in self.watches if watch.target.kind == "worker"]
-            if workers and clock >= self._look_at:
+            if workers and clock >= self._next_container_scan:
                 begun = time.process_time()
-                seen = containers.look()  # once for all of them: it looks at every process of the host
-                self._look_at = clock + (time.process_time() - begun) / LOOKING
-                lines += [self._contained(watch, now, seen) for watch in workers]
+                seen = containers.look()  # one scan for all workers, because it reads every process on the host
+                self._next_container_scan = clock + (time.process_time() - begun) / LOOKING
+                lines += [self._container_lines(watch, now, seen) for watch in workers]
             own = {
                 "scrapes": self.scrapes,
                 "scrape_s": round(self.scrape_seconds, 4),
@@ -184,38 +192,38 @@ class Sampler:
             self._write(self._metrics, "".join(lines))
 
     def watch_containers(self) -> None:
-        """Write down, as it happens, which of Warren's containers begin and end."""
+        """Start a thread that records the starts and exits of Warren's containers as they happen."""
         stream = open(os.path.join(self.folder, containerd.WATCH_FILE), "w", encoding="utf-8")  # noqa: SIM115
         self._write(stream, containerd.Watch.COLUMNS + "\n")
         self._containerd = containerd.Watch(lambda line: self._write(stream, line))
         self._containerd.start()
 
     def run(self, seconds: float) -> None:
-        """Sample until the time is over or the folder is gone."""
+        """Sample until ``seconds`` have passed or the sampler's folder is removed."""
         begin = due = time.monotonic()
-        scrape_at = look_at = begin
-        told = False
+        scrape_at = folder_check_at = begin
+        announced = False
         while due - begin < seconds:
             now = time.monotonic()
-            if now >= look_at:
-                look_at = now + LOOK
+            if now >= folder_check_at:
+                folder_check_at = now + LOOK
                 if not os.path.isdir(self.folder):
                     return
-            # By the grid, not by the clock: a sample that is less late than the last must not put the page off.
+            # Compare scheduled times, not actual times, so that jitter cannot postpone a scrape to the next sample.
             pages = due + self.interval / 2 >= scrape_at
             if pages:
                 scrape_at = due + self.scrape
             self.tick(time.time(), pages=pages)
-            if not told:
-                told = True
+            if not announced:
+                announced = True
                 sys.stdout.write(f"{READY}\n")
                 sys.stdout.flush()
-            # On a grid, so that delays do not add up; what a stopped host missed is not made up for.
+            # Keep to a fixed schedule, so that delays do not accumulate. Samples missed during a stall are skipped.
             due += self.interval * max(1, -(-(time.monotonic() - due) // self.interval))
             time.sleep(max(0.0, due - time.monotonic()))
 
     def close(self) -> None:
-        """Close the files, and end the watch of containers."""
+        """Stop recording container events, and close the output files."""
         if self._containerd is not None:
             self._containerd.close()
         for stream in (self._resources, self._metrics, self._unreadable):
@@ -224,15 +232,18 @@ class Sampler:
             except OSError:
                 pass
 
-    def _report(self, source: str, watch: Watch, records: list[str]) -> None:
-        """Write down how many records could not be parsed, and the first."""
+    def _record_unreadable(self, source: str, watch: Watch, records: list[str]) -> None:
+        """Record the number of unparsable records, with the first one as an example."""
         if records:
             example = " ".join(records[0].split())[:1000]
             words = (source, watch.target.name, str(len(records)), example)
             self._write(self._unreadable, ",".join(map(csv_cells.cell, words)) + "\n")
 
-    def _row(self, watch: Watch, now: float, clock: float) -> str:
-        """The target's line; empty if there is nothing new to say. ValueError if its figures cannot be parsed."""
+    def _sample_target(self, watch: Watch, now: float, clock: float) -> str:
+        """Sample the target, and return its line for resources.csv, or "" if its absence is already recorded.
+
+        Raises ValueError if the process's usage cannot be parsed.
+        """
         usage = process_table.parse_usage(watch.pid) if watch.pid is not None else None
         if usage is None or usage.start != watch.start:
             everywhere = clock >= watch.search_at
@@ -248,9 +259,9 @@ class Sampler:
             watch.absent = True
             return f"{now:.2f},{csv_cells.cell(watch.target.name)},,,,,,,\n"
         watch.absent, watch.seen = False, True
-        return self._line(now, watch.target.name, usage)
+        return self._usage_line(now, watch.target.name, usage)
 
-    def _pages(self, watch: Watch, now: float, clock: float) -> str:
+    def _scrape_target(self, watch: Watch, now: float, clock: float) -> str:
         target = watch.target
         url = target.metrics_url or target.pprof_url
         if url is None or clock < watch.page_at or (not target.metrics_url and self.rounds % PROFILE_EVERY):
@@ -258,33 +269,34 @@ class Sampler:
         began = time.monotonic()
         try:
             if watch.owner is None or watch.owner[0] != watch.pid:
-                watch.owner = (watch.pid or 0, self._owns(watch))
+                watch.owner = (watch.pid or 0, self._owns_page(watch))
             if not watch.owner[1]:
-                return self._silent(watch, now)
+                return self._mark_unavailable(watch, now)
             page = metrics_page.get(url, PAGE_TIMEOUT, first_line=not target.metrics_url)
-            came = now + time.monotonic() - clock
+            received = now + time.monotonic() - clock
             found = self._parse(watch, page)
             self.scrapes += 1
             watch.failures, watch.answered = 0, True
         except (OSError, ValueError):
             watch.owner = None
-            # Soon again, as it may have been for a moment; more and more seldom where it was not.
+            # Back off exponentially: retry soon after a brief failure, and less often if the page stays down.
             watch.page_at = clock + min(PAGE_RETRY, self.scrape * 2**watch.failures)
             watch.failures += 1
             self.scrapes_failed += watch.answered
-            return self._silent(watch, now)
+            return self._mark_unavailable(watch, now)
         finally:
             self.scrape_seconds += time.monotonic() - began
         changed = [(name, value) for name, value in found.items() if name in COUNTERS or watch.told.get(name) != value]
-        gone = "" if GOROUTINES in found else self._silent(watch, now)
+        gone = "" if GOROUTINES in found else self._mark_unavailable(watch, now)
         watch.told = found
-        process, moments = csv_cells.cell(target.name), dict.fromkeys(COUNTERS, came)
+        process, timestamps = csv_cells.cell(target.name), dict.fromkeys(COUNTERS, received)
         return gone + "".join(
-            f"{moments.get(name, now):.2f},{process},{csv_cells.cell(name)},{value:.15g}\n" for name, value in changed
+            f"{timestamps.get(name, now):.2f},{process},{csv_cells.cell(name)},{value:.15g}\n"
+            for name, value in changed
         )
 
     def _parse(self, watch: Watch, text: str) -> dict[str, float]:
-        """The values of a target's page. Raises ValueError if it is not that kind of page."""
+        """Return the metrics on a target's page. Raises ValueError if the page is not of the expected kind."""
         bad: list[str] = []
         try:
             if watch.target.metrics_url:
@@ -293,47 +305,55 @@ class Sampler:
                 found = {GOROUTINES: float(metrics_page.goroutines(text))}
         except ValueError:
             if watch.answered:  # a page that never worked is reported as unavailable
-                self._report(PAGE, watch, [text or "an empty page"])
+                self._record_unreadable(PAGE, watch, [text or "an empty page"])
             raise
         watch.expected |= found.keys() & JUDGED
-        self._report(PAGE, watch, bad or [f"a page without {name}" for name in sorted(watch.expected - found.keys())])
+        self._record_unreadable(
+            PAGE, watch, bad or [f"a page without {name}" for name in sorted(watch.expected - found.keys())]
+        )
         return found
 
     @staticmethod
-    def _silent(watch: Watch, now: float) -> str:
-        """Once, that what the page told last is not true for ever; whatever it tells next is written."""
-        told, watch.told = watch.told, {}
-        return f"{now:.2f},{csv_cells.cell(watch.target.name)},{GOROUTINES},\n" if GOROUTINES in told else ""
+    def _mark_unavailable(watch: Watch, now: float) -> str:
+        """Return a line that marks the goroutine count as unknown, or "" if it is already unknown.
+
+        Also clears the cached values, so that the next successful scrape is written in full.
+        """
+        previous, watch.told = watch.told, {}
+        return f"{now:.2f},{csv_cells.cell(watch.target.name)},{GOROUTINES},\n" if GOROUTINES in previous else ""
 
     @staticmethod
-    def _contained(watch: Watch, now: float, seen: containers.Containers | None) -> str:
-        """What the worker's containers take, once there were any."""
+    def _container_lines(watch: Watch, now: float, seen: containers.Containers | None) -> str:
+        """Return metrics.csv lines with a worker's container count and memory; "" until it has had a container."""
         if seen is None or not (seen.count or watch.contained):
             return ""
         watch.contained = True
         values = zip(CONTAINERS, (seen.count, seen.memory, seen.shims))
         return "".join(f"{now:.2f},{csv_cells.cell(watch.target.name)},{name},{value}\n" for name, value in values)
 
-    def _contention(self, now: float) -> str:
-        """The counters of CPU contention. They are read with every sample, to be matched with single slow calls."""
+    def _contention_lines(self, now: float) -> str:
+        """Return metrics.csv lines with the CPU contention counters.
+
+        They are read at every sample, so that they can be correlated with individual slow calls.
+        """
         managers = [watch for watch in self.watches if watch.target.kind == "manager"]
         hollow = [watch for watch in self.watches if watch.target.stats_file]
         if not managers and not hollow:
             return ""
         host = {BUSY: process_table.busy(), STOLEN: process_table.stolen()}
         lines = [f"{now:.2f},{OWN},{name},{value:.2f}\n" for name, value in host.items() if value is not None]
-        lines += [self._waited(watch, now) for watch in hollow]
-        return "".join(lines + [self._used(watch) + self._waited(watch, now) for watch in managers])
+        lines += [self._cpu_wait_lines(watch, now) for watch in hollow]
+        return "".join(lines + [self._cpu_time_line(watch) + self._cpu_wait_lines(watch, now) for watch in managers])
 
     @staticmethod
-    def _used(watch: Watch) -> str:
-        """A manager's CPU time, with the moment at which it was read."""
+    def _cpu_time_line(watch: Watch) -> str:
+        """Return a metrics.csv line with a manager's CPU time, stamped with the time of the reading."""
         used = None if watch.pid is None else process_table.cpu_clock(watch.pid)
         return "" if used is None else f"{time.time():.2f},{csv_cells.cell(watch.target.name)},{USED},{used:.4f}\n"
 
     @staticmethod
-    def _waited(watch: Watch, now: float) -> str:
-        """What a process has waited for a CPU."""
+    def _cpu_wait_lines(watch: Watch, now: float) -> str:
+        """Return metrics.csv lines with a process's total wait for a CPU and, for an idle manager, an ASLEEP marker."""
         waited = None if watch.pid is None else process_table.waited(watch.pid)
         if waited is None or watch.pid is None:
             return ""
@@ -341,12 +361,15 @@ class Sampler:
         line = f"{now:.2f},{name},{WAITED},{waited:.3f}\n"
         if watch.target.kind != "manager":
             return line
-        # With its own time: on a busy host this is later than the sample's.
+        # Take a new timestamp: on a busy host, this check happens noticeably later than the start of the sample.
         asleep = f"{time.time():.2f},{name},{ASLEEP},1\n" if process_table.runnable(watch.pid) is False else ""
         return line + asleep
 
-    def _owns(self, watch: Watch) -> bool:
-        """Whether the page is the target's own; where it was never found, whether it is nobody else's that we know."""
+    def _owns_page(self, watch: Watch) -> bool:
+        """Return whether the target's process serves the target's page.
+
+        If the process was never found, assume that it does unless another target listens on the page's port.
+        """
         if watch.pid is not None or watch.seen:
             return watch.pid is not None and owns_page(watch.target, watch.pid)
         url = watch.target.metrics_url or watch.target.pprof_url
@@ -355,7 +378,7 @@ class Sampler:
         return not any(process_table.listens(pid, port) for pid in others)
 
     @staticmethod
-    def _line(now: float, name: str, usage: process_table.Usage | None) -> str:
+    def _usage_line(now: float, name: str, usage: process_table.Usage | None) -> str:
         if usage is None:
             return ""
         files = "" if usage.open_files is None else usage.open_files
@@ -367,7 +390,7 @@ class Sampler:
 
     @staticmethod
     def _write(stream: IO[str], text: str) -> None:
-        """What the disk does not take is lost; to be full is no reason to end."""
+        """Write and flush the text, ignoring errors: a full disk loses data, but must not stop the sampler."""
         try:
             stream.write(text)
             stream.flush()
@@ -376,21 +399,21 @@ class Sampler:
 
 
 def load(path: str) -> tuple[list[Target], dict[str, Any]]:
-    """Targets and the other settings from the sampler's file of settings. StateFolderError, OSError, ValueError."""
+    """Return the targets and the other settings from a settings file. Raises StateFolderError, OSError, ValueError."""
     with state_folder.reading(path) as stream:
         settings: dict[str, Any] = json.load(stream)
     return [Target(**raw) for raw in settings.pop("targets")], settings
 
 
-def _end(_number: int, _frame: Any) -> None:
+def _exit_on_signal(_number: int, _frame: Any) -> None:
     raise SystemExit(0)
 
 
 def main(arguments: list[str]) -> int:
-    """Run with the path of the file of settings; its folder is where the sampler writes."""
+    """Run the sampler. The only argument is the settings file; output is written to the same folder."""
     targets, settings = load(arguments[0])
     for number in (signal.SIGTERM, signal.SIGINT):
-        signal.signal(number, _end)
+        signal.signal(number, _exit_on_signal)
     interval = settings["interval"] if process_table.has_proc() else max(SLOW, settings["interval"])
     sampler = Sampler(targets, os.path.dirname(arguments[0]), interval, settings["scrape"])
     if settings.get("images"):

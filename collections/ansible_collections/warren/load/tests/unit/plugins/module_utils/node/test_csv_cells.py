@@ -39,7 +39,7 @@ def test_numbers_stay_numbers():
 @pytest.mark.parametrize("name", TEXTS)
 def test_the_name_of_a_process_is_guarded_and_read_back(name, tmp_path):
     usage = SimpleNamespace(pid=1, start="5", rss=10, private=10, cpu=1.0, open_files=3, threads=2)
-    line = sampling.Sampler._line(1.0, name, usage)
+    line = sampling.Sampler._usage_line(1.0, name, usage)
     assert len(cells(line)) == 9
     assert not cells(line)[1].lstrip(" ").startswith(tuple("=+-@\t"))
     (tmp_path / "resources.csv").write_text(f"{sampling.COLUMNS}\n{line}")

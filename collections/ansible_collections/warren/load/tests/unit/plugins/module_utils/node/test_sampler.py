@@ -258,7 +258,7 @@ def test_the_page_of_another_manager_is_not_taken_for_its_own(tmp_path, program)
         assert sampling.owns_page(target, supervision.read_record(pid_file).pid) is False
         assert sampling.owns_page(target, os.getpid()) is True
         row = {"source": "/proc", "log": {}, "goroutines": None, "pid": supervision.read_record(pid_file).pid}
-        assert "belongs to another process" in sampler._missing(target, row)[0]
+        assert "belongs to another process" in sampler._missing_data_notes(target, row)[0]
 
 
 def test_a_dead_manager_does_not_inherit_the_page(tmp_path, program, watch, monkeypatch):
@@ -537,11 +537,11 @@ def test_goroutines_are_told_when_their_number_changes(tmp_path):
     path.write_text(f"{sampling.METRIC_COLUMNS}\n1.0,m,go_goroutines,29\n2.0,m,other,1\n4.0,m,go_goroutines,31\nx")
     changes = sampler.read_metric(str(path), "go_goroutines")
     assert changes == {"m": {1.0: 29, 4.0: 31}}
-    assert sampler._at([0.5, 1.5, 3.5, 4.5, 9.5], changes["m"]) == [None, 29, 29, 31, 31]
+    assert sampler._values_at([0.5, 1.5, 3.5, 4.5, 9.5], changes["m"]) == [None, 29, 29, 31, 31]
     # Until its page was silent.
     path.write_text(f"{path.read_text()[:-1]}6.0,m,go_goroutines,\n8.0,m,go_goroutines,31\n9.0,m,go_goroutines")
     changes = sampler.read_metric(str(path), "go_goroutines")
-    assert sampler._at([4.5, 5.5, 6.5, 8.5, 9.5], changes["m"]) == [31, 31, None, 31, 31]
+    assert sampler._values_at([4.5, 5.5, 6.5, 8.5, 9.5], changes["m"]) == [31, 31, None, 31, 31]
     assert sampler.read_metrics(str(path))["m"]["go_goroutines"] == {"start": 29, "end": 31, "max": 31}
 
 
@@ -549,13 +549,13 @@ def test_goroutines_that_leak_until_their_page_is_silent_are_no_plateau():
     known = made([30] * 600)
     changes = {1000.0 + second: 20.0 + second for second in range(0, 240, 5)}
     silent = {**changes, 1240.0: None}
-    told = sampler.count_growth(known, sampler._at(known.times, silent), (1000.0, None))
+    told = sampler.count_growth(known, sampler._values_at(known.times, silent), (1000.0, None))
     assert told["low"] > 30  # a minute
     # A number that is not known for most of the time is no plateau either, and one that is is.
     flat = {1000.0: 20.0, 1240.0: None}
-    assert sampler.count_growth(known, sampler._at(known.times, flat), (1000.0, None)) is None
+    assert sampler.count_growth(known, sampler._values_at(known.times, flat), (1000.0, None)) is None
     flat = {1000.0: 20.0, 1240.0: None, 1300.0: 20.0}
-    assert sampler.count_growth(known, sampler._at(known.times, flat), (1000.0, None))["high"] == 0
+    assert sampler.count_growth(known, sampler._values_at(known.times, flat), (1000.0, None))["high"] == 0
 
 
 def test_what_was_not_sampled_is_not_told():
@@ -606,7 +606,7 @@ def test_from_a_page_alone():
     row = sampler.row_of_page(target, pages)
     assert (row["rss"]["value"], row["rss_peak"]["value"], row["cpu"]["value"]) == (3, 5, 2.5)
     assert (row["source"], row["restarts"], row["open_files_peak"]) == ("metrics", 1, 6)
-    assert "Only the metrics page" in sampler._missing(target, {**row, "log": None})[0]
+    assert "Only the metrics page" in sampler._missing_data_notes(target, {**row, "log": None})[0]
     assert sampler.row_of_page(target, {}) is None
 
 
