@@ -165,9 +165,9 @@ def killed_at(step: int, work: Callable[[], Any]) -> bool:
         try:
             for module, name in (
                 (netns_hosts, "_run"),
-                (netns_hosts._Place, "_write"),
+                (netns_hosts._NetworkResources, "_write"),
                 (namespaces, "hold"),
-                (namespaces, "_furnish"),
+                (namespaces, "_set_up_namespaces"),
                 (namespaces, "_mount"),
                 (namespaces, "end"),
                 (shutil, "rmtree"),

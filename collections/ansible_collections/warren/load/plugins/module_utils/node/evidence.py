@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a node's processes, logs, ports and disks say of a cluster that does not work, and all of it in one archive.
+"""Collects diagnostics from a node's processes, logs, ports and disks, and packs them into an archive.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -24,14 +24,14 @@ from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from . import commands, containerd, host, process_table
 from .sampler import log_lines, metrics_page, sampling
 
-LOOK = 0.5  # seconds over which CPU is measured
-PATIENCE = 3.0  # seconds for a process's own page
-LARGEST_LOG = 8 << 20  # bytes of a log's end that the archive keeps
-# What Warren's ports are for on a host; only 8080 and 7946 can be set.
+LOOK = 0.5  # seconds over which CPU use is measured
+PATIENCE = 3.0  # timeout in seconds for fetching a process's metrics or pprof page
+LARGEST_LOG = 8 << 20  # maximum bytes that are read from the end of each log
+# Warren's fixed ports and their purposes. Only the other two, 8080 and 7946, are configurable.
 PORTS = {"9090": "metrics and profiles", "8000": "the ingress", "6060": "a worker's profiles"}
 STAMP = re.compile(rb"(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d:\d\d:\d\d)(?:\.\d+)?(Z|[-+]\d\d:?\d\d)?")
 STARTED = re.compile(rb"(?:Manager|Worker) is running\.")
-ROUNDING = 2.0  # seconds by which a line can seem older than it is
+ROUNDING = 2.0  # seconds by which a rounded timestamp can make a log line seem older than it is
 SIGNS = {
     "pull": rb"failed to pull image",
     "start": rb"failed to start container|failed to create container",
@@ -48,33 +48,37 @@ SIGNS = {
 
 
 def look(processes: list[dict[str, Any]], path: str) -> dict[str, Any]:
-    """Processes, ports, room on the disk of ``path``; sizes in bytes, CPU in percent of a core."""
-    rows = [_process(each) for each in processes]
-    began = {row["pid"]: _cpu(row["pid"]) for row in rows if row["pid"]}
+    """Return the state of the processes, Warren's ports, and the disk that holds ``path``.
+
+    Process and disk sizes are in bytes, free memory is in MB, and CPU use is in percent of a core.
+    """
+    rows = [_process_row(each) for each in processes]
+    began = {row["pid"]: _cpu_seconds(row["pid"]) for row in rows if row["pid"]}
     time.sleep(LOOK if began else 0)
     for row in rows:
-        before, after = began.get(row["pid"]), _cpu(row["pid"]) if row["pid"] else None
+        before, after = began.get(row["pid"]), _cpu_seconds(row["pid"]) if row["pid"] else None
         row["cpu_share"] = None if before is None or after is None else round(100 * (after - before) / LOOK, 1)
-    there = path
-    while not os.path.isdir(there):
-        there = os.path.dirname(there) or "/"
-    disk = os.statvfs(there)
+    folder = path
+    while not os.path.isdir(folder):
+        folder = os.path.dirname(folder) or "/"
+    disk = os.statvfs(folder)
     return {
         "processes": rows,
-        "ports": {port: _port(int(port), [row["pid"] for row in rows if row["pid"]]) for port in PORTS},
+        "ports": {port: _port_owner(int(port), [row["pid"] for row in rows if row["pid"]]) for port in PORTS},
         "disk_free": disk.f_bavail * disk.f_frsize,
         "disk_used": round(100 * (1 - disk.f_bavail / max(1, disk.f_blocks)), 1),
         "memory_free": host.memory()[1],
         "containerd": os.path.exists(containerd.socket()),
-        "containers": _containers() if any(row["kind"] == "worker" for row in rows) else None,
+        "containers": _container_counts() if any(row["kind"] == "worker" for row in rows) else None,
         "time": time.time(),
     }
 
 
-def _containers() -> dict[str, Any]:
-    """How many containers of Warren's run and have stopped; ``silent`` says why containerd does not.
+def _container_counts() -> dict[str, Any]:
+    """Return the numbers of Warren's running and stopped containers.
 
-    ``unreadable``: the first line of ctr's lists that cannot be parsed. There are no counts then.
+    If containerd does not respond, return only ``silent``, the error. If ctr's output cannot be parsed, return only
+    ``unreadable``, the first bad line.
     """
     bad: list[str] = []
     try:
@@ -86,8 +90,8 @@ def _containers() -> dict[str, Any]:
     return {name: states.count(name) for name in (containerd.RUNNING, containerd.STOPPED)}
 
 
-def _process(asked: dict[str, Any]) -> dict[str, Any]:
-    target = sampling.Target(**{key: value for key, value in asked.items() if key != "version"})
+def _process_row(spec: dict[str, Any]) -> dict[str, Any]:
+    target = sampling.Target(**{key: value for key, value in spec.items() if key != "version"})
     pid, why = sampling.find(target)
     usage = process_table.usage(pid) if pid else None
     log = log_lines.place(target.log_file, pid, target.kind)
@@ -98,8 +102,8 @@ def _process(asked: dict[str, Any]) -> dict[str, Any]:
         "why": why,
         "rss": usage.rss if usage else None,
         "log_file": log,
-        "signs": _signs(log, pid) if log else {},
-        "last_words": _last_words(log) if log and not pid else [],
+        "signs": _find_symptoms(log, pid) if log else {},
+        "last_words": _last_log_lines(log) if log and not pid else [],
         "goroutines": None,
         "metrics": {},
         "page": "",
@@ -121,13 +125,13 @@ def _process(asked: dict[str, Any]) -> dict[str, Any]:
     return row
 
 
-def _cpu(pid: int) -> float | None:
+def _cpu_seconds(pid: int) -> float | None:
     usage = process_table.usage(pid)
     return usage.cpu if usage else None
 
 
-def _port(port: int, pids: list[int]) -> str:
-    """Who listens there: `ours`, `other`, or `free`."""
+def _port_owner(port: int, pids: list[int]) -> str:
+    """Return who listens on a local port: `ours` (one of ``pids``), `other`, or `free` (nobody)."""
     try:
         socket.create_connection(("127.0.0.1", port), timeout=0.5).close()
     except OSError:
@@ -139,29 +143,33 @@ def _tail(path: str) -> bytes:
     return log_lines.tail(path, LARGEST_LOG)
 
 
-def _signs(path: str, pid: int | None) -> dict[str, dict[str, Any]]:
-    """By sign, how many lines of the log show it, the last of them, and its least ``age`` in s (None: unknown)."""
-    lines = _recent(path, pid)
+def _find_symptoms(path: str, pid: int | None) -> dict[str, dict[str, Any]]:
+    """Search a log for the known symptoms in SIGNS.
+
+    Returns, for each symptom found, the ``count`` of matching lines, the ``last`` such line, and a lower bound for that
+    line's ``age`` in seconds (None if unknown).
+    """
+    lines = _recent_lines(path, pid)
     found = {}
     for name, pattern in SIGNS.items():
-        shows = re.compile(pattern).search
-        if showing := [(line, age) for line, age in lines if shows(line)]:
-            last, age = showing[0]
-            found[name] = {"count": len(showing), "last": log_lines.shown(last.decode("utf-8", "replace")), "age": age}
+        search = re.compile(pattern).search
+        if matches := [(line, age) for line, age in lines if search(line)]:
+            last, age = matches[0]
+            found[name] = {"count": len(matches), "last": log_lines.shown(last.decode("utf-8", "replace")), "age": age}
     return found
 
 
-def _recent(path: str, pid: int | None) -> list[tuple[bytes, float | None]]:
-    """The lines of a log with their ages, the newest first; if the process runs, only those since it started.
+def _recent_lines(path: str, pid: int | None) -> list[tuple[bytes, float | None]]:
+    """Return a log's lines with their ages, newest first. For a running process, stop at the time it started.
 
-    A line without a time is at least as old as the next one, and as the last change of the file.
+    A line without a timestamp gets the age of the following line or, if it is last, of the file's last change.
     """
     now = time.time()
     oldest = process_table.age(pid) if pid else None
     written = os.path.getmtime(path) if os.path.isfile(path) else None
     found = []
     for line in reversed(_tail(path).splitlines()):
-        written = _stamp(line) or written
+        written = _timestamp(line) or written
         age = None if written is None else max(0.0, round(now - written, 1))
         if (pid and STARTED.match(line)) or (age and oldest is not None and age > oldest + ROUNDING):
             break
@@ -169,8 +177,8 @@ def _recent(path: str, pid: int | None) -> list[tuple[bytes, float | None]]:
     return found
 
 
-def _stamp(line: bytes) -> float | None:
-    """When a line was logged, in Unix s: by the time at its beginning, or in its field `time`."""
+def _timestamp(line: bytes) -> float | None:
+    """Return a log line's Unix time, from a leading timestamp or the JSON field `time`; None if it has neither."""
     found = STAMP.search(line, 0, 48) or STAMP.match(line.partition(b'"time":"')[2])
     if found is None:
         return None
@@ -182,45 +190,45 @@ def _stamp(line: bytes) -> float | None:
         return None
 
 
-def _last_words(path: str) -> list[str]:
+def _last_log_lines(path: str) -> list[str]:
     return [log_lines.shown(line) for line in _tail(path).decode("utf-8", "replace").splitlines()[-3:]]
 
 
 def pack(processes: list[dict[str, Any]], seen: dict[str, Any], target: str, only_logs: bool = False) -> None:
-    """Write an archive of logs, pages, goroutines and disk state, without secrets. OSError where it cannot be."""
-    private = os.open(target, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
-    with open(private, "wb") as raw, tarfile.open(fileobj=raw, mode="w:gz") as archive:
+    """Write an archive of logs, metrics, goroutine dumps and disk usage, with secrets masked. Raises OSError."""
+    fd = os.open(target, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
+    with open(fd, "wb") as raw, tarfile.open(fileobj=raw, mode="w:gz") as archive:
         for row in seen["processes"]:
             log = row["log_file"]
             older = [file for file in log_lines.rotated(log) if not file.endswith(log_lines.PACKED)] if log else []
             for suffix, file in (("", log), *((".1", file) for file in older[-1:])):
                 content = _tail(file) if file else b""
                 if content:
-                    _add(archive, f"{row['name']}.log{suffix}", content.decode("utf-8", "replace"))
+                    _add_to_archive(archive, f"{row['name']}.log{suffix}", content.decode("utf-8", "replace"))
         if only_logs:
             return
-        for asked in processes:
-            for name, url in _pages(asked).items():
+        for spec in processes:
+            for name, url in _page_urls(spec).items():
                 try:
-                    _add(archive, f"{asked['name']}.{name}", metrics_page.get(url, PATIENCE))
+                    _add_to_archive(archive, f"{spec['name']}.{name}", metrics_page.get(url, PATIENCE))
                 except (OSError, ValueError) as error:
-                    _add(archive, f"{asked['name']}.{name}", f"{url}: {error}\n")
-        _add(archive, "disk.txt", commands.output(["df", "-h"]) + commands.output(["df", "-i"]))
+                    _add_to_archive(archive, f"{spec['name']}.{name}", f"{url}: {error}\n")
+        _add_to_archive(archive, "disk.txt", commands.output(["df", "-h"]) + commands.output(["df", "-i"]))
         own = [row["pid"] for row in seen["processes"] if row["pid"]]
-        _add(archive, "processes.txt", _processes(own))
-        _add(archive, "sockets.txt", _sockets(own, commands.output(["ss", "-lntup"])))
-        _add(archive, "seen.json", json.dumps(seen, indent=1))
+        _add_to_archive(archive, "processes.txt", _ps_output(own))
+        _add_to_archive(archive, "sockets.txt", _filter_sockets(own, commands.output(["ss", "-lntup"])))
+        _add_to_archive(archive, "seen.json", json.dumps(seen, indent=1))
 
 
-def _processes(pids: list[int]) -> str:
-    """What ps says of these alone: the others of the machine are nobody's business."""
+def _ps_output(pids: list[int]) -> str:
+    """Return the ps output for the given pids only, to keep the machine's other processes private."""
     if not pids:
         return ""
     return commands.output(["ps", "-ww", "-o", "pid,ppid,rss,time,etime,args", "-p", ",".join(map(str, pids))])
 
 
-def _sockets(pids: list[int], listening: str) -> str:
-    """What listens: these processes and, without their names, others that have a port of Warren's."""
+def _filter_sockets(pids: list[int], listening: str) -> str:
+    """Filter the output of ss down to the sockets of ``pids`` and, anonymised, other listeners on Warren's ports."""
     head, *rows = listening.splitlines() or [""]
     kept = [head]
     for row in rows:
@@ -231,16 +239,16 @@ def _sockets(pids: list[int], listening: str) -> str:
     return "\n".join(kept) + "\n"
 
 
-def _pages(asked: dict[str, Any]) -> dict[str, str]:
-    if asked.get("metrics_url"):
-        base = asked["metrics_url"].rsplit("/", 1)[0]
-        return {"metrics": asked["metrics_url"], "goroutines": f"{base}/debug/pprof/goroutine?debug=2"}
-    if asked.get("pprof_url"):
-        return {"goroutines": asked["pprof_url"].replace("debug=1", "debug=2")}
+def _page_urls(spec: dict[str, Any]) -> dict[str, str]:
+    if spec.get("metrics_url"):
+        base = spec["metrics_url"].rsplit("/", 1)[0]
+        return {"metrics": spec["metrics_url"], "goroutines": f"{base}/debug/pprof/goroutine?debug=2"}
+    if spec.get("pprof_url"):
+        return {"goroutines": spec["pprof_url"].replace("debug=1", "debug=2")}
     return {}
 
 
-def _add(archive: tarfile.TarFile, name: str, text: str) -> None:
+def _add_to_archive(archive: tarfile.TarFile, name: str, text: str) -> None:
     content = masked(untrusted.lines(text)).encode("utf-8", "replace")
     entry = tarfile.TarInfo(name)
     entry.size, entry.mtime, entry.mode = len(content), int(time.time()), 0o600

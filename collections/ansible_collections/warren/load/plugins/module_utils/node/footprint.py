@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the processes of a host hold at this moment: memory, goroutines, open files, databases, containers.
+"""Takes a snapshot of the resources that a host's processes hold: memory, goroutines, files, databases, containers.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -20,26 +20,28 @@ from . import commands, containerd, containers, process_table
 from .profiler import profiling
 from .sampler import metrics_page, sampling
 
-PATIENCE = 15.0  # seconds for a page: the heap's comes after a collection of garbage
-LARGEST = 128 << 20  # bytes of a page: a finely sampled heap has many, and what is asked for comes last
-COLLECTIONS = 3  # of garbage: what lies in a pool of Go's goes with the second
-SOCKETS = ("/run/warren-containerd/containerd.sock", "/run/containerd/containerd.sock")  # Warren's own, the host's
-PROFILES = {"heap": "the heap profile", "goroutines": "the goroutine profile"}  # sources of unreadable records
+PATIENCE = 15.0  # timeout in seconds for a pprof page; the heap page waits for a garbage collection
+LARGEST = 128 << 20  # maximum bytes of a pprof page; a finely sampled heap is large, and its totals come last
+COLLECTIONS = 3  # garbage collections before the heap is measured; Go frees pooled objects only in the second
+# The sockets of Warren's embedded containerd and of the system's containerd.
+SOCKETS = ("/run/warren-containerd/containerd.sock", "/run/containerd/containerd.sock")
+# Source names in the report of unparsable records.
+PROFILES = {"heap": "the heap profile", "goroutines": "the goroutine profile"}
 STATE = "warren.db"
 LOG = "raft-log.db"
 HEAP = re.compile(r"^# HeapAlloc = (\d+)\r?\n", re.MULTILINE)
 OBJECTS = re.compile(r"^# HeapObjects = (\d+)\r?\n", re.MULTILINE)
-# A bbolt file has two meta pages, each a header of 16 bytes and this; the one with the later transaction holds.
+# A bbolt file has two meta pages, each a 16-byte header and then this struct. The one with the higher txid is current.
 META = struct.Struct("<IIIIQQQQQ")  # magic, version, page size, flags, root (page, sequence), free list, pages, txid
 PAGE = struct.Struct("<QHHI")  # id, flags, count, overflow
 MAGIC = 0xED0CDAED
 FREELIST = 0x10
 NO_FREELIST = (1 << 64) - 1
-MANY = 0xFFFF  # a free list so long that its length is the first of its entries
+MANY = 0xFFFF  # a page count with this value means that the real length is in the free list's first entry
 
 
 class Database(NamedTuple):
-    """A bbolt file: bytes of the file, bytes of pages that hold something, transactions so far."""
+    """The statistics of a bbolt file: its size in bytes, the bytes in used pages, and its transaction count."""
 
     size: int
     used: int
@@ -47,7 +49,7 @@ class Database(NamedTuple):
 
 
 def database(path: str) -> Database | None:
-    """What a bbolt file holds; None for what is none, or is being written just now each time we look."""
+    """Return the statistics of a bbolt file; None if it is unreadable, invalid, or mid-write in all three attempts."""
     for _attempt in range(3):
         try:
             with open(path, "rb") as stream:
@@ -61,11 +63,11 @@ def database(path: str) -> Database | None:
 
 
 def read(stream: Any) -> Database | None:
-    """The same of an open file, in one attempt."""
+    """Return the statistics of an open bbolt file, or None if it cannot be parsed. Does not retry."""
     size = os.fstat(stream.fileno()).st_size
-    first = _meta(stream, 0)
+    first = _read_meta(stream, 0)
     page_size = first[0] if first else os.sysconf("SC_PAGESIZE")
-    metas = [meta for meta in (first, _meta(stream, page_size)) if meta]
+    metas = [meta for meta in (first, _read_meta(stream, page_size)) if meta]
     if not metas:
         return None
     page_size, freelist, pages, transaction = max(metas, key=lambda meta: meta[3])
@@ -84,9 +86,9 @@ def read(stream: Any) -> Database | None:
     return Database(size, max(0, pages - free) * page_size, transaction)
 
 
-def _meta(stream: Any, place: int) -> tuple[int, int, int, int] | None:
-    """(page size, page of the free list, pages, transaction) of a meta page; None where there is none."""
-    stream.seek(place + PAGE.size)
+def _read_meta(stream: Any, offset: int) -> tuple[int, int, int, int] | None:
+    """Parse a bbolt meta page into (page size, free list's page, page count, transaction id); None if invalid."""
+    stream.seek(offset + PAGE.size)
     raw = stream.read(META.size)
     if len(raw) < META.size:
         return None
@@ -95,8 +97,11 @@ def _meta(stream: Any, place: int) -> tuple[int, int, int, int] | None:
 
 
 def look(targets: list[sampling.Target]) -> dict[str, Any]:
-    """``rows``, one a process that runs, and ``unavailable``, sentences on what cannot be told. A collection of
-    garbage comes before the heap is measured. ``unreadable``: the records that could not be parsed."""
+    """Return the footprint of each target, measuring the heap after a forced garbage collection.
+
+    The result has ``rows`` (one for each running process), ``unavailable`` (messages about what could not be measured)
+    and ``unreadable`` (the records that could not be parsed).
+    """
     rows, unavailable = [], []
     unreadable = Tally()
     for target in targets:
@@ -104,27 +109,27 @@ def look(targets: list[sampling.Target]) -> dict[str, Any]:
         if pid is None:
             unavailable.append(f"The footprint of {target.name} is unknown: {why}.")
             continue
-        row = _row(target, pid, unreadable)
+        row = _footprint_row(target, pid, unreadable)
         rows.append(row)
         if row["containers"] and row["containers_known"] is None:
             unavailable.append(f"The containers on the host of {target.name} cannot be counted: ctr did not list them.")
     return {"rows": rows, "unavailable": unavailable, "unreadable": unreadable.rows(), "time": time.time()}
 
 
-def _row(target: sampling.Target, pid: int, unreadable: Tally) -> dict[str, Any]:
+def _footprint_row(target: sampling.Target, pid: int, unreadable: Tally) -> dict[str, Any]:
     for _collection in range(COLLECTIONS - 1):
-        _page(target, pid, "heap?gc=1")
-    page = _page(target, pid, "heap?gc=1&debug=1")
-    alive = _page(target, pid, "goroutine?debug=1")
+        _pprof_page(target, pid, "heap?gc=1")
+    heap_page = _pprof_page(target, pid, "heap?gc=1&debug=1")
+    goroutine_page = _pprof_page(target, pid, "goroutine?debug=1")
     usage = process_table.usage(pid)
     files = _databases(pid)
     counted = containers.look() if target.kind == "worker" else None
-    goroutines = metrics_page.GOROUTINES.match(alive)
-    heap = _number(HEAP, page)
-    if page and heap is None:
-        unreadable.add(PROFILES["heap"], page[-1000:], target.name)
-    if alive and goroutines is None:
-        unreadable.add(PROFILES["goroutines"], alive[:1000], target.name)
+    goroutines = metrics_page.GOROUTINES.match(goroutine_page)
+    heap = _search_number(HEAP, heap_page)
+    if heap_page and heap is None:
+        unreadable.add(PROFILES["heap"], heap_page[-1000:], target.name)
+    if goroutine_page and goroutines is None:
+        unreadable.add(PROFILES["goroutines"], goroutine_page[:1000], target.name)
     return {
         "name": target.name,
         "kind": target.kind,
@@ -136,19 +141,19 @@ def _row(target: sampling.Target, pid: int, unreadable: Tally) -> dict[str, Any]
         "threads": usage.threads if usage else None,
         "goroutines": int(goroutines.group(1)) if goroutines else None,
         "heap": heap,
-        "heap_objects": _number(OBJECTS, page),
+        "heap_objects": _search_number(OBJECTS, heap_page),
         "database": files[STATE].used if STATE in files else None,
         "database_file": files[STATE].size if STATE in files else None,
         "raft_log": files[LOG].used if LOG in files else None,
         "raft_log_file": files[LOG].size if LOG in files else None,
-        "log": _size(process_table.output_file(pid)),
+        "log": _file_size(process_table.output_file(pid)),
         "containers": counted.count if counted else None,
         "containers_known": _known_containers(unreadable) if counted else None,
     }
 
 
-def _page(target: sampling.Target, pid: int, query: str) -> str:
-    """A page of the process's profiles as text, empty where it has none of its own."""
+def _pprof_page(target: sampling.Target, pid: int, query: str) -> str:
+    """Fetch a pprof page of the process as text. Return "" on failure, or if the process serves no pprof pages."""
     if not (target.metrics_url or target.pprof_url) or not sampling.owns_page(target, pid):
         return ""
     try:
@@ -157,13 +162,13 @@ def _page(target: sampling.Target, pid: int, query: str) -> str:
         return ""
 
 
-def _number(pattern: re.Pattern[str], text: str) -> int | None:
+def _search_number(pattern: re.Pattern[str], text: str) -> int | None:
     found = pattern.search(text)
     return int(found.group(1)) if found else None
 
 
 def _databases(pid: int) -> dict[str, Database]:
-    """The bbolt files that a process has open, by name."""
+    """Return the statistics of Warren's bbolt files that the process has open, by file name."""
     found: dict[str, Database] = {}
     folder = os.path.join(process_table.PROC, str(pid), "fd")
     try:
@@ -177,7 +182,7 @@ def _databases(pid: int) -> dict[str, Database]:
         except OSError:
             continue
         if name in (STATE, LOG) and name not in found:
-            # Through the descriptor: the process's own file, whatever folders it sees.
+            # Open the file through /proc/PID/fd, which works even if the process has another mount namespace.
             database_found = database(link)
             if database_found is not None:
                 found[name] = database_found
@@ -185,13 +190,13 @@ def _databases(pid: int) -> dict[str, Database]:
 
 
 def _known_containers(unreadable: Tally) -> int | None:
-    """The containers that containerd knows in Warren's namespace, running or not; None where ctr does not say."""
+    """Return the number of containers in Warren's containerd namespace, running or not; None if ctr cannot tell."""
     for socket in SOCKETS:
         if os.path.exists(socket):
-            said = commands.output(["ctr", "--address", socket, "--namespace", "warren", "containers", "list"])
-            if not said:
+            listing = commands.output(["ctr", "--address", socket, "--namespace", "warren", "containers", "list"])
+            if not listing:
                 return None
-            heading, *rows = said.splitlines()
+            heading, *rows = listing.splitlines()
             bad = [] if heading.split()[:1] == ["CONTAINER"] else [heading]
             bad += [row for row in rows if not containerd.IDENTIFIER.fullmatch(row.partition(" ")[0])]
             for line in bad:
@@ -200,7 +205,7 @@ def _known_containers(unreadable: Tally) -> int | None:
     return None
 
 
-def _size(path: str | None) -> int | None:
+def _file_size(path: str | None) -> int | None:
     try:
         return os.stat(path).st_size if path else None
     except OSError:

@@ -1,7 +1,9 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a host is and has to spare, and which program runs there. Linux reads /proc, macOS asks sysctl and vm_stat.
+"""Gathers facts about a host: its hardware, its free resources, and the programs that its processes run.
+
+Reads /proc on Linux, and runs sysctl and vm_stat on macOS.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -23,9 +25,10 @@ MEGABYTE = 1 << 20
 
 
 def look(path: str, name: str) -> tuple[dict[str, Any], list[str]]:
-    """The host as ``environment.hosts[]`` of the results has it, memory and disk in MB, and a sentence for each gap.
+    """Return the host's facts for ``environment.hosts[]`` in the results, and a message for each unknown fact.
 
-    ``path``: the disk is the one that holds it, or will; ``name`` is the host's, for the sentences.
+    Memory and disk space are in MB. ``path`` selects the disk, and need not exist yet. ``name`` is the host's name, for
+    the messages.
     """
     system = platform.uname()
     facts: dict[str, Any] = {
@@ -37,8 +40,8 @@ def look(path: str, name: str) -> tuple[dict[str, Any], list[str]]:
         **dict(zip(("memory", "memory_available"), memory(), strict=False)),
         "disk_free": disk_free(path),
         "disk_path": path,
-        "open_files_limit": _limit(resource.getrlimit(resource.RLIMIT_NOFILE)[0]),
-        "machine": _machine(),
+        "open_files_limit": _finite_limit(resource.getrlimit(resource.RLIMIT_NOFILE)[0]),
+        "machine": _machine_id(),
     }
     names = {
         "cpu_model": "The CPU's model",
@@ -50,7 +53,7 @@ def look(path: str, name: str) -> tuple[dict[str, Any], list[str]]:
 
 
 def open_files_limit(pid: int) -> int | None:
-    """How many files a process may have open (soft limit); None where the system does not say, or there is no limit."""
+    """Return a process's soft limit on open files, or None if it is unknown or unlimited."""
     try:
         with open(os.path.join(process_table.PROC, str(pid), "limits"), encoding="utf-8") as stream:
             found = re.search(r"^Max open files\s+(\d+)", stream.read(), re.MULTILINE)
@@ -60,7 +63,7 @@ def open_files_limit(pid: int) -> int | None:
 
 
 def data_dir(pid: int) -> str | None:
-    """The folder that a process was given as --data-dir, None where it was given none or hides it."""
+    """Return the absolute path of a process's --data-dir argument, or None if it has none or it cannot be read."""
     words = process_table.command_line(pid)
     for word, following in zip(words, [*words[1:], ""], strict=False):
         name, equals, value = word.partition("=")
@@ -75,23 +78,23 @@ def data_dir(pid: int) -> str | None:
 
 
 def program(pid: int) -> tuple[dict[str, Any] | None, str]:
-    """({path, sha256, version} of what a process runs, ""), or (None, why it is not known, as a clause).
+    """Identify the program that a process runs: ``({path, sha256, version}, "")``, or ``(None, reason)``.
 
-    A Python that runs a file counts as that file: it is the program, and says no version. Others are asked for theirs,
-    but not what a stranger runs, or has put in the place of a program that is gone.
+    For a Python script, the script counts as the program, and the version is empty. Other programs are run with
+    --version, unless the process belongs to an untrusted user or its file has been replaced.
     """
     words = process_table.command_line(pid)
     exe = os.path.join(process_table.PROC, str(pid), "exe")
     path: str | None
     try:
         path = readable = os.readlink(exe)
-        # The file behind a running program can be read even after it was replaced or removed.
+        # /proc/PID/exe stays readable even after the program's file was replaced or deleted.
         readable = exe
     except OSError:
         path = readable = shutil.which(words[0]) or "" if words else ""
     script = next((word for word in words[1:] if not word.startswith("-")), "")
-    scripted = os.path.basename(path).lower().startswith("python") and os.path.isfile(script)
-    if scripted:
+    is_script = os.path.basename(path).lower().startswith("python") and os.path.isfile(script)
+    if is_script:
         path = readable = script
     if not path:
         return None, "the process belongs to another user, or has ended"
@@ -100,12 +103,14 @@ def program(pid: int) -> tuple[dict[str, Any] | None, str]:
         digest = _sha256(readable, status.st_dev, status.st_ino, status.st_mtime)
     except OSError as error:
         return None, f"{path} cannot be read ({error.strerror}): log in as root, or as the user who runs the process"
-    asked = not scripted and process_table.is_safe(pid) and os.path.exists(path) and os.path.samefile(path, readable)
-    return {"path": path, "sha256": digest, "version": _version(path) if asked else ""}, ""
+    can_query_version = (
+        not is_script and process_table.is_safe(pid) and os.path.exists(path) and os.path.samefile(path, readable)
+    )
+    return {"path": path, "sha256": digest, "version": _version(path) if can_query_version else ""}, ""
 
 
 @functools.cache
-def _sha256(path: str, *_which_file: Any) -> str:
+def _sha256(path: str, *_cache_key: Any) -> str:
     digest = hashlib.sha256()
     with open(path, "rb") as stream:
         while chunk := stream.read(MEGABYTE):
@@ -115,12 +120,12 @@ def _sha256(path: str, *_which_file: Any) -> str:
 
 @functools.cache
 def _version(path: str) -> str:
-    """The first line that ``--version`` prints, without the words before the version itself; "" where there is none."""
+    """Return the version from the first line of a program's ``--version`` output, or "" if it prints nothing."""
     lines = commands.output([path, "--version"]).strip().splitlines()
     return re.sub(r"^.*\bversion:?\s+", "", lines[0], flags=re.IGNORECASE)[:80] if lines else ""
 
 
-def _limit(value: int) -> int | None:
+def _finite_limit(value: int) -> int | None:
     return None if value == resource.RLIM_INFINITY else value
 
 
@@ -136,7 +141,7 @@ def _os_name(system: str) -> str:
 
 def _cpu_model() -> str | None:
     text = process_table.read_text(os.path.join(process_table.PROC, "cpuinfo"))
-    # ARM tells a number in place of a name.
+    # On ARM, /proc/cpuinfo gives a part number instead of a model name, so other fields are accepted too.
     found = re.search(r"^(?:model name|Model|Hardware|cpu model)\s*:\s*(\S.*)$", text, re.MULTILINE)
     if found:
         return found.group(1).strip()
@@ -144,25 +149,25 @@ def _cpu_model() -> str | None:
 
 
 def memory() -> tuple[int | None, int | None]:
-    """MB in all, and MB that programs could still have."""
+    """Return the host's total and available memory in MB; each is None if unknown."""
     text = process_table.read_text(os.path.join(process_table.PROC, "meminfo"))
     found = dict(re.findall(r"^(MemTotal|MemAvailable):\s+(\d+) kB", text, re.MULTILINE))
     if found:
         total, free = found.get("MemTotal"), found.get("MemAvailable")
         return (int(total) // 1024 if total else None, int(free) // 1024 if free else None)
     total = commands.output(["sysctl", "-n", "hw.memsize"]).strip()
-    return (int(total) // MEGABYTE if total.isdigit() else None, _vm_stat(commands.output(["vm_stat"])))
+    return (int(total) // MEGABYTE if total.isdigit() else None, _parse_vm_stat(commands.output(["vm_stat"])))
 
 
-def _vm_stat(text: str) -> int | None:
-    """MB that macOS could give to a program, from what ``vm_stat`` prints; None if it prints something else."""
+def _parse_vm_stat(text: str) -> int | None:
+    """Return the available memory in MB from the output of macOS's ``vm_stat``, or None if it cannot be parsed."""
     size = re.search(r"page size of (\d+) bytes", text)
     pages = [int(count) for count in re.findall(r"^Pages (?:free|inactive|speculative):\s+(\d+)", text, re.MULTILINE)]
     return int(size.group(1)) * sum(pages) // MEGABYTE if size and pages else None
 
 
 def disk_free(path: str) -> int | None:
-    """MB that the caller may still write on the disk of the nearest folder that exists."""
+    """Return the MB available to unprivileged users on the disk of ``path``, or of its nearest existing parent."""
     while path and not os.path.isdir(path) and os.path.dirname(path) != path:
         path = os.path.dirname(path)
     try:
@@ -172,8 +177,8 @@ def disk_free(path: str) -> int | None:
     return disk.f_bavail * disk.f_frsize // MEGABYTE
 
 
-def _machine() -> str:
-    """What two names of one machine have in common: its boot."""
+def _machine_id() -> str:
+    """Return a hash of the boot id, which reveals when two host names refer to the same machine."""
     boot = process_table.read_text(os.path.join(process_table.PROC, "sys/kernel/random/boot_id")).strip()
     boot = boot or commands.output(["sysctl", "-n", "kern.bootsessionuuid"]).strip() or platform.node()
     return hashlib.sha256(boot.encode()).hexdigest()[:12]

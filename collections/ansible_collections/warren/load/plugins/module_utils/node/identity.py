@@ -1,11 +1,13 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whose a process is. Whoever measures, signals or stops one asks here.
+"""Identifies processes. Code that measures, signals or stops a process finds it through this module.
 
-A process that we started is known by its pid file: number, start and boot. One that we did not start is known by its
-command line and, where several have the same, by the address that it listens on. A machine may run two Warrens, and a
-host may be manager and worker. PRIVATE to the collection. Standard library only, Python 3.9 and newer.
+A process that we started is identified by its pid file: pid, start time and boot id. Any other process is identified by
+its command line and, if several match, by the address that it listens on. This matters because a machine may run two
+Warren clusters, and a host may be both manager and worker.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer.
 """
 
 from __future__ import annotations
@@ -20,12 +22,12 @@ from typing import Any
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
 
-MARK = "WARREN_LOAD_PROCESS"  # in the environment of what we start
+MARK = "WARREN_LOAD_PROCESS"  # environment variable that marks the processes that we start
 
 
 @dataclass(frozen=True)
 class Record:
-    """A pid file's content. ``start_time`` and ``boot`` are those of node/process_table.py."""
+    """The content of a pid file. ``start_time`` and ``boot`` come from start_time() and boot_id() in process_table."""
 
     name: str
     pid: int
@@ -37,12 +39,12 @@ class Record:
 
     @property
     def running(self) -> bool:
-        """True while the very process that was started is alive, not one that got its number later."""
+        """Whether the recorded process is still running. A later process that reused its pid does not count."""
         return process_table.runs(self.pid, self.start_time, self.boot)
 
 
 def read_record(pid_file: str) -> Record | None:
-    """The pid file's record, None where there is none that can be read. StateFolderError if others can write to it."""
+    """Return a pid file's record, or None if it is unreadable. Raises StateFolderError if others can write to it."""
     try:
         with state_folder.reading(pid_file) as stream:
             raw: Any = json.load(stream)
@@ -55,26 +57,28 @@ def read_record(pid_file: str) -> Record | None:
 
 
 def running_record(pid_file: str) -> Record | None:
-    """The record of a program that runs, else None. StateFolderError as read_record()."""
+    """Return a pid file's record if its process is running, else None. Raises StateFolderError like read_record()."""
     record = read_record(pid_file)
     return record if record is not None and record.running else None
 
 
 def mark(pid_file: str, argv: Sequence[str]) -> dict[str, str]:
-    """What a program gets into its environment, so that it is known when its pid file is gone.
+    """Return the environment variable that identifies a program we started, even if its pid file is lost.
 
-    Its children inherit it, but not its arguments. The program itself does not count: a script becomes its interpreter.
+    The value includes a hash of the arguments, because child processes inherit the variable but have other arguments.
+    The hash omits argv[0], because a script's command line starts with its interpreter.
     """
     return {MARK: f"{len(argv) - 1}:{_digest(argv[1:])}:{os.path.realpath(pid_file)}"}
 
 
 def lost_record(pid_file: str, addresses: Sequence[str] = ()) -> Record | None:
-    """What runs of the program of a pid file that is gone, or does not name all of it; None where nothing does.
+    """Find a running process of a program whose pid file is missing or does not cover it; None if there is none.
 
-    It bears our mark, or it listens on one of ``addresses`` (``host:port``) with a command line that names the folder.
+    A process matches if it has the mark() for this pid file, or if it listens on one of ``addresses`` (``host:port``)
+    and its command line contains the pid file's folder.
     """
     folder = os.path.dirname(os.path.realpath(pid_file))
-    found = {pid for pid in process_table.pids() if _marked_for(pid) == os.path.realpath(pid_file)}
+    found = {pid for pid in process_table.pids() if _marked_pid_file(pid) == os.path.realpath(pid_file)}
     for address in addresses:
         host, _colon, port = address.rpartition(":")
         pid = process_table.listener(int(port), host=host)
@@ -88,14 +92,14 @@ def lost_record(pid_file: str, addresses: Sequence[str] = ()) -> Record | None:
 
 
 def marked_nodes(folder: str) -> list[str]:
-    """The folders of pid files below ``folder`` whose programs run, whether anything of that is on the disk or not."""
-    pid_files = filter(None, map(_marked_for, process_table.pids()))
+    """Return the names of the subfolders of ``folder`` whose marked programs still run, even if they were deleted."""
+    pid_files = filter(None, map(_marked_pid_file, process_table.pids()))
     folders = {os.path.dirname(pid_file) for pid_file in pid_files}
     return sorted(os.path.basename(one) for one in folders if os.path.dirname(one) == os.path.realpath(folder))
 
 
-def _marked_for(pid: int) -> str:
-    """The pid file of the program that the process is by its mark; nothing for others."""
+def _marked_pid_file(pid: int) -> str:
+    """Return the pid file named in a process's mark(), or "" if the process has no mark or only inherited one."""
     for variable in process_table.environment(pid):
         if variable.startswith(f"{MARK}=".encode()):
             count, digest, path = variable.decode("utf-8", "replace").partition("=")[2].split(":", 2)
@@ -111,31 +115,31 @@ def _digest(words: Sequence[str]) -> str:
 def find(
     *, pid_file: str | None = None, match: str | None = None, listens: str | None = None
 ) -> tuple[int | None, str]:
-    """(pid, "") of the one process meant, or (None, half a sentence that says why it is not known).
+    """Find exactly one process. Return ``(pid, "")``, or ``(None, reason)``, where the reason is a clause.
 
-    ``match``: a regular expression for its command line, asked where no pid file helps. ``listens``: ``host:port``,
-    which decides between several, and names the one whose command line does not tell.
+    ``match`` is a regular expression for the command line, used if ``pid_file`` gives no running process. ``listens``
+    is a ``host:port`` that chooses among several matches, and confirms a match that belongs to an untrusted user.
     """
     if pid_file:
-        pid = _named(pid_file)
+        pid = _running_pid(pid_file)
         if pid is not None:
             return pid, ""
     if match:
         pattern, own = re.compile(match), os.getpid()
         lines = {pid: line for pid, line in process_table.command_lines().items() if pid != own}
         host, _colon, port = (listens or "").rpartition(":")
-        alike = [pid for pid, line in lines.items() if pattern.search(line)]
-        found = [pid for pid in alike if _may_be(pid, int(port or 0), host)]
+        matching = [pid for pid, line in lines.items() if pattern.search(line)]
+        found = [pid for pid in matching if _is_plausible(pid, int(port or 0), host)]
         if len(found) > 1 and port:
             found = [pid for pid in found if process_table.listens(pid, int(port), host)] or found
         if len(found) == 1:
             return found[0], ""
         if found:
             return None, f"{len(found)} processes on the host match"
-        if alike:
-            owner = " and ".join(sorted(map(state_folder.user_name, process_table.users(alike[0]))))
+        if matching:
+            owner = " and ".join(sorted(map(state_folder.user_name, process_table.users(matching[0]))))
             return None, (
-                f"process {alike[0]} has the expected command line, but belongs to {owner}, "
+                f"process {matching[0]} has the expected command line, but belongs to {owner}, "
                 "not to root or the login user"
             )
         if port and process_table.hidden_listener(int(port), host):
@@ -146,15 +150,18 @@ def find(
     return None, "Ansible has no login details for its host (list it in the inventory)"
 
 
-def _may_be(pid: int, port: int, host: str) -> bool:
-    """Whether a command line is enough. Everybody can start a process with any: a stranger's must have the address."""
+def _is_plausible(pid: int, port: int, host: str) -> bool:
+    """Return whether to trust a process whose command line matches.
+
+    Anyone can fake a command line, so an untrusted user's process must also listen on the expected address.
+    """
     if process_table.is_safe(pid):
         return True
     return bool(port and (process_table.listens(pid, port, host) or process_table.hidden_listener(port, host)))
 
 
-def _named(pid_file: str) -> int | None:
-    """The running process that a pid file, or a status file of an engine, names."""
+def _running_pid(pid_file: str) -> int | None:
+    """Return the pid in a pid file or a load engine's status file, or None if that process is not running."""
     try:
         with state_folder.reading(pid_file) as stream:
             raw: Any = json.load(stream)

@@ -1,9 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The log of a program that writes to systemd's journal and to no file, as Warren does where it is a service.
+"""Reads the log of a program that writes to the systemd journal, as Warren does when it runs as a service.
 
-A place is `journal:UNIT`, and stands wherever the path of a log file does.
+A journal location has the form `journal:UNIT`, and can be used wherever the path of a log file can.
+
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
 
@@ -19,16 +20,16 @@ from typing import IO, cast
 from ansible_collections.warren.load.plugins.module_utils.node import commands, process_table
 
 PREFIX = "journal:"
-OF_GUIDE = f"{PREFIX}warren.service"  # Warren's own guide calls it so
+OF_GUIDE = f"{PREFIX}warren.service"  # the unit name that Warren's documentation uses
 READ = ("journalctl", "--quiet", "--no-pager", "--output=cat")
 CURSOR = re.compile(r"^-- cursor: (\S+)$", re.MULTILINE)
-START = "start"  # in place of a cursor: before the first entry
-PATIENCE = 20.0  # seconds: the first look at a large journal takes its time
+START = "start"  # a pseudo-cursor for the position before the first journal entry
+PATIENCE = 20.0  # timeout in seconds for journalctl; the first query of a large journal is slow
 
 
 def place(pid: int) -> str | None:
-    """Where the process logs, if that is the journal; None if it is not, or cannot be told."""
-    # Which of its streams is the journal's, as systemd.exec(5) has it.
+    """Return `journal:UNIT` if the process logs to the journal; None if it does not, or if that is unknown."""
+    # JOURNAL_STREAM holds the device and inode of the stream that is connected to the journal; see systemd.exec(5).
     stream = re.search(r"(?:^|\0)JOURNAL_STREAM=([\d:]+)", process_table.read_text(f"/proc/{pid}/environ"))
     unit = re.search(r"/([^/\n]+\.service)$", process_table.read_text(f"/proc/{pid}/cgroup"), re.MULTILINE)
     if stream is None or unit is None:
@@ -44,35 +45,36 @@ def place(pid: int) -> str | None:
 
 
 def has(where: str) -> bool:
-    """Whether the journal holds anything of the unit."""
+    """Return whether the journal has any entries for the unit."""
     return commands.output([*READ, _unit_option(where), "--lines=1"], PATIENCE) != ""
 
 
 def cursor(where: str) -> str:
-    """The cursor of the unit's last entry; START if it has none, and empty if the query fails or times out.
+    """Return the cursor of the unit's last entry; START if it has none, and "" if the query fails or times out.
 
-    After the cursor of another unit's entry, journalctl 252 skips the first entry of this one.
+    The cursor must belong to this unit: given another unit's cursor, journalctl 252 skips this unit's first entry.
     """
     last = [*READ, "--lines=1", "--show-cursor"]
     if found := CURSOR.findall(commands.output([*last, _unit_option(where)], PATIENCE)):
-        return str(found[-1])  # the entry's own text comes first
-    # With --show-cursor, journalctl 252 also fails for a unit without entries. Without it, it succeeds.
+        return str(found[-1])  # use the last match, because the entry's text could look like a cursor line
+    # With --show-cursor, journalctl 252 also fails for a unit without entries, so query again without that option.
     if commands.answer([*READ, _unit_option(where), "--lines=1"], PATIENCE) != "":
         return ""
-    # A journal that we may not read is empty, too.
+    # A journal that we lack permission to read also looks empty, so check that some entry is visible.
     return START if CURSOR.search(commands.output(last, PATIENCE)) else ""
 
 
 @contextmanager
 def reading(where: str, after: str = "", lines: int = 0) -> Iterator[IO[bytes]]:
-    """What the unit logged after the cursor, or its last ``lines``. Rotated files are read, too.
+    """Yield a stream of the unit's log after the cursor ``after``, or of its last ``lines``, including rotated files.
 
-    Read the stream to its end. Raises OSError if journalctl fails: what it printed until then is not the whole log.
+    The caller must read the stream to its end. Raises OSError if journalctl fails, because the output is then
+    incomplete.
     """
     words = [*READ, _unit_option(where)]
     words += [f"--after-cursor={after}"] if after not in ("", START) else []
     words += [f"--lines={lines}"] if lines else []
-    # A log of a long run is too long to hold.
+    # Stream the output, because the log of a long run may not fit in memory.
     with subprocess.Popen(  # pylint: disable=ansible-bad-function
         words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL
     ) as process:
@@ -87,7 +89,7 @@ def reading(where: str, after: str = "", lines: int = 0) -> Iterator[IO[bytes]]:
 
 
 def shown(where: str) -> str:
-    """A place as a person would look there."""
+    """Return a log location for display: the journalctl command for a unit, or the unchanged path of a file."""
     return f"journalctl -u {where[len(PREFIX) :]}" if where.startswith(PREFIX) else where
 
 

@@ -1,9 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A set of Linux namespaces, held by one sleeping process: it is their pid 1, and all of them end with it.
+"""Creates sets of Linux namespaces, each kept alive by a sleeping "holder" process that is their pid 1.
 
-Nothing is bind-mounted to keep them, so nothing is left behind by whoever dies. Needs root.
+The namespaces end with their holder. They are not pinned by bind mounts, so a crash leaves nothing behind. Needs root.
+
 PRIVATE to the collection. Standard library only, Python 3.9 and newer.
 """
 
@@ -20,41 +21,41 @@ from collections.abc import Iterable
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 
-# From linux/sched.h: mount, uts, ipc, pid and network namespaces.
+# The CLONE_NEW* flags from linux/sched.h for the mount, UTS, IPC, pid and network namespaces.
 NEW_NAMESPACES = 0x00020000 | 0x04000000 | 0x08000000 | 0x20000000 | 0x40000000
-# From linux/mount.h.
+# The MS_* mount flags from linux/mount.h.
 NOSUID, NODEV, NOEXEC, BIND, RECURSIVE, SLAVE = 2, 4, 8, 4096, 16384, 1 << 19
-DETACH = 2  # for umount2()
+DETACH = 2  # MNT_DETACH, the umount2() flag for a lazy unmount
 
-MARK = "WARREN_LOAD_NETNS"  # in the environment of a holder: whose namespaces they are
-FOREVER = "2147483647"  # seconds; not every sleep knows "infinity"
+MARK = "WARREN_LOAD_NETNS"  # environment variable that identifies a process holding a host's namespaces
+FOREVER = "2147483647"  # seconds to sleep; not every sleep command accepts "infinity"
 
 
 class NamespaceError(Exception):
-    """Why the kernel made no namespaces, as the end of a sentence."""
+    """The namespaces could not be created. The message is a clause to embed in a sentence."""
 
 
 def hold(hostname: str, binds: Iterable[tuple[str, str]], mark: str) -> int:
-    """Make namespaces and a process that holds them; its pid, as seen from here.
+    """Create namespaces and a holder process that keeps them alive. Return the holder's pid in our namespace.
 
-    ``binds`` are (source, target) of what is mounted over the machine's own files and folders in there. When this
-    returns, all is mounted, and `lo` and the network are still to be set up. Until then a holder has no mark.
+    ``binds`` are the (source, target) pairs to bind-mount inside. On return, all mounts are in place, but `lo` and the
+    network are not set up yet. The holder gets ``mark`` in its environment only once its setup is complete.
     """
-    answer, question = os.pipe()
+    read_fd, write_fd = os.pipe()
     child = os.fork()
     if child == 0:
-        _be_parent(hostname, list(binds), mark, question)
-    os.close(question)
+        _fork_holder(hostname, list(binds), mark, write_fd)
+    os.close(write_fd)
     os.waitpid(child, 0)
-    with os.fdopen(answer, "rb") as stream:
-        pid, _newline, trouble = stream.read().decode(errors="replace").partition("\n")
-    if trouble or not pid.isdigit():
-        raise NamespaceError(trouble or pid or "no reason given")
+    with os.fdopen(read_fd, "rb") as stream:
+        pid, _newline, failure = stream.read().decode(errors="replace").partition("\n")
+    if failure or not pid.isdigit():
+        raise NamespaceError(failure or pid or "no reason given")
     return int(pid)
 
 
 def holders(prefix: str) -> dict[str, int]:
-    """{mark: pid} of every holder of ours whose mark starts with ``prefix``."""
+    """Return ``{mark: pid}`` for each of our namespace holder processes whose mark starts with ``prefix``."""
     found = {}
     wanted = f"{MARK}={prefix}".encode()
     for pid in process_table.pids():
@@ -65,7 +66,7 @@ def holders(prefix: str) -> dict[str, int]:
 
 
 def end(pids: Iterable[int], timeout: float = 60.0) -> list[int]:
-    """Kill holders, and with each all that runs in its namespaces; those that are still there after the time-out."""
+    """Kill holder processes, and with them everything in their namespaces. Return the pids that outlive ``timeout``."""
     left = {}
     for pid in pids:
         start = process_table.start_time(pid)
@@ -79,42 +80,48 @@ def end(pids: Iterable[int], timeout: float = 60.0) -> list[int]:
     return list(left)
 
 
-def _be_parent(hostname: str, binds: list[tuple[str, str]], mark: str, question: int) -> None:
-    """In a child of its own: only what is born after unshare() is in the new pid namespace."""
+def _fork_holder(hostname: str, binds: list[tuple[str, str]], mark: str, write_fd: int) -> None:
+    """Unshare the namespaces and fork their holder process. Runs in a forked child, and never returns.
+
+    The second fork is needed because only children created after unshare() join the new pid namespace.
+    """
     try:
-        _call("unshare", NEW_NAMESPACES)
+        _call_libc("unshare", NEW_NAMESPACES)
         holder = os.fork()
         if holder:
-            os.write(question, f"{holder}\n".encode())
+            os.write(write_fd, f"{holder}\n".encode())
             os._exit(0)
-        _furnish(hostname, binds)
-        # PID 1 must not collect zombies: the kernel does it for a process that does not want to know.
+        _set_up_namespaces(hostname, binds)
+        # With SIGCHLD ignored, the kernel reaps orphans, so zombies do not pile up under this pid 1.
         signal.signal(signal.SIGCHLD, signal.SIG_IGN)
         for fd in os.listdir("/proc/self/fd"):
             if int(fd) > 2:
                 try:
                     os.set_inheritable(int(fd), False)
                 except OSError:
-                    pass  # the one that listed the folder
+                    pass  # the descriptor that listdir() used is already closed
         os.execvpe("sleep", ["sleep", FOREVER], {MARK: mark, "PATH": os.environ.get("PATH", os.defpath)})
-    except BaseException as error:  # this is a copy of the caller, and must not go on as one
-        os.write(question, _told(error).encode())
+    except BaseException as error:  # a forked child must never return into the caller's code
+        os.write(write_fd, _error_text(error).encode())
     finally:
         os._exit(1)
 
 
-def _told(error: BaseException) -> str:
+def _error_text(error: BaseException) -> str:
     if isinstance(error, OSError) and error.strerror:
         return f"{error.filename}: {error.strerror}" if error.filename else error.strerror
     return repr(error)
 
 
-def _furnish(hostname: str, binds: list[tuple[str, str]]) -> None:
-    """What a host has for itself. Mounts of the machine appear and go here too, ours never appear there (slave)."""
+def _set_up_namespaces(hostname: str, binds: list[tuple[str, str]]) -> None:
+    """Set up the new namespaces: session, host name, /proc, /sys and bind mounts.
+
+    Mount propagation is "slave": the machine's mounts and unmounts propagate in, but ours never propagate out.
+    """
     os.setsid()
-    silence = os.open(os.devnull, os.O_RDWR)
+    devnull = os.open(os.devnull, os.O_RDWR)
     for fd in range(3):
-        os.dup2(silence, fd)
+        os.dup2(devnull, fd)
     _mount("none", "/", "", RECURSIVE | SLAVE)
     socket.sethostname(hostname)
     _mount("proc", "/proc", "proc", NOSUID | NODEV | NOEXEC)
@@ -125,43 +132,49 @@ def _furnish(hostname: str, binds: list[tuple[str, str]]) -> None:
     for source, target in binds:
         _unmount_below(target)
         _mount(source, target, "", BIND)
-    # A hundred ports on one bridge: without IPv6 nothing is said to all of them at each start.
-    quiet = "/proc/sys/net/ipv6/conf/default/disable_ipv6"
-    if os.path.exists(quiet):
-        with open(quiet, "w", encoding="ascii") as stream:
+    # Disable IPv6, or each host that starts would multicast to all the other hosts on the bridge.
+    disable_ipv6 = "/proc/sys/net/ipv6/conf/default/disable_ipv6"
+    if os.path.exists(disable_ipv6):
+        with open(disable_ipv6, "w", encoding="ascii") as stream:
             stream.write("1")
     os.chdir("/")
 
 
 def _unmount_below(folder: str) -> None:
-    """What is mounted in a folder that is about to be covered, such as /run/netns/NAME: it would be kept from going."""
+    """Unmount everything under a folder that is about to be hidden by a bind mount.
+
+    Otherwise this namespace would keep mounts such as /run/netns/NAME alive.
+    """
     with open("/proc/self/mountinfo", encoding="utf-8", errors="surrogateescape") as stream:
-        places = mounted_below(folder, stream)
-    for place in places:
-        _call("umount2", os.fsencode(place), DETACH, name=place)
+        mount_points = mounted_below(folder, stream)
+    for mount_point in mount_points:
+        _call_libc("umount2", os.fsencode(mount_point), DETACH, name=mount_point)
 
 
 def mounted_below(folder: str, mountinfo: Iterable[str]) -> list[str]:
-    """What is mounted in the folder, the innermost first; OSError if to unmount it would unmount it elsewhere, too."""
+    """Return the mount points under the folder, innermost first.
+
+    Raises OSError if one is a shared mount, because unmounting it would also unmount it outside this namespace.
+    """
     found = []
     for line in mountinfo:
         fields = line.partition(" - ")[0].split()
-        # The kernel writes blanks and their like as octal numbers.
-        place = re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), fields[4])
-        if place.startswith(folder + "/"):
+        # mountinfo escapes spaces and other special characters in octal.
+        mount_point = re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), fields[4])
+        if mount_point.startswith(folder + "/"):
             if any(each.startswith("shared:") for each in fields[6:]):
-                raise OSError(errno.EBUSY, "the mount is shared with the machine", place)
-            found.append(place)
+                raise OSError(errno.EBUSY, "the mount is shared with the machine", mount_point)
+            found.append(mount_point)
     return found[::-1]
 
 
 def _mount(source: str, target: str, kind: str, flags: int) -> None:
     words = (os.fsencode(each) for each in (source, target, kind))
-    _call("mount", *words, ctypes.c_ulong(flags), None, name=target)
+    _call_libc("mount", *words, ctypes.c_ulong(flags), None, name=target)
 
 
-def _call(function: str, *arguments: object, name: str = "") -> None:
-    """A function of the C library that answers 0, or sets errno."""
+def _call_libc(function: str, *arguments: object, name: str = "") -> None:
+    """Call a C library function that returns 0 on success, and raise OSError from errno otherwise."""
     library = ctypes.CDLL(None, use_errno=True)
     if getattr(library, function)(*arguments) != 0:
         code = ctypes.get_errno()

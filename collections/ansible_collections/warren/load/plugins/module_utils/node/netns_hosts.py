@@ -1,12 +1,12 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Hosts that are namespaces of this machine, on a bridge that has no way out of it.
+"""Creates and removes hosts that are Linux namespaces on this machine, connected by an isolated bridge.
 
-The bridge stands in namespaces of its own, the switch, so that no firewall or network manager of the machine meddles;
-the machine itself sees one interface, over which the generator reaches the hosts. A network of hosts is recorded in
-``<directory>/<name>/network.json`` before anything of it is made, and what is there is found by the holders' marks, so
-a crash at any moment leaves what the next `up` repairs and the next `down` removes.
+The bridge lives in separate namespaces, called the switch, so that the machine's firewall and network manager cannot
+interfere. The machine sees only one interface, through which the generator reaches the hosts. A network is recorded in
+``<directory>/<name>/network.json`` before any part of it is created, and existing namespaces are found by the marks of
+their holder processes. So after a crash at any point, `up` can repair the network and `down` can remove it.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer. Linux, root.
 """
@@ -29,24 +29,25 @@ from typing import Any
 
 from ansible_collections.warren.load.plugins.module_utils.node import namespaces, process_table, state_folder
 
-# What each host has for itself; all other folders are the machine's own. Not /tmp: programs and Pythons lie there, too.
-# The last is where the roles keep what a node writes.
+# The folders of which each host has a private copy; all others are shared with the machine. /tmp stays shared, because
+# programs and Python interpreters may be there. The last entry is where the roles store a node's files.
 PRIVATE = ("/run", "/var/lib/containerd", "/var/lib/warren", state_folder.OF_NAMESPACES)
 SWITCH = "switch"
 BRIDGE = "br0"
-CONTROLLER = "controller"  # what the hosts call this machine
+CONTROLLER = "controller"  # the name of this machine in each host's /etc/hosts
 GROUPS = ("managers", "workers", "generators")
 
 
 class NetnsError(Exception):
-    """One sentence for the user."""
+    """Namespace hosts cannot be read, created or removed. The message is one sentence for the user."""
 
 
 @dataclass
 class Host:
-    """One host. ``pid``, ``start_time`` and ``boot`` name its holder, ``shaping`` is what tc was last told.
+    """A host made of namespaces.
 
-    Empty: not yet.
+    ``pid``, ``start_time`` and ``boot`` identify the holder process that keeps the namespaces alive. ``shaping`` is the
+    netem setting last applied with tc. These fields are empty until the corresponding step is done.
     """
 
     name: str
@@ -59,17 +60,17 @@ class Host:
 
     @property
     def running(self) -> bool:
-        """True while its namespaces are there. After a restart of the machine, anybody can have that pid and start."""
+        """Whether the host's namespaces exist. Checks the boot id, as pid and start time can recur after a reboot."""
         if self.pid <= 0 or process_table.start_time(self.pid) != self.start_time:
             return False
         if self.boot:
             return self.boot == process_table.boot_id()
-        # Commit 2c78807 recorded no boot. Only a process of our own user shows its environment.
+        # Release 2c78807 recorded no boot id, so look for the holder's mark, which only our own processes reveal.
         words = map(os.fsdecode, process_table.environment(self.pid))
         return any(word.startswith(f"{namespaces.MARK}=") and word.endswith(f"/{self.name}") for word in words)
 
     def held_by(self, pid: int) -> bool:
-        """Record its holder, 0 for none; whether that was recorded before."""
+        """Record ``pid`` (0 for none) as the host's holder process. Return whether it was already recorded."""
         before = self.pid, self.start_time, self.boot
         self.pid = pid
         self.start_time = (process_table.start_time(pid) or "") if pid else ""
@@ -79,7 +80,7 @@ class Host:
 
 @dataclass
 class Network:
-    """What is recorded of the hosts. ``owner`` is the inventory they belong to, ``gateway`` this machine's address."""
+    """The saved record of a network. ``owner`` is the inventory that owns it, ``gateway`` this machine's address."""
 
     owner: str
     range: str
@@ -89,9 +90,10 @@ class Network:
 
 @dataclass(frozen=True)
 class Wanted:
-    """What is asked for: names by group, latency in ms and loss in percent of what each host sends.
+    """The requested state of a network. ``hosts`` maps each host name to its group.
 
-    ``containers``: workers are to run some.
+    ``latency`` (ms) and ``loss`` (percent) apply to each host's outgoing packets. ``containers`` is true if the workers
+    will run real containers.
     """
 
     owner: str
@@ -103,7 +105,7 @@ class Wanted:
 
     @property
     def shaping(self) -> str:
-        """What tc is to be told; empty for nothing."""
+        """The netem arguments for tc, or "" if no latency or loss is requested."""
         delay = f" delay {self.latency:g}ms" if self.latency else ""
         loss = f" loss {self.loss:g}%" if self.loss else ""
         return f"netem{delay}{loss}" if delay or loss else ""
@@ -111,13 +113,13 @@ class Wanted:
 
 @dataclass
 class Outcome:
-    """What `up` or `down` did, or would do, to which hosts."""
+    """The changes that up() or down() made, or would make in check mode, as lists of host names."""
 
     made: list[str] = field(default_factory=list)
     repaired: list[str] = field(default_factory=list)
     shaped: list[str] = field(default_factory=list)
     removed: list[str] = field(default_factory=list)
-    network: bool = False  # the switch, too
+    network: bool = False  # whether the network itself (switch, bridge or shared folders) changes
 
     @property
     def changed(self) -> bool:
@@ -125,7 +127,7 @@ class Outcome:
 
 
 def read(directory: str, name: str) -> Network | None:
-    """What is recorded, None where nothing is. NetnsError where that cannot be read."""
+    """Return the saved record of a network, or None if there is none. Raises NetnsError if it cannot be read."""
     path = os.path.join(directory, name, "network.json")
     try:
         with state_folder.reading(path) as stream:
@@ -143,7 +145,7 @@ def read(directory: str, name: str) -> Network | None:
 
 
 def listed(directory: str) -> dict[str, Network]:
-    """{name: network} of all that are recorded, whoever owns them; broken records are left out."""
+    """Return ``{name: network}`` for all recorded networks of any owner, skipping corrupt records."""
     found = {}
     for name in sorted(os.listdir(directory)) if os.path.isdir(directory) else []:
         try:
@@ -156,8 +158,8 @@ def listed(directory: str) -> dict[str, Network]:
 
 
 def up(directory: str, name: str, wanted: Wanted, only_look: bool = False) -> Outcome:
-    """Make what is missing of the hosts and mend what is half made. NetnsError, with nothing made, if it cannot be."""
-    _check(name, wanted)
+    """Create missing hosts and repair incomplete ones. Raises NetnsError before any change if a precondition fails."""
+    _check_request(name, wanted)
     if wanted.containers and "workers" in wanted.hosts.values() and not cgroup_mounts():
         raise NetnsError(
             "Real workers need control groups to run containers, but /sys/fs/cgroup has no writable control group. "
@@ -165,42 +167,42 @@ def up(directory: str, name: str, wanted: Wanted, only_look: bool = False) -> Ou
             "--net instead. Or set warren_load_worker_kind to hollow."
         )
     with _locked(directory):
-        place = _Place(directory, name)
-        network = place.planned(wanted)
-        todo = place.todo(network, wanted)
+        resources = _NetworkResources(directory, name)
+        network = resources.planned(wanted)
+        todo = resources.todo(network, wanted)
         if todo.shaped and wanted.shaping and not _can_shape():
             raise NetnsError(
                 "warren_load_netns_latency and warren_load_netns_loss need the kernel's netem, which this kernel "
                 "lacks (module sch_netem, CONFIG_NET_SCH_NETEM): load the module, or leave both settings at 0."
             )
         if todo.changed and not only_look:
-            place.bring_up(network, wanted, todo)
+            resources.bring_up(network, wanted, todo)
         return todo
 
 
 def down(directory: str, name: str, owner: str, only_look: bool = False) -> Outcome:
-    """Remove all hosts of the network, with what they wrote to their own folders."""
+    """Remove all hosts of the network, including the files in their private folders."""
     _check_machine(name)
     with _locked(directory):
-        place = _Place(directory, name)
+        resources = _NetworkResources(directory, name)
         try:
             network = read(directory, name)
         except NetnsError:
-            network = None  # what cannot be read must still go
+            network = None  # a network with a corrupt record must still be removable
         if network:
             _check_owner(network, owner, name)
-        there = place.holders()
+        holders = resources.holders()
         outcome = Outcome(
-            removed=sorted((set(network.hosts) if network else set()) | set(there) - {SWITCH}),
-            network=SWITCH in there or os.path.lexists(place.folder) or place.last(),
+            removed=sorted((set(network.hosts) if network else set()) | set(holders) - {SWITCH}),
+            network=SWITCH in holders or os.path.lexists(resources.folder) or resources.last(),
         )
         if outcome.changed and not only_look:
-            place.take_down(there)
+            resources.take_down(holders)
         return outcome
 
 
 def addresses(network: Network, names: Iterable[str]) -> dict[str, str]:
-    """A free address of the network's range for each name, the lowest first. NetnsError when there are not enough."""
+    """Return a free address in the network's range for each name, lowest first. Raises NetnsError if too few remain."""
     taken = {host.address for host in network.hosts.values()} | {network.gateway}
     free = (str(each) for each in ipaddress.ip_network(network.range).hosts() if str(each) not in taken)
     given = dict(zip(names, free))
@@ -213,9 +215,10 @@ def addresses(network: Network, names: Iterable[str]) -> dict[str, str]:
 
 
 def overlap(wanted: str, interfaces: list[dict[str, Any]], routes: list[dict[str, Any]], own: str) -> str:
-    """What already uses the range, such as `interface eth0`; empty if nothing does.
+    """Describe what already uses the address range ``wanted``, such as `interface eth0`; "" if the range is free.
 
-    ``interfaces`` and ``routes`` are what `ip -json address` and `ip -json route` print; ``own`` is our interface.
+    ``interfaces`` and ``routes`` are the output of `ip -json address` and `ip -json route`. Our interface, ``own``, is
+    ignored.
     """
     network = ipaddress.ip_network(wanted)
     for interface in interfaces:
@@ -226,7 +229,7 @@ def overlap(wanted: str, interfaces: list[dict[str, Any]], routes: list[dict[str
     names = {interface.get("ifname") for interface in interfaces}
     for route in routes:
         device = route.get("dev", "")
-        # ip shows the index of an interface that has just been removed. Its routes go with it.
+        # ip names a just-removed interface by its index ("if7"). Ignore its routes, which are about to disappear.
         gone = device not in names and re.fullmatch(r"if\d+", device)
         if route.get("dst", "default") != "default" and device != own and not gone:
             used = route["dst"]
@@ -236,48 +239,52 @@ def overlap(wanted: str, interfaces: list[dict[str, Any]], routes: list[dict[str
 
 
 def hosts_file(network: Network) -> str:
-    """/etc/hosts of every host."""
+    """Return the content of /etc/hosts for the network's hosts."""
     lines = ["127.0.0.1 localhost", "::1 localhost ip6-localhost", f"{network.gateway} {CONTROLLER}"]
     return "\n".join([*lines, *(f"{host.address} {host.name}" for host in network.hosts.values())]) + "\n"
 
 
 def cgroup_mounts() -> list[str]:
-    """Where this machine counts what programs use: one place for each hierarchy of version 1, or one for all."""
+    """Return the machine's writable cgroup mount points: one for each v1 hierarchy, or a single one for v2."""
     lines = process_table.read_text("/proc/self/mountinfo").splitlines()
     found = [(line.split()[4], line.partition(" - ")[2].split()[0]) for line in lines]
-    places = [place for place, kind in found if kind in ("cgroup", "cgroup2") and place.startswith("/sys/fs/cgroup")]
-    return [place for place in dict.fromkeys(places) if os.access(place, os.W_OK)]
+    mount_points = [
+        mount_point
+        for mount_point, kind in found
+        if kind in ("cgroup", "cgroup2") and mount_point.startswith("/sys/fs/cgroup")
+    ]
+    return [mount_point for mount_point in dict.fromkeys(mount_points) if os.access(mount_point, os.W_OK)]
 
 
 def _make_cgroup(parent: str, name: str) -> None:
-    for place in (parent, f"{parent}/{name}"):
-        if not os.path.isdir(place):
-            os.mkdir(place)
-        if os.path.exists(f"{place}/cgroup.controllers"):
+    for folder in (parent, f"{parent}/{name}"):
+        if not os.path.isdir(folder):
+            os.mkdir(folder)
+        if os.path.exists(f"{folder}/cgroup.controllers"):
             continue
-        # Version 1: nothing can run in a set of no CPUs, which is what a new one is.
+        # In cgroup v1, a new cpuset has no CPUs or memory nodes and cannot run anything, so copy the parent's.
         for setting in ("cpuset.cpus", "cpuset.mems"):
-            if os.path.exists(f"{place}/{setting}") and not process_table.read_text(f"{place}/{setting}").strip():
-                inherited = process_table.read_text(f"{os.path.dirname(place)}/{setting}")
-                with open(f"{place}/{setting}", "w", encoding="ascii") as stream:
+            if os.path.exists(f"{folder}/{setting}") and not process_table.read_text(f"{folder}/{setting}").strip():
+                inherited = process_table.read_text(f"{os.path.dirname(folder)}/{setting}")
+                with open(f"{folder}/{setting}", "w", encoding="ascii") as stream:
                     stream.write(inherited)
 
 
 def _remove_cgroups(top: str) -> None:
-    """Those of hosts that have ended, from the innermost; the kernel needs a moment to see that they are empty."""
+    """Remove a cgroup tree, innermost first. Retries, because a cgroup stays busy briefly after its processes exit."""
     for folder, _folders, _files in os.walk(top, topdown=False):
-        for turn in range(100):
+        for attempt in range(100):
             try:
                 os.rmdir(folder)
                 break
             except OSError as error:
-                if error.errno != errno.EBUSY or turn == 99:
+                if error.errno != errno.EBUSY or attempt == 99:
                     raise
                 time.sleep(0.02)
 
 
-class _Place:
-    """The folder of one network, and what of it there is in the kernel. For use under the lock."""
+class _NetworkResources:
+    """Manages one network's folder and kernel objects. Use only while holding the directory lock."""
 
     def __init__(self, directory: str, name: str) -> None:
         self.directory = directory
@@ -287,12 +294,12 @@ class _Place:
         self.mountpoints = os.path.join(directory, "mountpoints.json")
 
     def holders(self) -> dict[str, int]:
-        """{host or SWITCH: pid} of what runs."""
+        """Return ``{host name or SWITCH: pid}`` for this network's running holder processes."""
         prefix = self.folder + "/"
         return {mark[len(prefix) :]: pid for mark, pid in namespaces.holders(prefix).items()}
 
     def planned(self, wanted: Wanted) -> Network:
-        """What is recorded, with what is asked for and the pids of what runs; NetnsError if the two do not fit."""
+        """Return the recorded network, or a new one, plus the requested hosts. Raises NetnsError on a conflict."""
         network = read(self.directory, self.name)
         if network:
             _check_owner(network, wanted.owner, self.name)
@@ -320,14 +327,14 @@ class _Place:
         return network
 
     def todo(self, network: Network, wanted: Wanted) -> Outcome:
-        """What is to be done, looking only. Brings the pids in ``network`` up to date."""
-        there = self.holders()
+        """Return the changes that bring_up() has to make, without making them. Updates the pids in ``network``."""
+        holders = self.holders()
         known = read(self.directory, self.name)
-        switched = SWITCH in there and self._connected(there[SWITCH], network)
-        wired = self._wired(there[SWITCH]) if switched else set()
-        outcome = Outcome(network=not switched or bool(set(there) - set(network.hosts) - {SWITCH}))
+        connected = SWITCH in holders and self._connected(holders[SWITCH], network)
+        wired = self._complete_links(holders[SWITCH]) if connected else set()
+        outcome = Outcome(network=not connected or bool(set(holders) - set(network.hosts) - {SWITCH}))
         for name, host in network.hosts.items():
-            pid = there.get(name, 0)
+            pid = holders.get(name, 0)
             recorded = host.held_by(pid)
             if not (pid and recorded and name in wired):
                 host.shaping = ""
@@ -338,19 +345,19 @@ class _Place:
         return outcome
 
     def bring_up(self, network: Network, wanted: Wanted, todo: Outcome) -> None:
-        """Do it. The record comes before anything is made, and is complete when all is."""
+        """Create and repair the hosts in ``todo``. Saves the record first, and updates it as the work proceeds."""
         self._write(network)
-        self._furnish(network)
-        there = self.holders()
-        self._end(pid for name, pid in there.items() if name not in network.hosts and name != SWITCH)
-        switch = there.get(SWITCH) or self._hold(SWITCH, [])
+        self._prepare_host_files(network)
+        holders = self.holders()
+        self._kill_holders(pid for name, pid in holders.items() if name not in network.hosts and name != SWITCH)
+        switch = holders.get(SWITCH) or self._start_holder(SWITCH, [])
         if not self._connected(switch, network):
             self._connect(switch, network)
         for host in network.hosts.values():
             if not host.pid:
-                host.held_by(self._hold(host.name, self._binds(host)))
+                host.held_by(self._start_holder(host.name, self._binds(host)))
         self._write(network)
-        self._wire(switch, network, todo.repaired)
+        self._link_hosts(switch, network, todo.repaired)
         for name in todo.shaped:
             host = network.hosts[name]
             _shape(host, wanted.shaping)
@@ -358,16 +365,16 @@ class _Place:
         self._write(network)
 
     def take_down(self, there: Mapping[str, int]) -> None:
-        """End all that runs, then remove all that is on disk; the record goes last."""
+        """Kill the network's processes, then remove its files. The record is removed last."""
         state_folder.check_removal(self.folder)
         _ip("link", "delete", self.interface, may_fail=True)
-        self._end(there.values())
+        self._kill_holders(there.values())
         mounted = [line.split()[4] for line in process_table.read_text("/proc/self/mountinfo").splitlines()]
         inside = [path for path in mounted if path.startswith(self.folder + "/")]
         if inside:
             raise NetnsError(f"The hosts' folder {self.folder} holds a mount: unmount {inside[0]} first.")
-        for place in cgroup_mounts():
-            _remove_cgroups(self._cgroup(place))
+        for mount_point in cgroup_mounts():
+            _remove_cgroups(self._cgroup(mount_point))
         shutil.rmtree(os.path.join(self.folder, "hosts"), ignore_errors=True)
         if os.path.lexists(self.folder):
             state_folder.remove(self.folder)
@@ -375,25 +382,25 @@ class _Place:
             self._remove_mountpoints()
 
     def last(self) -> bool:
-        """Whether there is no other network, so that what all of them share may go.
+        """Return whether no other network exists, so that the shared mount points can be removed.
 
-        That includes networks recorded elsewhere: a folder that goes here takes along what is mounted on it there.
+        Networks recorded in other directories count too, because removing a mount point would detach their mounts.
         """
         others = [each.path for each in os.scandir(self.directory) if each.is_dir()]
         return os.path.exists(self.mountpoints) and not others and not namespaces.holders("/")
 
-    # ---- on disk
+    # ---- files and folders
 
-    def _own(self, host: Host, path: str) -> str:
+    def _private_path(self, host: Host, path: str) -> str:
         return os.path.join(self.folder, "hosts", host.name, path.lstrip("/"))
 
     def _binds(self, host: Host) -> list[tuple[str, str]]:
-        files = [(self._own(host, path), path) for path in (*PRIVATE, "/etc/hosts", "/etc/hostname")]
-        return files + [(f"{self._cgroup(place)}/{host.name}", place) for place in cgroup_mounts()]
+        files = [(self._private_path(host, path), path) for path in (*PRIVATE, "/etc/hosts", "/etc/hostname")]
+        return files + [(f"{self._cgroup(mount_point)}/{host.name}", mount_point) for mount_point in cgroup_mounts()]
 
-    def _cgroup(self, place: str) -> str:
-        """Where the hosts' containers are counted, which the machine then knows as its hosts'."""
-        return f"{place}/warren-load-{self.name}"
+    def _cgroup(self, mount_point: str) -> str:
+        """Return the parent cgroup of this network's hosts and their containers, under a cgroup mount point."""
+        return f"{mount_point}/warren-load-{self.name}"
 
     def _write(self, network: Network) -> None:
         state_folder.make(self.folder)
@@ -401,26 +408,30 @@ class _Place:
         raw = {**vars(network), "hosts": [vars(host) for host in network.hosts.values()]}
         state_folder.write(path, json.dumps(raw, indent=1))
 
-    def _furnish(self, network: Network) -> None:
-        """The hosts' own folders and files. What is mounted in a host is written in place, so that it sees it."""
+    def _prepare_host_files(self, network: Network) -> None:
+        """Create each host's private folders, files and cgroups.
+
+        Bind-mounted files are rewritten in place, so that running hosts see the new content.
+        """
         self._make_mountpoints()
         text = hosts_file(network)
         for host in network.hosts.values():
             if not host.pid:
-                shutil.rmtree(self._own(host, "/run"), ignore_errors=True)  # as after any start of a machine
+                # A host starts with an empty /run, as after a real boot.
+                shutil.rmtree(self._private_path(host, "/run"), ignore_errors=True)
             for path in (*PRIVATE, "/etc"):
-                os.makedirs(self._own(host, path), mode=0o755, exist_ok=True)
-            os.chmod(self._own(host, "/"), 0o700)
+                os.makedirs(self._private_path(host, path), mode=0o755, exist_ok=True)
+            os.chmod(self._private_path(host, "/"), 0o700)
             for path, content in (("/etc/hosts", text), ("/etc/hostname", host.name + "\n")):
-                own = self._own(host, path)
+                own = self._private_path(host, path)
                 if process_table.read_text(own) != content:
                     with open(own, "w", encoding="utf-8") as stream:
                         stream.write(content)
-            for place in cgroup_mounts():
-                _make_cgroup(self._cgroup(place), host.name)
+            for mount_point in cgroup_mounts():
+                _make_cgroup(self._cgroup(mount_point), host.name)
 
     def _make_mountpoints(self) -> None:
-        """Folders that the machine lacks, so that there is something to mount over: recorded, then made."""
+        """Create the mount points that the machine lacks, recording them first so that they can be removed later."""
         wanted = {*PRIVATE, *map(os.path.dirname, PRIVATE)}
         missing = [path for path in sorted(wanted) if not os.path.isdir(path)]
         if missing:
@@ -435,12 +446,12 @@ class _Place:
             try:
                 os.rmdir(path)
             except OSError:
-                pass  # gone already, or somebody has put something there
+                pass  # the folder is already gone, or is no longer empty
         os.unlink(self.mountpoints)
 
-    # ---- in the kernel
+    # ---- namespaces and links
 
-    def _hold(self, name: str, binds: Iterable[tuple[str, str]]) -> int:
+    def _start_holder(self, name: str, binds: Iterable[tuple[str, str]]) -> int:
         try:
             return namespaces.hold(name, binds, f"{self.folder}/{name}")
         except namespaces.NamespaceError as error:
@@ -449,7 +460,7 @@ class _Place:
                 "not in a container, and check the limits in /proc/sys/user."
             ) from error
 
-    def _end(self, pids: Iterable[int]) -> None:
+    def _kill_holders(self, pids: Iterable[int]) -> None:
         left = namespaces.end(pids)
         if left:
             raise NetnsError(
@@ -457,8 +468,8 @@ class _Place:
             )
 
     def _connected(self, switch: int, network: Network) -> bool:
-        """Whether the machine's cable to the switch is complete: our end of it is set up last."""
-        if CONTROLLER not in self._wired(switch):
+        """Return whether the machine's link to the switch is complete. The machine's end is brought up last."""
+        if CONTROLLER not in self._complete_links(switch):
             return False
         for each in _ip_json("address", "show", "dev", self.interface, may_fail=True):
             if "LOWER_UP" in each.get("flags", []):
@@ -466,15 +477,15 @@ class _Place:
         return False
 
     def _connect(self, switch: int, network: Network) -> None:
-        """The bridge, and the one interface of this machine: no way through it leads anywhere else."""
+        """Create the bridge, and the veth pair that links it to this machine, with forwarding disabled."""
         _ip("link", "delete", self.interface, may_fail=True)
-        there = {each["ifname"] for each in _ip_json("link", "show", inside=switch)}
-        _batch(
+        links = {each["ifname"] for each in _ip_json("link", "show", inside=switch)}
+        _ip_batch(
             switch,
             "link set lo up",
-            *([] if BRIDGE in there else [f"link add {BRIDGE} type bridge forward_delay 0 mcast_snooping 0"]),
+            *([] if BRIDGE in links else [f"link add {BRIDGE} type bridge forward_delay 0 mcast_snooping 0"]),
             f"link set {BRIDGE} up",
-            *([f"link delete {CONTROLLER}"] if CONTROLLER in there else []),
+            *([f"link delete {CONTROLLER}"] if CONTROLLER in links else []),
             f"link add {CONTROLLER} type veth peer name {self.interface} netns {os.getpid()}",
             f"link set {CONTROLLER} master {BRIDGE} up",
         )
@@ -486,29 +497,29 @@ class _Place:
         _ip("address", "add", f"{network.gateway}/{network.range.partition('/')[2]}", "dev", self.interface)
         _ip("link", "set", self.interface, "up")
 
-    def _wired(self, switch: int) -> set[str]:
-        """The names of the cables that are complete: the end in the host is set up last."""
+    def _complete_links(self, switch: int) -> set[str]:
+        """Return the names of the bridge's complete veth links. A link's far end is brought up last."""
         return {
             each["ifname"]
             for each in _ip_json("link", "show", "type", "veth", inside=switch)
             if each.get("master") == BRIDGE and "LOWER_UP" in each.get("flags", [])
         }
 
-    def _wire(self, switch: int, network: Network, repaired: Iterable[str]) -> None:
-        """A cable from each host to the bridge, where there is none or half a one."""
-        for name in repaired:  # whose switch may have died: the kernel takes its time to remove the other ends
-            _run([*_inside(network.hosts[name].pid), "ip", "link", "delete", "eth0"], may_fail=True)
-        wired = self._wired(switch)
-        half = {each["ifname"] for each in _ip_json("link", "show", "type", "veth", inside=switch)} - wired
+    def _link_hosts(self, switch: int, network: Network, repaired: Iterable[str]) -> None:
+        """Connect each host to the bridge with a veth pair, if its link is missing or incomplete."""
+        for name in repaired:  # if the old switch died, the kernel may not have removed the host's end of the link yet
+            _run([*_nsenter(network.hosts[name].pid), "ip", "link", "delete", "eth0"], may_fail=True)
+        wired = self._complete_links(switch)
+        incomplete = {each["ifname"] for each in _ip_json("link", "show", "type", "veth", inside=switch)} - wired
         hosts = [host for host in network.hosts.values() if host.name not in wired]
-        lines = [f"link delete {host.name}" for host in hosts if host.name in half]
+        lines = [f"link delete {host.name}" for host in hosts if host.name in incomplete]
         for host in hosts:
             lines.append(f"link add {host.name} type veth peer name eth0 netns {host.pid}")
             lines.append(f"link set {host.name} master {BRIDGE} up")
-        _batch(switch, *lines)
+        _ip_batch(switch, *lines)
         prefix = network.range.partition("/")[2]
         for host in hosts:
-            _batch(
+            _ip_batch(
                 host.pid,
                 "link set lo up",
                 f"address add {host.address}/{prefix} broadcast + dev eth0",
@@ -518,9 +529,10 @@ class _Place:
 
 @contextmanager
 def _locked(directory: str) -> Iterator[None]:
-    """One at a time, and that includes children that outlive a killed module: the lock is theirs, too, to their end.
+    """Hold an exclusive lock on the directory.
 
-    A holder has it until it is one; from there on its mark tells.
+    Child processes inherit the lock, so it stays held until they exit even if the module is killed. A namespace holder
+    releases the lock when its setup is complete; from then on, it can be found by its mark.
     """
     handle = _lock(directory)
     try:
@@ -544,12 +556,12 @@ def _lock(directory: str) -> int:
             if os.path.samestat(os.fstat(handle), os.stat(directory)):
                 return handle
         except FileNotFoundError:
-            pass  # the one before removed it
+            pass  # the previous lock holder removed the directory, so try again
         os.close(handle)
 
 
-def _check(name: str, wanted: Wanted) -> None:
-    """Raises NetnsError with what is wrong, before anything is looked at."""
+def _check_request(name: str, wanted: Wanted) -> None:
+    """Raise NetnsError if the machine is unsuitable, or if the name, range, latency or loss is invalid."""
     _check_machine(name)
     try:
         network = ipaddress.ip_network(wanted.range)
@@ -594,7 +606,7 @@ def _check_owner(network: Network, owner: str, name: str) -> None:
 
 
 def _can_shape() -> bool:
-    """Whether the kernel has netem: tried on the `lo` of a network that ends with the try."""
+    """Return whether the kernel supports netem, by trying it on `lo` in a temporary network namespace."""
     words = ["unshare", "--net", "tc", "qdisc", "add", "dev", "lo", "root", "netem", "delay", "1ms"]
     try:
         _run(words)
@@ -605,16 +617,16 @@ def _can_shape() -> bool:
 
 def _shape(host: Host, shaping: str) -> None:
     words = ["replace", "dev", "eth0", "root", *shaping.split()] if shaping else ["delete", "dev", "eth0", "root"]
-    _run([*_inside(host.pid), "tc", "qdisc", *words], may_fail=not shaping)
+    _run([*_nsenter(host.pid), "tc", "qdisc", *words], may_fail=not shaping)
 
 
-def _inside(pid: int) -> list[str]:
+def _nsenter(pid: int) -> list[str]:
     return ["nsenter", f"--net=/proc/{pid}/ns/net"]
 
 
-def _batch(pid: int, *lines: str) -> None:
-    """What `ip` is to do in the network of the process."""
-    _run([*_inside(pid), "ip", "-batch", "-"], "\n".join(lines) + "\n")
+def _ip_batch(pid: int, *lines: str) -> None:
+    """Run a batch of `ip` commands in the network namespace of process ``pid``."""
+    _run([*_nsenter(pid), "ip", "-batch", "-"], "\n".join(lines) + "\n")
 
 
 def _ip(*words: str, may_fail: bool = False) -> None:
@@ -623,20 +635,20 @@ def _ip(*words: str, may_fail: bool = False) -> None:
 
 def _ip_json(*words: str, inside: int = 0, may_fail: bool = False) -> list[dict[str, Any]]:
     family = [] if words[0] == "link" else ["-4"]
-    text = _run([*(_inside(inside) if inside else []), "ip", *family, "-json", *words], may_fail=may_fail)
+    text = _run([*(_nsenter(inside) if inside else []), "ip", *family, "-json", *words], may_fail=may_fail)
     return [each for each in json.loads(text or "[]") if each]
 
 
-def _run(words: list[str], given: str = "", may_fail: bool = False) -> str:
-    # The child has the lock as well: it may outlive us, and whoever comes next must not work beside it. With
-    # AnsibleModule.run_command it would not.
+def _run(words: list[str], stdin: str = "", may_fail: bool = False) -> str:
+    # The child must inherit the directory lock: it may outlive this process, and the next caller has to wait for it.
+    # AnsibleModule.run_command would close the lock's descriptor.
     done = subprocess.run(  # pylint: disable=ansible-bad-function
-        words, input=given, capture_output=True, text=True, check=False, close_fds=False
+        words, input=stdin, capture_output=True, text=True, check=False, close_fds=False
     )
     if done.returncode and not may_fail:
-        said = " ".join((done.stderr or done.stdout).split())[:300] or f"exit code {done.returncode}"
+        reason = " ".join((done.stderr or done.stdout).split())[:300] or f"exit code {done.returncode}"
         tool = next(word for word in words if word in ("ip", "tc"))
-        raise NetnsError(f"The network of the hosts could not be set up: {tool} said {said!r}.")
+        raise NetnsError(f"The network of the hosts could not be set up: {tool} said {reason!r}.")
     return done.stdout if not done.returncode else ""
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Addresses that a program is going to listen on: `host:port`, or `udp:host:port`.
+"""Checks whether a program can listen on an address, given as `host:port` or `udp:host:port`.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -15,28 +15,28 @@ import socket
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 
-LONGEST = 60  # characters of a program's name
+LONGEST = 60  # maximum characters of a program name in a message
 UDP = "udp:"
 
 
 def well_formed(address: str) -> bool:
-    """Whether the address ends with a port."""
+    """Return whether the address ends with a valid port number."""
     number = address.rpartition(":")[2]
     return number.isascii() and number.isdigit() and 0 < int(number) < 65536
 
 
 def taken(address: str) -> bool:
-    """Whether somebody has the address. One that is not this host's, or that we may not use, counts as free."""
-    return _refusal(address) == errno.EADDRINUSE
+    """Return whether the address is in use. An address that is not local, or that we may not bind, counts as free."""
+    return _bind_errno(address) == errno.EADDRINUSE
 
 
 def forbidden(address: str) -> bool:
-    """Whether only root may listen there."""
-    return _refusal(address) in (errno.EACCES, errno.EPERM)
+    """Return whether the current user lacks permission to listen on the address."""
+    return _bind_errno(address) in (errno.EACCES, errno.EPERM)
 
 
-def _refusal(address: str) -> int:
-    """The error number with which the system refuses the address; 0 where it does not."""
+def _bind_errno(address: str) -> int:
+    """Try to bind the address, and return the errno, or 0 on success."""
     datagrams = address.startswith(UDP)
     host, _colon, number = address[len(UDP) if datagrams else 0 :].rpartition(":")
     host = host.strip("[]") or "127.0.0.1"
@@ -44,7 +44,7 @@ def _refusal(address: str) -> int:
     try:
         with socket.socket(family, socket.SOCK_DGRAM if datagrams else socket.SOCK_STREAM) as trial:
             if not datagrams:
-                trial.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)  # what has just ended is no obstacle
+                trial.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)  # ignore connections in TIME_WAIT
             trial.bind((host, int(number)))
     except OSError as error:
         return error.errno or 0
@@ -52,8 +52,8 @@ def _refusal(address: str) -> int:
 
 
 def owner(address: str) -> str:
-    """Who has the address: `nginx (process 4711)`, or `another program` where that is not to be seen."""
+    """Describe the process that listens on the address: `nginx (process 4711)`, or `another program` if unknown."""
     pid = process_table.listener(int(address.rpartition(":")[2]), datagrams=address.startswith(UDP))
     words = process_table.command_line(pid) if pid is not None else []
-    name = untrusted.line(os.path.basename(words[0]))[:LONGEST] if words else ""  # which everybody may choose
+    name = untrusted.line(os.path.basename(words[0]))[:LONGEST] if words else ""  # any user can choose a process name
     return f"{name} (process {pid})" if name else "another program"

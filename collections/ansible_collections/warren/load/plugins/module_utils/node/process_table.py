@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a node's process table says: who runs, since when, with what memory. Linux reads /proc, others ask ps.
+"""Reads a node's process table: pids, start times, memory and CPU use. Uses /proc on Linux, and ps elsewhere.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -19,18 +19,18 @@ from dataclasses import dataclass
 from ansible_collections.warren.load.plugins.module_utils.node import commands
 
 PROC = "/proc"
-LARGEST = 16 << 20  # characters of a file
-PIECE = 1 << 16  # characters
+LARGEST = 16 << 20  # maximum characters that read_text() returns
+PIECE = 1 << 16  # characters that read_text() reads at a time
 PAGE = os.sysconf("SC_PAGE_SIZE")
 TICKS = os.sysconf("SC_CLK_TCK")
 
 
 @dataclass(frozen=True)
 class Usage:
-    """One process at one moment. Memory in bytes, CPU in seconds since its start; None where the system is silent.
+    """A process's resource use at one moment: memory in bytes, and CPU seconds since it started; None if unknown.
 
-    ``start`` is what start_time() gives: with the pid, it names one process of this boot. ``private`` is the memory
-    that no file backs, which is all that a program can leak: the kernel takes pages of files back when it wants to.
+    ``start`` comes from start_time(); with the pid, it identifies the process within this boot. ``private`` is the
+    memory not backed by a file. Only that memory can leak, because the kernel can reclaim file-backed pages.
     """
 
     pid: int
@@ -44,24 +44,24 @@ class Usage:
 
 
 def read_text(path: str) -> str:
-    """What a file holds, of a large one its beginning, and nothing where it cannot be read."""
+    """Return a file's text, truncated to LARGEST characters, or "" if the file cannot be read."""
     try:
         with open(path, encoding="utf-8", errors="replace") as stream:
-            # In pieces: the kernel refuses to read a file of /proc/sys into a buffer of some MB.
+            # Read in chunks: the kernel rejects reads of several MB from files in /proc/sys.
             return "".join(itertools.islice(iter(lambda: stream.read(PIECE), ""), LARGEST // PIECE))
     except OSError:
         return ""
 
 
 def has_proc() -> bool:
-    """True where /proc is Linux's."""
+    """Return whether the host has a Linux-style /proc."""
     return os.path.exists(os.path.join(PROC, "self", "stat"))
 
 
 def start_time(pid: int) -> str | None:
-    """A string that names, with the pid, one process of this boot (kernel ticks, or ps's date); None if none runs.
+    """Return a process's start time as an opaque string (kernel ticks, or ps's date), or None if it is not running.
 
-    A zombie counts as not running: its parent has not looked yet, but the program is gone.
+    With the pid, the start time identifies a process within this boot. A zombie counts as not running.
     """
     if has_proc():
         fields = _stat_fields(pid)
@@ -75,31 +75,31 @@ def start_time(pid: int) -> str | None:
 
 
 def age(pid: int) -> float | None:
-    """Seconds since the process started; None if it is gone, or where there is no /proc."""
+    """Return the seconds since the process started, or None if it has exited or there is no /proc."""
     start = start_time(pid) if has_proc() else None
     uptime = read_text(os.path.join(PROC, "uptime")).split()
     return float(uptime[0]) - int(start) / TICKS if start and uptime else None
 
 
 def boot_id() -> str:
-    """Names this run of the system; empty where it has no name."""
+    """Return the unique id of the current boot, or "" if the system has none."""
     if has_proc():
         return read_text(os.path.join(PROC, "sys/kernel/random/boot_id")).strip()
     return commands.output(["sysctl", "-n", "kern.bootsessionuuid"]).strip()
 
 
 def machine() -> str:
-    """Names this boot of this machine and its process table: containers on one machine have different ones."""
-    return f"{boot_id()} {_link(os.path.join(PROC, 'self/ns/pid'))}".strip()
+    """Return an id for this boot and pid namespace. Containers on the same machine get different ids."""
+    return f"{boot_id()} {_readlink(os.path.join(PROC, 'self/ns/pid'))}".strip()
 
 
 def runs(pid: int, start: str, boot: str = "") -> bool:
-    """Whether the very process runs that had this start time, in this boot where that is known."""
+    """Return whether the process with this pid and start time is running. ``boot``, if given, must match too."""
     return start_time(pid) == start and boot in ("", boot_id())
 
 
 def hidden(pid: int) -> bool:
-    """Whether a process has this number of which we may see no more than that (mount option hidepid)."""
+    """Return whether a process with this pid exists, but is hidden from us by /proc's hidepid mount option."""
     if pid <= 0 or not has_proc() or _stat_fields(pid) is not None:
         return False
     try:
@@ -112,19 +112,19 @@ def hidden(pid: int) -> bool:
 
 
 def may_run(pid: int, start: str) -> bool:
-    """Whether that very process runs, or may do so where the system hides it from us."""
+    """Return whether the process with this pid and start time is running, or might be because the pid is hidden."""
     return runs(pid, start) or hidden(pid)
 
 
 def owner_alive(where: str, pid: int, start: str) -> bool | None:
-    """Whether the owner of a lock, claim, lease or run is alive; None without a pid, or on another machine()."""
+    """Return whether the owner of a lock, claim, lease or run is alive; None if it has no pid or is not local."""
     return may_run(pid, start) if pid and where == machine() else None
 
 
 def users(pid: int) -> set[int]:
-    """The numbers of the users that a process has the rights of; empty if it is gone.
+    """Return all user ids of a process (real, effective and so on), or an empty set if it has exited.
 
-    These are two where a user has started a program that runs as root, such as `su`: root is not alone behind it.
+    A setuid program such as `su` has two: root, and the user who started it.
     """
     if has_proc():
         found = re.search(r"^Uid:\s(.+)$", read_text(os.path.join(PROC, str(pid), "status")), re.MULTILINE)
@@ -133,13 +133,13 @@ def users(pid: int) -> set[int]:
 
 
 def is_safe(pid: int) -> bool:
-    """Whether nobody but root and the caller's own user can have started the process."""
+    """Return whether only root or the current user can have started the process."""
     found = users(pid)
     return bool(found) and found <= {0, os.geteuid()}
 
 
 def environment(pid: int) -> list[bytes]:
-    """The variables that a process of the caller's own user was started with; nothing where that cannot be read."""
+    """Return a process's initial environment; empty if it is unreadable or the process belongs to another user."""
     if not has_proc() or users(pid) != {os.geteuid()}:
         return []
     try:
@@ -150,7 +150,7 @@ def environment(pid: int) -> list[bytes]:
 
 
 def command_line(pid: int) -> list[str]:
-    """The program's arguments; empty if it is gone or hides them."""
+    """Return a process's command line as a list; empty if the process has exited or is hidden."""
     if has_proc():
         try:
             with open(os.path.join(PROC, str(pid), "cmdline"), "rb") as stream:
@@ -163,7 +163,7 @@ def command_line(pid: int) -> list[str]:
 
 
 def command_lines() -> dict[int, str]:
-    """The command line of every process, by pid. Without /proc this takes one call of ps."""
+    """Return the command line of every process, by pid. Without /proc, this runs ps once."""
     if has_proc():
         return {pid: " ".join(command_line(pid)) for pid in pids()}
     rows = map(str.split, commands.output(["ps", "-axww", "-o", "pid=", "-o", "command="]).splitlines())
@@ -171,7 +171,7 @@ def command_lines() -> dict[int, str]:
 
 
 def parent(pid: int) -> int | None:
-    """The parent's pid, or None."""
+    """Return the pid of a process's parent, or None if unknown."""
     if has_proc():
         fields = _stat_fields(pid)
         return int(fields[1]) if fields else None
@@ -180,7 +180,7 @@ def parent(pid: int) -> int | None:
 
 
 def table() -> dict[int, tuple[str, int]]:
-    """Of each process its name, of 15 characters at most, and its parent; nothing where there is no /proc."""
+    """Return ``{pid: (name, parent's pid)}``, with names cut to 15 characters; empty without /proc."""
     found: dict[int, tuple[str, int]] = {}
     for pid in pids() if has_proc() else []:
         text = read_text(os.path.join(PROC, str(pid), "stat"))
@@ -191,22 +191,22 @@ def table() -> dict[int, tuple[str, int]]:
 
 
 def children(processes: dict[int, tuple[str, int]] | None = None) -> dict[int, list[int]]:
-    """The pids of each process's children, as table() has them."""
+    """Return ``{pid: its children's pids}`` from ``processes``, which defaults to the current table()."""
     found: dict[int, list[int]] = {}
-    for pid, (_name, above) in (table() if processes is None else processes).items():
-        found.setdefault(above, []).append(pid)
+    for pid, (_name, parent_pid) in (table() if processes is None else processes).items():
+        found.setdefault(parent_pid, []).append(pid)
     return found
 
 
 def pids() -> list[int]:
-    """Every pid that the caller may see."""
+    """Return all pids that are visible to the current user, sorted."""
     if has_proc():
         return sorted(int(name) for name in os.listdir(PROC) if name.isdigit())
     return sorted(int(word) for word in commands.output(["ps", "-axo", "pid="]).split() if word.isdigit())
 
 
 def usage(pid: int) -> Usage | None:
-    """Memory, CPU, open files and threads of a process; None if none runs, or its figures cannot be parsed."""
+    """Return a process's memory, CPU time, open files and threads; None if it has exited or they cannot be parsed."""
     try:
         return parse_usage(pid)
     except ValueError:
@@ -214,12 +214,12 @@ def usage(pid: int) -> Usage | None:
 
 
 def parse_usage(pid: int) -> Usage | None:
-    """As usage(), but raises ValueError with the record if that cannot be parsed."""
+    """Return a process's resource use like usage(), but raise ValueError with the raw record if it is unparsable."""
     return _usage_from_proc(pid) if has_proc() else _usage_from_ps(pid)
 
 
-def _of_threads(pid: int, name: str) -> list[str]:
-    """The text of a file in /proc for each thread of a process; empty if they cannot be read."""
+def _read_thread_files(pid: int, name: str) -> list[str]:
+    """Return the text of /proc/PID/task/TID/``name`` for each thread of a process; empty if they cannot be listed."""
     folder = os.path.join(PROC, str(pid), "task")
     try:
         return [read_text(os.path.join(folder, thread, name)) for thread in os.listdir(folder)]
@@ -228,30 +228,31 @@ def _of_threads(pid: int, name: str) -> list[str]:
 
 
 def waited(pid: int) -> float | None:
-    """Seconds that the threads of a process have waited for a CPU so far, added up; None where that is not told."""
-    waits = [text.split() for text in _of_threads(pid, "schedstat")]
-    told = [int(words[1]) for words in waits if len(words) == 3]  # a thread that has just ended has none
-    return sum(told) / 1e9 if told else None
+    """Return the total seconds that a process's threads have waited for a CPU, or None if unknown."""
+    waits = [text.split() for text in _read_thread_files(pid, "schedstat")]
+    nanoseconds = [int(words[1]) for words in waits if len(words) == 3]  # skip threads that have just exited
+    return sum(nanoseconds) / 1e9 if nanoseconds else None
 
 
 def cpu_clock(pid: int) -> float | None:
-    """CPU seconds that a process has used so far, without the rounding to ticks of /proc; None except on Linux."""
+    """Return the CPU seconds that a process has used, more precisely than /proc's ticks; None except on Linux."""
     if sys.platform != "linux" or pid <= 0:
         return None
     try:
-        return time.clock_gettime(~pid << 3 | 2)  # the id that clock_getcpuclockid(3) gives, which Python lacks
+        # Computes the clock id as clock_getcpuclockid(3) does, which Python lacks.
+        return time.clock_gettime(~pid << 3 | 2)
     except (OSError, OverflowError):
         return None
 
 
 def runnable(pid: int) -> bool | None:
-    """Whether a thread of the process is running or waiting for a CPU right now; None if unknown."""
-    states = [stat.rpartition(") ")[2][:1] for stat in _of_threads(pid, "stat") if stat]
+    """Return whether any thread of the process is running or waiting for a CPU right now; None if unknown."""
+    states = [stat.rpartition(") ")[2][:1] for stat in _read_thread_files(pid, "stat") if stat]
     return "R" in states if states else None
 
 
 def busy() -> float | None:
-    """CPU seconds that all programs of the machine have used since it started; None where there is no /proc/stat."""
+    """Return the CPU seconds that the whole machine has used since boot, or None without /proc/stat."""
     times = _cpu_times()
     if not times:
         return None
@@ -260,58 +261,59 @@ def busy() -> float | None:
 
 
 def stolen() -> float | None:
-    """CPU seconds that the hypervisor has withheld from the machine since it started; None without /proc/stat."""
+    """Return the CPU seconds that the hypervisor has withheld since boot (steal time), or None without /proc/stat."""
     times = _cpu_times()
     return times[7] if times else None
 
 
 def _cpu_times() -> list[float]:
-    """The first eight columns of the line `cpu` of /proc/stat, in seconds; empty if they are not there."""
+    """Return the first eight columns of the `cpu` line of /proc/stat, in seconds; empty if unavailable."""
     words = read_text(os.path.join(PROC, "stat")).partition("\n")[0].split()[1:9]
     return [int(word) / TICKS for word in words] if len(words) == 8 and all(map(str.isdecimal, words)) else []
 
 
 def open_files(pid: int) -> int | None:
-    """How many files a process has open; None for another user's process, and where there is no /proc."""
+    """Return the number of files that a process has open; None if access is denied or there is no /proc."""
     folder = os.path.join(PROC, str(pid), "fd")
     try:
-        # Linux 6.2 and newer tell the number as the folder's size; to list thousands each second would cost.
+        # Since Linux 6.2, the folder's size is the number of open files, which avoids listing thousands every second.
         return os.stat(folder).st_size or len(os.listdir(folder))
     except OSError:
         return None
 
 
 def listens(pid: int, port: int, host: str = "") -> bool | None:
-    """Whether the process itself listens on a TCP port of our network namespace; None where that cannot be told.
+    """Return whether the process listens on a TCP port in our network namespace.
 
-    With an IP address as ``host``, only a listener that takes connections to it counts.
+    Returns None if nothing listens on the port, or if the process's sockets cannot be read. If ``host`` is an IP
+    address, only sockets that accept connections to that address count.
     """
-    sockets = _listening(port, host=host)
-    return _holds(pid, sockets) if sockets else None
+    sockets = _listening_sockets(port, host=host)
+    return _has_socket(pid, sockets) if sockets else None
 
 
 def listener(port: int, *, datagrams: bool = False, host: str = "") -> int | None:
-    """The process that listens on a port of our network namespace; None where that cannot be told."""
-    sockets = _listening(port, datagrams, host)
-    return next((pid for pid in pids() if _holds(pid, sockets)), None) if sockets else None
+    """Return the pid of the process that listens on a port in our network namespace, or None if none is visible."""
+    sockets = _listening_sockets(port, datagrams, host)
+    return next((pid for pid in pids() if _has_socket(pid, sockets)), None) if sockets else None
 
 
 def hidden_listener(port: int, host: str = "") -> bool:
-    """Whether something listens there, and we may not see what."""
-    return bool(_listening(port, host=host)) and listener(port, host=host) is None
+    """Return whether the port has a listener whose process we lack permission to see."""
+    return bool(_listening_sockets(port, host=host)) and listener(port, host=host) is None
 
 
-def _holds(pid: int, sockets: set[str]) -> bool | None:
+def _has_socket(pid: int, sockets: set[str]) -> bool | None:
     folder = os.path.join(PROC, str(pid), "fd")
     try:
-        return any(_link(os.path.join(folder, name)) in sockets for name in os.listdir(folder))
+        return any(_readlink(os.path.join(folder, name)) in sockets for name in os.listdir(folder))
     except OSError:
         return None
 
 
 def output_file(pid: int) -> str | None:
-    """The regular file that the process writes its standard output to; None if it is none, or cannot be told."""
-    path = _link(os.path.join(PROC, str(pid), "fd", "1"))
+    """Return the path of the regular file that is the process's stdout, or None if it is not a file or is unknown."""
+    path = _readlink(os.path.join(PROC, str(pid), "fd", "1"))
     return path if path and os.path.isfile(path) and not path.startswith(("/dev/", "/proc/")) else None
 
 
@@ -346,22 +348,22 @@ def _usage_from_ps(pid: int) -> Usage | None:
     words = row.split() if row else []
     if not words or words[0].startswith("Z"):
         return None
-    if len(words) < 4 or not words[1].isdecimal() or _seconds(words[2]) is None:
+    if len(words) < 4 or not words[1].isdecimal() or _parse_ps_time(words[2]) is None:
         raise ValueError(f"ps: {row}")
     return Usage(
         pid=pid,
         start=" ".join(words[3:]),
         rss=int(words[1]) * 1024,
         private=None,
-        cpu=_seconds(words[2]),
+        cpu=_parse_ps_time(words[2]),
         open_files=None,
         threads=None,
         source="ps",
     )
 
 
-def _listening(port: int, datagrams: bool = False, host: str = "") -> set[str]:
-    """The listening sockets of a port, as the links in /proc/PID/fd name them."""
+def _listening_sockets(port: int, datagrams: bool = False, host: str = "") -> set[str]:
+    """Return the sockets that listen on a port, as `socket:[INODE]`, the form of the links in /proc/PID/fd."""
     found: set[str] = set()
     listening = "07" if datagrams else "0A"
     for table in ("udp", "udp6") if datagrams else ("tcp", "tcp6"):
@@ -374,33 +376,36 @@ def _listening(port: int, datagrams: bool = False, host: str = "") -> set[str]:
         found.update(
             f"socket:[{row[9]}]"
             for row in rows[1:]
-            if row[1].endswith(wanted) and row[3] == listening and _takes(row[1].partition(":")[0], host)
+            if row[1].endswith(wanted) and row[3] == listening and _accepts_host(row[1].partition(":")[0], host)
         )
     return found
 
 
-def _takes(local: str, host: str) -> bool:
-    """Whether a socket bound to ``local``, as /proc/net writes it, takes connections to ``host``; a name fits all."""
+def _accepts_host(local: str, host: str) -> bool:
+    """Return whether a socket bound to ``local`` (hex, as in /proc/net) accepts connections to ``host``.
+
+    Always true if ``host`` is not an IP address.
+    """
     try:
         wanted = ipaddress.ip_address(host.strip("[]"))
     except ValueError:
         return True
     raw = bytes.fromhex(local)
     if sys.byteorder == "little":
-        raw = b"".join(raw[place : place + 4][::-1] for place in range(0, len(raw), 4))
+        raw = b"".join(raw[offset : offset + 4][::-1] for offset in range(0, len(raw), 4))
     bound = ipaddress.ip_address(raw)
     return bound.is_unspecified or wanted in (bound, getattr(bound, "ipv4_mapped", None))
 
 
-def _link(path: str) -> str:
+def _readlink(path: str) -> str:
     try:
         return os.readlink(path)
     except OSError:
         return ""
 
 
-def _seconds(clock: str) -> float | None:
-    """ps's [[dd-]hh:]mm:ss[.cc] in seconds; None if it is not that."""
+def _parse_ps_time(clock: str) -> float | None:
+    """Convert a ps time in the format [[dd-]hh:]mm:ss[.cc] to seconds; None if it is malformed."""
     days, dash, rest = clock.rpartition("-")
     try:
         total = 0.0
@@ -412,13 +417,16 @@ def _seconds(clock: str) -> float | None:
 
 
 def _stat_fields(pid: int) -> list[str] | None:
-    """/proc/PID/stat from its third field on: [0] state, [1] ppid, [11] [12] CPU ticks, [17] threads, [19] start."""
+    """Return the fields of /proc/PID/stat from the third on, or None if the file cannot be read.
+
+    Indexes: [0] state, [1] parent's pid, [11] and [12] CPU ticks, [17] threads, [19] start time.
+    """
     try:
         with open(os.path.join(PROC, str(pid), "stat"), encoding="utf-8", errors="replace") as stream:
             text = stream.read()
     except OSError:
         return None
-    # The name, in brackets, may itself hold spaces and brackets.
+    # The process name is in parentheses, and may itself contain spaces and parentheses.
     return text[text.rfind(")") + 2 :].split()
 
 

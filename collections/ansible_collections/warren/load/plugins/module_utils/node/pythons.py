@@ -1,10 +1,11 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A host's own Python, and the libraries that were copied there for it.
+"""Finds a suitable Python on a host, and installs the libraries that were copied to the host for that Python.
 
-A folder of libraries holds `python`, a script that starts the host's Python with them. PRIVATE to the collection.
-Standard library only, Python 3.9 and newer: this looks for a newer one.
+Each library folder has a launcher script, `python`, that starts the host's Python with those libraries.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs before a newer Python is found.
 """
 
 from __future__ import annotations
@@ -24,36 +25,36 @@ from ansible_collections.warren.load.plugins.module_utils.node import commands, 
 
 OLDEST = (3, 10)
 NAMES = ("python3", *(f"python3.{minor}" for minor in range(OLDEST[1], 20)))
-USUAL_PLACES = ("/usr/local/bin", "/usr/bin")  # which the PATH of a task need not have
-PATIENCE = 120.0  # seconds for the first import, which compiles
+USUAL_PLACES = ("/usr/local/bin", "/usr/bin")  # also searched for Python, as a task's PATH may lack them
+PATIENCE = 120.0  # timeout in seconds for the first import of the libraries, which compiles them to bytecode
 VERSION = "import sys; print(*sys.version_info[:2])"
 IMPORT = "import importlib, sys; [importlib.import_module(name) for name in sys.argv[1:]]"
-NARROW = {"x86_64": "i686", "aarch64": "armv7l"}  # what a 32-bit Python on such a kernel is
+NARROW = {"x86_64": "i686", "aarch64": "armv7l"}  # the architecture of a 32-bit Python on each 64-bit kernel
 
 
 class PythonError(Exception):
-    """One sentence for the user."""
+    """No suitable Python was found, or its libraries do not work. The message is one sentence for the user."""
 
 
 @dataclass(frozen=True)
 class Python:
-    """An interpreter of this host that is new enough."""
+    """A Python interpreter on this host that meets the minimum version."""
 
     path: str
     version: tuple[int, int]
 
     @property
     def target(self) -> str:
-        """What decides which wheels fit, such as `3.12 x86_64 glibc 2.39`."""
+        """The version and platform that determine which wheels are compatible, such as `3.12 x86_64 glibc 2.39`."""
         return f"{self.version[0]}.{self.version[1]} {_machine()} {_system()}"
 
 
 def find(named: str = "") -> Python:
-    """The interpreter of that name or path, else the first one here that is new enough. Raises PythonError."""
-    places = os.pathsep.join(filter(None, [os.environ.get("PATH"), *USUAL_PLACES]))
+    """Return the Python with this name or path or, by default, the first one that is new enough. Raises PythonError."""
+    search_path = os.pathsep.join(filter(None, [os.environ.get("PATH"), *USUAL_PLACES]))
     older = ""
     for name in [named] if named else [sys.executable, *NAMES]:
-        path = shutil.which(name, path=places) if name else None
+        path = shutil.which(name, path=search_path) if name else None
         version = _version(path) if path else None
         if path and version and version >= OLDEST:
             return Python(path, version)
@@ -68,53 +69,53 @@ def find(named: str = "") -> Python:
 
 
 def place(parent: str, asked: str, python: Python) -> str:
-    """The folder below ``parent`` for the libraries that ``asked`` names, for this interpreter."""
+    """Return the library folder under ``parent`` for this interpreter and the set of libraries named by ``asked``."""
     name = f"{asked} {python.path} {python.target}"
     return os.path.join(parent, hashlib.sha256(name.encode()).hexdigest()[:16])
 
 
 def launcher(folder: str) -> str:
-    """What starts the host's Python with the libraries of that folder. It is there when all of them are."""
+    """Return the path of the script that runs Python with the folder's libraries. It exists once all are installed."""
     return os.path.join(folder, "python")
 
 
 def take(archive: str, sha256: str, folder: str, python: Python) -> None:
-    """Unpack the libraries into their folder, whole or not at all, and remove earlier ones that nothing uses.
+    """Unpack the libraries into ``folder`` atomically, and remove older library folders that are not in use.
 
-    Raises PythonError, StateFolderError, OSError.
+    Raises PythonError, StateFolderError or OSError.
     """
     if programs.sha256(archive) != sha256:
         raise PythonError("The libraries were corrupted in transfer to this host: check the host's disk.")
     parent = os.path.dirname(folder)
     state_folder.make(parent)
-    part = f"{folder}.{os.getpid()}"
-    state_folder.make(part)
+    staging = f"{folder}.{os.getpid()}"
+    state_folder.make(staging)
     try:
         with zipfile.ZipFile(archive) as packed:
-            packed.extractall(part)
+            packed.extractall(staging)
             names = packed.namelist()
-        _prove(part, [name for name in names if name.endswith(".so")], python)
-        with open(launcher(part), "w", encoding="utf-8") as script:
-            # -S leaves the host's own libraries out: an old protobuf among them would hide ours.
+        _check_imports(staging, [name for name in names if name.endswith(".so")], python)
+        with open(launcher(staging), "w", encoding="utf-8") as script:
+            # -S skips the host's site-packages, where an old protobuf could shadow ours.
             script.write(
                 f"#!/bin/sh\nPYTHONPATH={shlex.quote(folder)}\nexport PYTHONPATH\n"
                 f'exec {shlex.quote(python.path)} -S "$@"\n'
             )
-        os.chmod(launcher(part), 0o700)
-        if not os.path.exists(launcher(folder)):  # another playbook may have been faster
-            os.rename(part, folder)
+        os.chmod(launcher(staging), 0o700)
+        if not os.path.exists(launcher(folder)):  # a concurrent playbook may have installed the libraries first
+            os.rename(staging, folder)
     finally:
-        shutil.rmtree(part, ignore_errors=True)
-    _forget(parent, folder)
+        shutil.rmtree(staging, ignore_errors=True)
+    _remove_unused(parent, folder)
 
 
 def _version(path: str) -> tuple[int, int] | None:
-    return sys.version_info[:2] if path == sys.executable else _asked(path)
+    return sys.version_info[:2] if path == sys.executable else _query_version(path)
 
 
-def _asked(path: str) -> tuple[int, int] | None:
-    said = commands.output([path, "-I", "-S", "-c", VERSION]).split()
-    return (int(said[0]), int(said[1])) if len(said) == 2 and all(word.isdigit() for word in said) else None
+def _query_version(path: str) -> tuple[int, int] | None:
+    words = commands.output([path, "-I", "-S", "-c", VERSION]).split()
+    return (int(words[0]), int(words[1])) if len(words) == 2 and all(word.isdigit() for word in words) else None
 
 
 def _machine() -> str:
@@ -131,8 +132,8 @@ def _system() -> str:
         return "musl"
 
 
-def _prove(folder: str, compiled: list[str], python: Python) -> None:
-    """Import all that was compiled: a library of the system may be missing, or the disk forbid programs."""
+def _check_imports(folder: str, compiled: list[str], python: Python) -> None:
+    """Import every compiled module, to detect a missing system library or a noexec mount. Raises PythonError."""
     modules = [name.partition(".")[0].replace("/", ".") for name in compiled]
     done = subprocess.run(  # pylint: disable=ansible-bad-function
         [python.path, "-S", "-c", IMPORT, *modules],
@@ -152,8 +153,8 @@ def _prove(folder: str, compiled: list[str], python: Python) -> None:
         )
 
 
-def _forget(parent: str, kept: str) -> None:
-    """Remove the folders of other versions, but for those that a process was started with."""
+def _remove_unused(parent: str, kept: str) -> None:
+    """Remove the library folders under ``parent``, except ``kept`` and those that a running process uses."""
     if not process_table.has_proc():
         return
     used = {

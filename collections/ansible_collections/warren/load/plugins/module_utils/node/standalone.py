@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A few modules as one file that a Python runs: what outlives a task must outlive its temporary folder.
+"""Bundles modules into a runnable zip file, for programs that must outlive an Ansible task's temporary folder.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -19,32 +19,34 @@ from typing import Any
 
 def write(path: str, main: ModuleType) -> str:
     """Write a zip archive that runs ``main.main(arguments)``, with the modules that it imports. Returns ``path``."""
-    parts = [main]
-    for part in parts:  # grows while it is read
-        parts += [each for each in dict.fromkeys(_imported(part)) if each not in parts]
+    modules = [main]
+    for module in modules:  # the list grows during the loop, so indirect imports are included
+        modules += [each for each in dict.fromkeys(_imported_modules(module)) if each not in modules]
     with zipfile.ZipFile(path, "w", zipfile.ZIP_STORED) as packed:
         folders = set()
-        for part in parts:
-            words = part.__name__.split(".")
+        for module in modules:
+            words = module.__name__.split(".")
             folders |= {"/".join(words[:depth]) for depth in range(1, len(words))}
-            packed.writestr("/".join(words) + ".py", source(part))
+            packed.writestr("/".join(words) + ".py", source(module))
         for folder in sorted(folders):
             packed.writestr(f"{folder}/__init__.py", b"")
         packed.writestr("__main__.py", f"import sys\nfrom {main.__name__} import main\nsys.exit(main(sys.argv[1:]))\n")
     return path
 
 
-def _imported(part: ModuleType) -> Iterator[ModuleType]:
-    """The modules of the collection that ``part`` names in a ``from ... import`` at its top level."""
-    for node in ast.parse(source(part)).body:
+def _imported_modules(module: ModuleType) -> Iterator[ModuleType]:
+    """Yield the collection's modules that ``module`` imports with a top-level ``from ... import``."""
+    for node in ast.parse(source(module)).body:
         if isinstance(node, ast.ImportFrom):
-            name = importlib.util.resolve_name("." * node.level + (node.module or ""), part.__name__.rpartition(".")[0])
+            name = importlib.util.resolve_name(
+                "." * node.level + (node.module or ""), module.__name__.rpartition(".")[0]
+            )
             if name.startswith("ansible_collections."):
                 base = importlib.import_module(name)
                 yield from (getattr(base, each.name) for each in node.names) if hasattr(base, "__path__") else [base]
 
 
 def source(part: ModuleType) -> bytes:
-    """Also of a module that itself runs out of an archive, as those of Ansible do."""
+    """Return a module's source code, even if it was loaded from a zip archive, as Ansible modules are."""
     loader: Any = part.__loader__
     return bytes(loader.get_data(part.__file__))

@@ -1,12 +1,12 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Folders that hold what is run, killed, removed or believed: nobody else may be able to put anything there.
+"""Guards the state folders, whose files decide what is run, killed or deleted, against other users.
 
-Every way to such a folder leads through this module. It walks from the root by descriptors, so that nothing can be
-exchanged meanwhile. Once a folder has passed, no other user can change what its path leads to, and ordinary calls with
-that path are safe. A folder that was made here holds a marker, and only what has one is ever removed. One
-from before there were markers (see unmarked_state.py) gets its marker before the first change to it.
+All access to a state folder goes through this module. It walks the path from the root using file descriptors, so that
+no component can be swapped during the check. Once a folder has passed, no other user can redirect its path, and
+ordinary calls with that path are safe. Folders that this module creates get a marker file, and only marked folders are
+ever removed. A folder that predates markers (see unmarked_state.py) is marked before it is first changed.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -33,115 +33,120 @@ if TYPE_CHECKING:
 MARKER = ".warren-load"
 MARKER_TEXT = "warren.load made this folder, and removes it with all that is in it.\n"
 OF_ROOT = "/var/lib/warren-load"
-OF_NAMESPACES = f"{OF_ROOT}/host"  # of hosts that are namespaces: they see the rest of root's folder
+# The private state folder of a namespace host, which shares the rest of OF_ROOT with the machine.
+OF_NAMESPACES = f"{OF_ROOT}/host"
 NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.:-]{0,99}")
 NAME_RULE = "use at most 100 letters, digits, dots, colons, dashes and underscores, and do not start with a dot or dash"
 REMEDY = "Set warren_load_cluster to another name, or warren_load_state_dir to another folder."
-MOST_LINKS = 40  # as the kernel's own limit
+MOST_LINKS = 40  # maximum symlinks to follow in one path, the same limit as the kernel's
 OTHERS_WRITE = stat.S_IWGRP | stat.S_IWOTH
-# Neither needs the right to list the folder. macOS lacks O_PATH.
+# Flags for opening a folder. O_PATH needs no permission to list the folder, but macOS lacks it.
 LOOK = os.O_DIRECTORY | os.O_NOFOLLOW | os.O_CLOEXEC | getattr(os, "O_PATH", os.O_RDONLY)
-PIN = "pin"  # the file of pinned certificates, which the API client writes without making a marker
+PIN = "pin"  # name of the file of pinned certificates; the API client writes it without creating a marker
 
 
 class StateFolderError(Exception):
-    """One sentence for the user, with path, owner and remedy."""
+    """A state folder is unsafe or not ours. The message is one sentence with the path, owner and remedy."""
 
 
 def is_root() -> bool:
-    """Whether this user can have root's folder. Root of a user namespace cannot, unless it has a /var too."""
+    """Return whether we are root and can use root's state folder. Root in a user namespace must also own /var."""
     return os.geteuid() == 0 and (not os.path.exists("/var") or os.stat("/var").st_uid == 0)
 
 
 def not_written(what: str, place: str, error: Exception) -> str:
-    """A sentence for ``what``, which could not be written to ``place`` in a state folder."""
+    """Return the error message for a failure to write ``what`` to the path ``place`` in a state folder."""
     reason = getattr(error, "strerror", None) or str(error)
     free = "free up space there, or " if getattr(error, "errno", None) in (errno.ENOSPC, errno.EDQUOT) else ""
     return f"{what} cannot be written to {place} ({reason}): {free}set warren_load_state_dir to another folder."
 
 
 def name_error(variable: str, name: str) -> str:
-    """A sentence if ``name``, given by ``variable``, cannot be the name of a folder; else nothing."""
+    """Return an error message if ``name``, the value of ``variable``, is not a valid folder name; otherwise ""."""
     return "" if NAME.fullmatch(name) else f"{variable} is {name!r}, which names a folder: {NAME_RULE}."
 
 
 def check(path: str) -> bool:
-    """Whether the folder is there. Raises StateFolderError if anybody else could have put something there."""
+    """Return whether the folder exists. Raises StateFolderError if another user could have tampered with it."""
     try:
-        os.close(_opened(path, make=False))
+        os.close(_open_folder(path, make=False))
     except (FileNotFoundError, NotADirectoryError):
         return False
     return True
 
 
 def has(path: str) -> bool:
-    """Whether a file is there, in a folder that is safe. Raises StateFolderError as check().
+    """Return whether the file exists in a safe folder. Raises StateFolderError like check().
 
-    Where there is no folder, somebody may make one a moment later: what is in it then is not ours.
+    If the folder is missing, the file is not looked up: another user could create both just after the check.
     """
     return check(os.path.dirname(path)) and os.path.isfile(path)
 
 
 def make(path: str, marked: bool = True) -> None:
-    """Make the folder, for our eyes only, or see that it is safe; it is marked if it holds nothing of others.
+    """Create a private folder, or check that an existing one is safe. Raises StateFolderError or OSError.
 
-    Raises StateFolderError, OSError.
+    With ``marked``, also write the marker file, unless the folder contains files that we did not create.
     """
     if marked and os.path.isabs(path):
-        _migrate(path)  # first: the new folder may not fit the old layout
-    os.close(_opened(path, make=True))
+        _migrate(path)  # migrate first, because the new folder could make the old layout unrecognisable
+    os.close(_open_folder(path, make=True))
     if marked and not _is_marked(path) and _holds_only_ours(path):
         write(os.path.join(path, MARKER), MARKER_TEXT)
 
 
 def foreign(path: str) -> str:
-    """A sentence if the folder holds what this collection did not put there, else nothing. StateFolderError."""
-    return f"{_foreign(path)} {REMEDY}" if check(path) and os.listdir(path) and not made_here(path) else ""
+    """Return an error message if the folder has files that we did not create, else "". Raises StateFolderError."""
+    return f"{_foreign_message(path)} {REMEDY}" if check(path) and os.listdir(path) and not made_here(path) else ""
 
 
 def made_here(path: str) -> bool:
-    """Whether the folder, by its real path, or one that it lies in was made by this collection."""
-    asked = os.path.realpath(path)
-    # The markers again at the end: another task may have migrated the folder, and changed it, in the meantime.
-    if _in_marked(asked) or _unmarked_home(asked) or _in_marked(asked):
+    """Return whether this collection created the folder or one of its parents, after resolving symlinks."""
+    real = os.path.realpath(path)
+    # Check for markers again at the end: a concurrent task may have migrated and changed the folder in between.
+    if _in_marked(real) or _unmarked_state_folder(real) or _in_marked(real):
         return True
-    return _holds_only_ours(asked) and bool(os.listdir(asked))
+    return _holds_only_ours(real) and bool(os.listdir(real))
 
 
 def check_removal(path: str) -> None:
-    """Raises StateFolderError where remove() would refuse ``path``: a folder, or a link to one, that is not ours."""
+    """Raise StateFolderError if remove() would refuse ``path``: a folder, or a link to one, that we did not create."""
     if os.path.isdir(path) and not (os.path.islink(path) and made_here(os.path.dirname(path))):
         check(path)
         if os.listdir(path) and not made_here(path):
             raise StateFolderError(
-                f"{_foreign(path)} Nothing in it was removed: remove it yourself if it is no longer needed."
+                f"{_foreign_message(path)} Nothing in it was removed: remove it yourself if it is no longer needed."
             )
 
 
 def remove(path: str) -> None:
-    """Remove a file, a link or a folder that was made here; nothing where none is. StateFolderError, OSError."""
+    """Remove a file, a link, or a folder that we created, if it exists. Raises StateFolderError or OSError."""
     check_removal(path)
     if os.path.lexists(path):
-        _migrate(os.path.dirname(path))  # what goes may be the proof that the rest is ours
+        # Migrate first, because this path may be the only proof that its folder is ours.
+        _migrate(os.path.dirname(path))
     if os.path.isdir(path) and not os.path.islink(path):
         shutil.rmtree(path, ignore_errors=True)
         if os.path.lexists(path):
-            shutil.rmtree(path)  # says why
+            shutil.rmtree(path)  # retry without ignore_errors, to raise the actual error
     elif os.path.lexists(path):
         check(os.path.dirname(path))
         os.unlink(path)
 
 
 def write(path: str, content: str | bytes) -> None:
-    """Replace a file of a folder that is safe, whole or not at all, for our eyes only. OSError."""
+    """Replace a file atomically, with mode 0600. Its folder must already be known to be safe. Raises OSError."""
     with replacing(path, 0o600) as stream:
         stream.write(content.encode() if isinstance(content, str) else content)
 
 
 @contextmanager
 def reading(path: str) -> Iterator[IO[str]]:
-    """A file that is believed: no link, in a safe folder, that nobody else can write to. StateFolderError, OSError."""
-    folder = _opened(os.path.dirname(path), make=False)
+    """Open a file whose content must be trustworthy: not a link, in a safe folder, and not writable by other users.
+
+    Raises StateFolderError or OSError.
+    """
+    folder = _open_folder(os.path.dirname(path), make=False)
     try:
         handle = os.open(os.path.basename(path), os.O_RDONLY | os.O_NOFOLLOW | os.O_CLOEXEC, dir_fd=folder)
     except OSError as error:
@@ -151,18 +156,18 @@ def reading(path: str) -> Iterator[IO[str]]:
     finally:
         os.close(folder)
     with open(handle, encoding="utf-8", errors="replace") as stream:
-        _judge(path, os.fstat(handle), last=True)
+        _check_permissions(path, os.fstat(handle), last=True)
         yield stream
 
 
-def _opened(path: str, make: bool) -> int:
-    """A descriptor of the folder. Raises StateFolderError, OSError."""
+def _open_folder(path: str, make: bool) -> int:
+    """Open a folder, checking each path component, and return its descriptor. Raises StateFolderError or OSError."""
     if not os.path.isabs(path):
         raise StateFolderError(f"{path} is not an absolute path: start it with /.")
-    names = _names(path)
+    names = _components(path)
     handle, place, links = os.open("/", LOOK), "/", 0
     try:
-        closed = _judge(place, os.fstat(handle), last=not names)
+        private = _check_permissions(place, os.fstat(handle), last=not names)
         while names:
             name = names.pop(0)
             where = os.path.normpath(os.path.join(place, name))
@@ -174,28 +179,29 @@ def _opened(path: str, make: bool) -> int:
                 try:
                     os.mkdir(name, 0o700, dir_fd=handle)
                 except FileExistsError:
-                    pass  # somebody was faster: it is judged like any other
-                except OSError as error:  # which knows the last name alone
+                    pass  # another process created the folder first; it is checked below like any other
+                except OSError as error:  # re-raise with the full path, because the error has only the last component
                     raise type(error)(error.errno, error.strerror, where) from error
                 found = os.open(name, LOOK, dir_fd=handle)
             except OSError as error:
-                known = os.stat(name, dir_fd=handle, follow_symlinks=False)
-                if not stat.S_ISLNK(known.st_mode):
+                status = os.stat(name, dir_fd=handle, follow_symlinks=False)
+                if not stat.S_ISLNK(status.st_mode):
                     raise type(error)(error.errno, error.strerror, where) from error
                 links += 1
-                # Such as /tmp of macOS. In a folder where others write, or in place of ours, a link is a trap.
-                if not closed or not names or known.st_uid not in _trusted() or links > MOST_LINKS:
+                # Follow trusted symlinks, such as /tmp on macOS. A link is unsafe if other users can write to its
+                # parent, or if it is the last component.
+                if not private or not names or status.st_uid not in _trusted_uids() or links > MOST_LINKS:
                     raise StateFolderError(
-                        f"{where} is a link owned by {user_name(known.st_uid)}, and is not followed: remove it, or "
+                        f"{where} is a link owned by {user_name(status.st_uid)}, and is not followed: remove it, or "
                         "set warren_load_state_dir to the target folder."
                     ) from error
                 target = os.readlink(name, dir_fd=handle)
-                names = _names(target) + names
+                names = _components(target) + names
                 found = os.open("/" if os.path.isabs(target) else ".", LOOK, dir_fd=handle)
                 where = "/" if os.path.isabs(target) else place
             os.close(handle)
             handle, place = found, where
-            closed = _judge(place, os.fstat(handle), last=not names)
+            private = _check_permissions(place, os.fstat(handle), last=not names)
     except FileNotFoundError as error:
         os.close(handle)
         raise FileNotFoundError(errno.ENOENT, os.strerror(errno.ENOENT), path) from error
@@ -205,43 +211,43 @@ def _opened(path: str, make: bool) -> int:
     return handle
 
 
-def _names(path: str) -> list[str]:
+def _components(path: str) -> list[str]:
     return [name for name in path.split("/") if name not in ("", ".")]
 
 
-def _judge(path: str, found: os.stat_result, last: bool) -> bool:
-    """Whether nobody else can write there; StateFolderError where that, or its owner, makes it unsafe.
+def _check_permissions(path: str, status: os.stat_result, last: bool) -> bool:
+    """Raise StateFolderError if the owner or mode of a path is unsafe. Return whether other users cannot write to it.
 
-    In a parent with the sticky bit, such as /tmp, others can add names but not exchange ours.
+    A writable parent with the sticky bit, such as /tmp, is allowed: others can add entries, but cannot replace ours.
     """
     danger = f"who could use it to run code as {user_name(os.geteuid())}"
     instead = "set warren_load_state_dir to a folder of your own"
-    if found.st_uid not in ({os.geteuid()} if last else _trusted()):
+    if status.st_uid not in ({os.geteuid()} if last else _trusted_uids()):
         raise StateFolderError(
-            f"{path} belongs to {user_name(found.st_uid)}, {danger}: {'remove it, or ' if last else ''}{instead}."
+            f"{path} belongs to {user_name(status.st_uid)}, {danger}: {'remove it, or ' if last else ''}{instead}."
         )
-    others = found.st_mode & OTHERS_WRITE
-    if others == stat.S_IWGRP and _only_owners(found.st_gid, found.st_uid):
+    others = status.st_mode & OTHERS_WRITE
+    if others == stat.S_IWGRP and _is_private_group(status.st_gid, status.st_uid):
         others = 0
-    if others and (last or not found.st_mode & stat.S_ISVTX):
+    if others and (last or not status.st_mode & stat.S_ISVTX):
         raise StateFolderError(
-            f"{path}, which belongs to {user_name(found.st_uid)}, can be written to by other users, {danger}: remove "
+            f"{path}, which belongs to {user_name(status.st_uid)}, can be written to by other users, {danger}: remove "
             f"that permission (chmod go-w), or {instead}."
         )
     return not others
 
 
-def _trusted() -> set[int]:
-    """Who can do everything here anyway: we, root, who became root to run this, and the owner of the root folder.
+def _trusted_uids() -> set[int]:
+    """Return the uids that already have full control: ours, root's, the sudo caller's, and that of the owner of /.
 
-    The last is root as a container without root's own number sees it.
+    In a container that does not map the real root to uid 0, the owner of / is the real root.
     """
-    before = os.environ.get("SUDO_UID", "") if os.geteuid() == 0 else ""
-    return {0, os.geteuid(), os.stat("/").st_uid} | ({int(before)} if before.isdigit() else set())
+    sudo_uid = os.environ.get("SUDO_UID", "") if os.geteuid() == 0 else ""
+    return {0, os.geteuid(), os.stat("/").st_uid} | ({int(sudo_uid)} if sudo_uid.isdigit() else set())
 
 
-def _only_owners(gid: int, uid: int) -> bool:
-    """Whether the group is the owner's alone, as many systems make one for each user, or root's."""
+def _is_private_group(gid: int, uid: int) -> bool:
+    """Return whether the group is root's or the owner's personal group, with no members but the owner and root."""
     try:
         group = grp.getgrgid(gid)
     except KeyError:
@@ -251,14 +257,14 @@ def _only_owners(gid: int, uid: int) -> bool:
 
 
 def user_name(uid: int) -> str:
-    """Their name; in a container there may be none."""
+    """Return the name of the user, or "user UID" if there is no passwd entry, as is common in containers."""
     try:
         return pwd.getpwuid(uid).pw_name
     except KeyError:
         return f"user {uid}"
 
 
-def _foreign(path: str) -> str:
+def _foreign_message(path: str) -> str:
     example = min(os.listdir(path), default="nothing")
     return f"{path} contains files that warren.load did not create ({example})."
 
@@ -267,39 +273,45 @@ def _is_marked(path: str) -> bool:
     return os.path.isfile(os.path.join(path, MARKER))
 
 
-def _upwards(path: str) -> Iterator[str]:
-    """The folder and those above it, without the root."""
+def _path_and_parents(path: str) -> Iterator[str]:
+    """Yield the path and each of its parents, except the root folder."""
     while path != os.path.dirname(path):
         yield path
         path = os.path.dirname(path)
 
 
 def _in_marked(path: str) -> bool:
-    return any(map(_is_marked, _upwards(path)))
+    return any(map(_is_marked, _path_and_parents(path)))
 
 
-def _unmarked_home(path: str) -> str:
-    """The folder from before there were markers that ``path`` is, or lies in; empty if there is none."""
-    return next((place for place in _upwards(path) if unmarked_state.recognised(place, _is_ours)), "")
+def _unmarked_state_folder(path: str) -> str:
+    """Return the state folder from before marker files existed that is or contains ``path``; "" if there is none."""
+    return next((place for place in _path_and_parents(path) if unmarked_state.recognised(place, _is_ours)), "")
 
 
 def _migrate(path: str) -> None:
-    """Mark the folder from before there were markers that ``path`` is, or lies in. StateFolderError, OSError."""
+    """Add a marker file to the old, unmarked state folder that is or contains ``path``, if there is one.
+
+    Raises StateFolderError or OSError.
+    """
     real = os.path.realpath(path)
-    home = "" if _in_marked(real) else _unmarked_home(real)
+    home = "" if _in_marked(real) else _unmarked_state_folder(real)
     if home and check(home):
         write(os.path.join(home, MARKER), MARKER_TEXT)
 
 
 def _is_ours(entry: os.DirEntry[str]) -> bool:
-    """Whether it is a marked folder, a marker or our pins. OSError, ValueError."""
+    """Return whether the entry is a marked folder, a marker or our certificate pins. Raises OSError or ValueError."""
     if entry.is_dir(follow_symlinks=False):
         return _is_marked(entry.path)
     return entry.name.startswith(MARKER) or (entry.name == PIN and _holds_pins(entry.path))
 
 
 def _holds_only_ours(path: str, depth: int = 2) -> bool:
-    """Whether every file below a folder, but for our pins, is in a marked one: it was made on the way to those."""
+    """Return whether a folder contains only our own entries, directly or in subfolders up to ``depth`` levels down.
+
+    Such a folder was created only as a parent of our marked folders or certificate pins.
+    """
     try:
         with os.scandir(path) as entries:
             return all(
@@ -312,7 +324,7 @@ def _holds_only_ours(path: str, depth: int = 2) -> bool:
 
 
 def _holds_pins(path: str) -> bool:
-    """Whether a file has a SHA-256 for each address, and nothing else. OSError, ValueError."""
+    """Return whether a JSON file only maps addresses to SHA-256 fingerprints. Raises OSError or ValueError."""
     with open(path, encoding="utf-8") as stream:
         found = json.load(stream)
     return isinstance(found, dict) and all(re.fullmatch(r"[0-9a-f]{64}", str(each)) for each in found.values())

@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Recognises the state folders of commit 2c78807, which wrote no markers.
+"""Recognises state folders created by release 2c78807, which wrote no marker files.
 
-Names alone prove nothing. A folder counts only if every entry fits that release's layout, and the content of at least
-one shows that this collection wrote it. Links never fit.
+File names alone are not proof. A folder is recognised only if every entry fits that release's layout, and the content
+of at least one entry shows that this collection wrote it. Symlinks never fit.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -26,17 +26,17 @@ NETWORK_KEYS = {"owner", "range", "gateway", "hosts"}
 RUN_FOLDER = r"\d{8}-\d{6}-[0-9a-f]{4}|cleanup|sampler|sampler-now"
 NODE_FILE = r"pid\.json(\.\w+)?|log(\.1)?|stats\.json(\.\w+)?"
 NODE_FOLDER = r"data|home|containerd"
-HEAD = 1 << 16  # bytes of a file that are read
+HEAD = 1 << 16  # maximum bytes read from the start of each file
 
 
 class _Foreign(Exception):
-    """An entry that the release cannot have written."""
+    """Raised for a folder entry that release 2c78807 cannot have written."""
 
 
 def recognised(path: str, is_ours: Callable[[os.DirEntry[str]], bool]) -> bool:
-    """Whether ``path`` is that release's folder for a cluster, or for a network of namespaces.
+    """Return whether ``path`` is a state folder of release 2c78807, for a cluster or for a network of namespaces.
 
-    ``is_ours`` names the entries that are known to be ours by other means. They neither prove nor disprove anything.
+    Entries for which ``is_ours`` returns true are already known to be ours, and are ignored.
     """
     try:
         if os.lstat(path).st_uid != os.geteuid():
@@ -44,7 +44,8 @@ def recognised(path: str, is_ours: Callable[[os.DirEntry[str]], bool]) -> bool:
         entries = [entry for entry in _entries(path) if not is_ours(entry)]
         if any(entry.name == "network.json" for entry in entries):
             return _is_network(path, entries)
-        proofs = [_proves(entry, os.path.basename(path)) for entry in entries]  # all of them: any may be foreign
+        # A list, not a generator: every entry must be checked, since any may raise _Foreign.
+        proofs = [_proves(entry, os.path.basename(path)) for entry in entries]
     except (_Foreign, OSError, ValueError):
         return False
     return any(proofs)
@@ -52,11 +53,11 @@ def recognised(path: str, is_ours: Callable[[os.DirEntry[str]], bool]) -> bool:
 
 def _is_network(path: str, entries: list[os.DirEntry[str]]) -> bool:
     _require(all(_fits(entry, files=r"network\.json(\.new)?", folders="hosts") for entry in entries))
-    return _keys(os.path.join(path, "network.json")) == NETWORK_KEYS
+    return _json_keys(os.path.join(path, "network.json")) == NETWORK_KEYS
 
 
 def _proves(entry: os.DirEntry[str], cluster: str) -> bool:
-    """Whether an entry of a cluster's folder is proof. Raises _Foreign, OSError, ValueError."""
+    """Return whether an entry proves that we created the cluster's folder. Raises _Foreign, OSError or ValueError."""
     if _fits(entry, files=r"warren-simulator\.pyz"):
         return _require(_is_simulator(entry.path))
     if _fits(entry, files=r"ca\.crt"):
@@ -66,7 +67,7 @@ def _proves(entry: os.DirEntry[str], cluster: str) -> bool:
     if entry.name == "locks":
         _require(all(_fits(each, files=rf"{re.escape(cluster)}\.json(\.guard|\.new)?") for each in inside))
         locks = [each.path for each in inside if each.name == f"{cluster}.json"]
-        return bool(locks) and _require(_keys(locks[0]) == LOCK_KEYS)
+        return bool(locks) and _require(_json_keys(locks[0]) == LOCK_KEYS)
     if entry.name == "runs":
         _require(all(_fits(each, folders=RUN_FOLDER) for each in inside))
         return any(_has_pid_file(each.path) or _has_journal(each.path) for each in inside)
@@ -80,7 +81,7 @@ def _proves(entry: os.DirEntry[str], cluster: str) -> bool:
 
 
 def _proves_node(path: str, inside: list[os.DirEntry[str]]) -> bool:
-    """A node's folder holds its pid file or, once the node is stopped, a log that starts with its banner."""
+    """Return whether a node's folder has our pid file or, for a stopped node, a log with the node's startup banner."""
     _require(all(_fits(each, files=NODE_FILE, folders=NODE_FOLDER) for each in inside))
     if _has_pid_file(path):
         return True
@@ -89,7 +90,7 @@ def _proves_node(path: str, inside: list[os.DirEntry[str]]) -> bool:
     banner = rb"(?m)^(Initializing|Starting|Joining) .*\n  Node ID: %s$|^Starting \d+ hollow workers \(simulator" % node
     if any(re.search(banner, _head(log)) for log in logs):
         return True
-    # A program that failed to start left its log alone, with the permissions that the release gave it.
+    # A program that failed to start leaves only its log, with mode 0600. That is acceptable, but is not proof.
     _require(len(logs) == len(inside) and all(os.lstat(log).st_mode & 0o777 == 0o600 for log in logs))
     return False
 
@@ -111,11 +112,11 @@ def _is_fault(entry: os.DirEntry[str]) -> bool:
 
 def _has_pid_file(folder: str) -> bool:
     path = os.path.join(folder, "pid.json")
-    return os.path.isfile(path) and _keys(path) - {"unit"} == PID_KEYS
+    return os.path.isfile(path) and _json_keys(path) - {"unit"} == PID_KEYS
 
 
 def _has_journal(run: str) -> bool:
-    """Whether the run's journal names a service of that very run."""
+    """Return whether the journal in a run's folder names a service that belongs to that run."""
     path = os.path.join(run, "journal.jsonl")
     return os.path.isfile(path) and os.fsencode(f'"service": "wl-{os.path.basename(run)}-') in _head(path)
 
@@ -126,8 +127,8 @@ def _fits(entry: os.DirEntry[str], files: str = "", folders: str = "") -> bool:
     return entry.is_file(follow_symlinks=False) and re.fullmatch(files, entry.name) is not None
 
 
-def _keys(path: str) -> set[str]:
-    """The keys of a JSON object; none for any other content."""
+def _json_keys(path: str) -> set[str]:
+    """Return the keys of the JSON object in a file, or an empty set for any other content."""
     try:
         found = json.loads(_head(path))
     except ValueError:

@@ -124,7 +124,7 @@ def test_a_container_whose_image_is_still_pulled_comes_later(monkeypatch):
     ],
 )
 def test_what_containerd_does_is_shown_without_zeros(monkeypatch, there, pulls, told):
-    monkeypatch.setattr(containerd, "_pulls", lambda _address: ["layer-sha256:1 2.1 MB"] * pulls)
+    monkeypatch.setattr(containerd, "_active_pulls", lambda _address: ["layer-sha256:1 2.1 MB"] * pulls)
     monkeypatch.setattr(containerd, "look", lambda _address, _patience=0.0: there)
     assert containerd.doing("") == told
 
@@ -146,7 +146,7 @@ def test_a_pull_that_somebody_gave_up_is_not_waited_for(monkeypatch):
 
 def test_pulls_that_go_on_for_ever_are_waited_for_a_minute(monkeypatch):
     clock = Clock(monkeypatch)
-    monkeypatch.setattr(containerd, "_pulls", lambda _address: [f"layer-sha256:1 {clock.now} MB"])
+    monkeypatch.setattr(containerd, "_active_pulls", lambda _address: [f"layer-sha256:1 {clock.now} MB"])
     monkeypatch.setattr(containerd, "look", lambda _address, _patience=0.0: {})
     assert containerd.left_of("", ["a"], patience=15) == {}
     assert clock.now == containerd.PULL
@@ -234,7 +234,7 @@ def test_what_warren_still_removes_is_not_left(monkeypatch, step, stays):
         ours = {str(one): "stopped" if one < done else "running" for one in range(5) if one >= done - 5}
         return ours | stays | {"others": "running"}
 
-    monkeypatch.setattr(containerd, "_pulls", lambda _address: [])
+    monkeypatch.setattr(containerd, "_active_pulls", lambda _address: [])
     monkeypatch.setattr(containerd, "look", look)
     assert containerd.left_of("", ["0"], patience=0) == {"0": "running"}
     assert containerd.left_of("", [*"01234", "left"], patience=15) == stays
@@ -260,7 +260,7 @@ def test_a_watch_that_is_full_says_so(monkeypatch):
     lines: list[str] = []
     watch = containerd.Watch(lines.append)
     for when in (1.0, 2.0, 3.0):
-        watch._line(when, "start", str(when), "")
+        watch._write_event(when, "start", str(when), "")
     assert containerd.lives(lines)["until"] == 2.0
 
 
@@ -281,7 +281,7 @@ def test_a_containerd_that_hangs_is_silent_until_it_answers(tmp_path, monkeypatc
     monkeypatch.setattr(containerd, "PULSE", 0.001)
     monkeypatch.setattr(containerd, "PATIENCE", 0.01)
     monkeypatch.setattr(containerd, "ask", lambda *_words, **_options: "")
-    monkeypatch.setattr(containerd, "_ctr", lambda *_words: ["sleep", "600"])
+    monkeypatch.setattr(containerd, "_ctr_command", lambda *_words: ["sleep", "600"])
     lines: queue.Queue[str] = queue.Queue()
     watch = containerd.Watch(lambda line: lines.put(line.partition(",")[2]), "sock")
     with socket.socket(socket.AF_UNIX) as server:

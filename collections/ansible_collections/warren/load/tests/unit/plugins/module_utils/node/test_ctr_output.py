@@ -42,7 +42,7 @@ def ctr(request, monkeypatch):
 def watched(monkeypatch, stdout, stderr=""):
     """The lives and unreadable records that a watch makes of a ctr that prints this, and ends."""
     script = "import sys; print(sys.argv[1], end='', flush=True); print(sys.argv[2], end='', file=sys.stderr)"
-    monkeypatch.setattr(containerd, "_ctr", lambda *_words: [sys.executable, "-c", script, stdout, stderr])
+    monkeypatch.setattr(containerd, "_ctr_command", lambda *_words: [sys.executable, "-c", script, stdout, stderr])
     monkeypatch.setattr(containerd, "SETTLED", 600.0)
     lines: list[str] = []
     tally = Tally()
@@ -95,7 +95,7 @@ def test_an_unreadable_task_is_reported_and_is_no_death(ctr, old, new):
     assert (found["runs"], found["killed"], len(bad)) == ("running", "stopped", 1)
     result = clean({"ids": ["runs"], "known": None, "orphans": False, "patience": 0}, check_mode=True)
     assert [(row["source"], row["count"]) for row in result["unreadable"]] == [(containerd.LISTS, 1)]
-    assert evidence._containers() == {"unreadable": " ".join(bad[0].split())}
+    assert evidence._container_counts() == {"unreadable": " ".join(bad[0].split())}
 
 
 @pytest.mark.parametrize(

@@ -70,7 +70,7 @@ def test_of_others_only_the_port_is_told() -> None:
         'tcp LISTEN 0 4096 127.0.0.1:8080 0.0.0.0:* users:(("warren",pid=7,fd=3))\n'
         'tcp LISTEN 0 4096 127.0.0.1:5432 0.0.0.0:* users:(("postgres",pid=77,fd=3))\n'
     )
-    told = evidence._sockets([7], listening)
+    told = evidence._filter_sockets([7], listening)
     assert '"warren",pid=7' in told
     assert "127.0.0.1:9090 0.0.0.0:* another process" in told
     assert "prometheus" not in told
@@ -97,6 +97,6 @@ def test_signs_are_younger_than_the_process(tmp_path: Path, monkeypatch: pytest.
         "2026-12-18T05:52:41.000+0100 [INFO]  raft: entering leader state\nHeartbeat error: new\n"
     )
     os.utime(log, (now - 5, now - 5))
-    found = {name: (sign["count"], sign["age"]) for name, sign in evidence._signs(str(log), 7).items()}
+    found = {name: (sign["count"], sign["age"]) for name, sign in evidence._find_symptoms(str(log), 7).items()}
     assert found == {"leader_changes": (1, 60.0), "heartbeat": (1, 5.0)}
-    assert "disk" in evidence._signs(str(log), None)
+    assert "disk" in evidence._find_symptoms(str(log), None)

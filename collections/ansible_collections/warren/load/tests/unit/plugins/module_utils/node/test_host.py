@@ -45,8 +45,8 @@ def test_what_a_system_does_not_tell_is_null_and_a_sentence(monkeypatch: pytest.
 
 
 def test_memory_that_macos_could_give() -> None:
-    assert host._vm_stat(VM_STAT) == 64000 * 16384 // host.MEGABYTE
-    assert host._vm_stat("something else") is None
+    assert host._parse_vm_stat(VM_STAT) == 64000 * 16384 // host.MEGABYTE
+    assert host._parse_vm_stat("something else") is None
 
 
 @pytest.mark.skipif(not process_table.has_proc(), reason="limits of others are told by /proc alone")

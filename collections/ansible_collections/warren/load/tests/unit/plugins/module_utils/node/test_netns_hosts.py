@@ -130,7 +130,7 @@ def test_where_there_is_no_linux(monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 
 def test_what_is_recorded_is_read_again(tmp_path: Path) -> None:
     assert netns_hosts.read(str(tmp_path), "blue") is None
-    place = netns_hosts._Place(str(tmp_path), "blue")
+    place = netns_hosts._NetworkResources(str(tmp_path), "blue")
     place._write(network("worker-1"))
     assert netns_hosts.read(str(tmp_path), "blue") == network("worker-1")
     (tmp_path / "stray").write_text("no network")

@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import process_ta
     ("clock", "seconds"), [("0:01.50", 1.5), ("01:02:03", 3723.0), ("2-00:00:01", 172801.0), ("?", None)]
 )
 def test_ps_times(clock: str, seconds: float | None) -> None:
-    assert process_table._seconds(clock) == seconds
+    assert process_table._parse_ps_time(clock) == seconds
 
 
 def test_ps_says_the_same_as_proc(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -32,7 +32,7 @@ def test_a_newer_python_has_another_name(tmp_path: Path, monkeypatch: pytest.Mon
     monkeypatch.setenv("PATH", str(tmp_path))
     old = make_python(tmp_path, "python3", "3 9")
     monkeypatch.setattr(sys, "executable", old)  # the one that Ansible took
-    monkeypatch.setattr(pythons, "_version", pythons._asked)
+    monkeypatch.setattr(pythons, "_version", pythons._query_version)
     with pytest.raises(PythonError) as caught:
         pythons.find()
     assert f"need Python 3.10 or newer, but {old} is Python 3.9 on " in str(caught.value)

@@ -289,7 +289,7 @@ def test_what_only_root_may_do_is_refused_before_anything_starts(
     folder: Path, monkeypatch: pytest.MonkeyPatch, needs: dict[str, Any], said: str
 ) -> None:
     """Also where these tests run as root, who may do all of it."""
-    monkeypatch.setattr(ports, "_refusal", lambda address: errno.EACCES if address.endswith(("443", "53")) else 0)
+    monkeypatch.setattr(ports, "_bind_errno", lambda address: errno.EACCES if address.endswith(("443", "53")) else 0)
     monkeypatch.setattr(os, "access", lambda path, mode: not str(path).startswith("/run"))
     with pytest.raises(SupervisionError) as caught:
         supervision.check_rights(program(folder, **needs))
