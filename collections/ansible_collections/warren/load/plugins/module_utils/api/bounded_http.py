@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An HTTP server for ports that strangers can reach, with limits on what they can make it hold.
+"""An HTTP server for ports that untrusted clients can reach. It limits request size, idle time and connections.
 
 PRIVATE to the collection. Standard library only.
 """
@@ -14,13 +14,13 @@ import threading
 import typing as t
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-LARGEST_REQUEST = 16 << 10  # bytes of request line and headers; no body is read
-SILENCE = 30.0  # seconds that the server waits for a client
-CONNECTIONS = 64  # at a time; one more closes the oldest that has sent no request
+LARGEST_REQUEST = 16 << 10  # maximum bytes of request line plus headers; the body is never read
+SILENCE = 30.0  # socket timeout for an idle client, in seconds
+CONNECTIONS = 64  # maximum open connections; at the limit, the oldest one that has sent no request is closed
 
 
 class _Bounded:
-    """A stream that gives LARGEST_REQUEST bytes at most."""
+    """A stream wrapper that reads at most LARGEST_REQUEST bytes."""
 
     def __init__(self, stream: t.Any) -> None:
         self._stream = stream
@@ -30,7 +30,7 @@ class _Bounded:
         line: bytes = self._stream.readline(self.left if limit < 0 else min(limit, self.left))
         self.left -= len(line)
         if not self.left:
-            raise TimeoutError("the request is too large")  # the handler closes the connection on this
+            raise TimeoutError("the request is too large")  # TimeoutError makes the handler close the connection
         return line
 
     def close(self) -> None:
@@ -44,45 +44,45 @@ class BoundedHandler(BaseHTTPRequestHandler):
     server: BoundedServer
 
     def setup(self) -> None:
-        """Limit what is read."""
+        """Wrap the input stream to limit the request size."""
         super().setup()
         self.rfile = t.cast("t.Any", _Bounded(self.rfile))
 
     def handle_one_request(self) -> None:
-        """Each request of a connection has the same limit."""
+        """Reset the size limit, then handle the connection's next request."""
         t.cast("_Bounded", self.rfile).left = LARGEST_REQUEST
         super().handle_one_request()
 
     def parse_request(self) -> bool:
-        """A connection with a request is not closed to make room."""
+        """Parse the request. A valid request protects its connection from being closed to make room for new ones."""
         good = super().parse_request()
         if good:
             self.server.asked(self.connection)
         return good
 
     def log_message(self, format: str, *arguments: t.Any) -> None:  # noqa: A002
-        """Log nothing: strangers could fill the disk."""
+        """Log nothing, because untrusted clients could fill the disk."""
 
 
 class BoundedServer(ThreadingHTTPServer):
-    """A thread for each connection, and a limited number of connections."""
+    """An HTTP server with one thread per connection and a limit on open connections."""
 
     daemon_threads = True
     request_queue_size = 128
 
     def __init__(self, address: tuple[str, int], handler: type[BoundedHandler]) -> None:
         self._lock = threading.Lock()
-        self._open: dict[t.Any, bool] = {}  # whether it has sent a request
+        self._open: dict[t.Any, bool] = {}  # connection -> whether it has sent a request
         super().__init__(address, handler)
 
     def asked(self, connection: t.Any) -> None:
-        """The connection has sent a complete request."""
+        """Record that ``connection`` has sent a complete request."""
         with self._lock:
             if connection in self._open:
                 self._open[connection] = True
 
     def verify_request(self, request: t.Any, client_address: t.Any) -> bool:
-        """Make room for the connection; False if all others are busy."""
+        """Admit a new connection, closing an idle one if at the limit. Return False if all connections are busy."""
         with self._lock:
             if len(self._open) >= CONNECTIONS:
                 silent = next((each for each, asked in self._open.items() if not asked), None)
@@ -90,14 +90,14 @@ class BoundedServer(ThreadingHTTPServer):
                     return False
                 del self._open[silent]
                 try:
-                    silent.shutdown(socket.SHUT_RDWR)  # this ends its thread
+                    silent.shutdown(socket.SHUT_RDWR)  # this ends the idle connection's handler thread
                 except OSError:
                     pass
             self._open[request] = False
         return True
 
     def shutdown_request(self, request: t.Any) -> None:
-        """Close the connection and its entry."""
+        """Close a connection and stop tracking it."""
         with self._lock:
             self._open.pop(request, None)
         super().shutdown_request(request)

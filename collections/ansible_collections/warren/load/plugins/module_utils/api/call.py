@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""One unary call of the lean client, from its request to its outcome."""
+"""The state of one unary gRPC call made by LeanClient, from request to reply or error."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ if t.TYPE_CHECKING:
 
 @dataclasses.dataclass(frozen=True)
 class Request:
-    """What equal calls have in common; http2.request() makes it.
+    """An encoded request that identical calls can share. Built by http2.request().
 
-    ``fields`` are the headers without the time that is left, and ``message`` is framed. ``frames`` are HEADERS and
-    DATA, split at the two places of the stream's number.
+    ``fields`` is the header block without grpc-timeout, and ``message`` includes the gRPC length prefix. ``frames``
+    holds the HEADERS and DATA frames, split at the two places where the stream id goes.
     """
 
     method: str
@@ -33,10 +33,10 @@ class Request:
 
 
 class Call:
-    """An awaitable of the encoded reply; it raises the WarrenError that fits. One task at a time can await it.
+    """A call in flight. Awaiting it returns the encoded reply or raises a WarrenError. Only one task may await it.
 
-    It is no asyncio.Future, because a future reports its end a turn of the loop later.
-    ``deadline`` is in the loop's time.
+    This is not an asyncio.Future, because a future reports completion one event loop iteration later. ``deadline`` is
+    in event loop time.
     """
 
     __slots__ = ("deadline", "error", "granted", "left", "over", "refusals", "reply", "request", "sent_at", "then")
@@ -45,18 +45,18 @@ class Call:
         self.request = request
         self.deadline = deadline
         self.left = 0  # bytes of the message that are still to be sent
-        self.granted = 0  # bytes that the server takes on its stream beyond the initial window
-        self.refusals = 0  # how often the server would not begin with it
-        self.reply: bytes | bytearray = b""  # as far as it has come, and framed until it is whole
+        self.granted = 0  # stream flow-control credit from the server beyond the initial window, in bytes
+        self.refusals = 0  # how many times the server refused the call without processing it
+        self.reply: bytes | bytearray = b""  # bytes received so far; includes the length prefix until complete
         self.error: BaseException | None = None
         self.over = False
-        self.then: Callable[[], None] | None = None  # called as soon as it is over
-        # None if the whole request left at once. Else when it did, in the loop's time, and infinite until then.
+        self.then: Callable[[], None] | None = None  # callback, run as soon as the call ends
+        # When the request was fully sent, in event loop time. None if it was sent immediately; infinity while it waits.
         self.sent_at: float | None = None
 
     @property
     def method(self) -> str:
-        """Its canonical name."""
+        """The canonical name of the call's RPC."""
         return self.request.method
 
     def __await__(self) -> Generator[t.Any, None, bytes]:
@@ -73,17 +73,17 @@ class Call:
         return bytes(self.reply)
 
     def end(self, error: BaseException | None = None) -> None:
-        """End it with its reply or with an error, unless it is over."""
+        """Complete the call with its reply or with ``error``. Do nothing if the call has already ended."""
         if not self.over:
             self.over, self.error = True, error
             if self.then:
                 self.then()
 
     def cancel(self) -> None:
-        """Give it up. The server hears of that with the next look at the deadlines."""
+        """Cancel the call. The server is notified at the client's next deadline check."""
         self.end(asyncio.CancelledError())
 
     def expire(self) -> None:
-        """End it at its deadline."""
+        """Fail the call with DEADLINE_EXCEEDED."""
         unsent = " before it could be sent" if self.sent_at == math.inf else ""
         self.end(classify("DEADLINE_EXCEEDED", f"Deadline Exceeded{unsent}", self.method))

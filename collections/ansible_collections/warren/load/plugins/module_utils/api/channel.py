@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The way to a manager: its protocol, its identity, and the gRPC channel to it."""
+"""Connecting to a manager: detects TLS or plaintext, verifies the certificate, and opens the gRPC channel."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from .errors import SecurityError, Unreachable
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
-# gRPC's own resolver knows less than the system's, which all else here uses.
+# Use the system's DNS resolver, like the rest of the collection. gRPC's built-in resolver finds fewer names.
 os.environ.setdefault("GRPC_DNS_RESOLVER", "native")
 
 try:
@@ -35,8 +35,8 @@ except ImportError as error:
     GRPC_IMPORT_ERROR = error
 
 MODES = ("auto", "plaintext", "tls")
-TLS_ALERT = 0x15  # the first byte of what a TLS server answers to plaintext
-# OpenSSL's codes for a certificate that does not fit (X509_V_ERR_…).
+TLS_ALERT = 0x15  # the first byte of a TLS server's response to plaintext
+# OpenSSL's certificate verification error codes (X509_V_ERR_…).
 WRONG_NAME = (62, 64)
 WRONG_TIME = (9, 10)
 WRONG_PURPOSE = 26
@@ -44,15 +44,15 @@ WRONG_PURPOSE = 26
 
 @dataclasses.dataclass(frozen=True)
 class Security:
-    """How the managers are to be spoken to.
+    """The TLS settings for connections to managers.
 
-    ``mode``: one of MODES; ``auto`` takes what the port speaks. With TLS, ``ca_file`` (PEM) proves the server under the
-    name ``server_name`` (Warren's certificates carry ``localhost`` and ``manager-<node id>``, facts/warren.md 3.2).
-    Without it, the first certificate seen is trusted and its SHA-256 kept in ``pin_file`` for the next time, unless
-    ``first_use`` forbids that.
+    ``mode`` is one of MODES; ``auto`` uses the protocol that the port speaks. With TLS, the server is verified against
+    ``ca_file`` (PEM) under the name ``server_name``. Warren's certificates name ``localhost`` and ``manager-<node
+    id>``. Without ``ca_file``, the first certificate seen is trusted and its SHA-256 is saved in ``pin_file``, unless
+    ``first_use`` is false.
 
-    ``unlisted``: a leader that is not among the managers given is followed. ``may_pin``: its certificate, too, may be
-    trusted on first use.
+    ``unlisted`` allows following a leader that is not among the listed managers. ``may_pin`` also allows trusting that
+    leader's certificate on first use.
     """
 
     mode: str = "auto"
@@ -68,7 +68,10 @@ class Security:
 
 @dataclasses.dataclass(frozen=True)
 class Resolved:
-    """What was agreed on with one address: ``how``: "plaintext", "ca file" or "pinned"; ``pin``: the leaf's SHA-256."""
+    """The connection settings negotiated with one address.
+
+    ``how`` is "plaintext", "ca file" or "pinned". ``pin`` is the SHA-256 of the server's certificate.
+    """
 
     tls: bool
     how: str
@@ -83,7 +86,7 @@ PLAINTEXT = Resolved(tls=False, how="plaintext")
 
 
 def split_address(address: str) -> tuple[str, int]:
-    """``("10.0.0.1", 8080)`` of ``"10.0.0.1:8080"`` or ``"[::1]:8080"``; ValueError with a plain sentence otherwise."""
+    """Split ``"10.0.0.1:8080"`` or ``"[::1]:8080"`` into host and port. Raises ValueError if malformed."""
     host, colon, port = address.rpartition(":")
     if not colon or not host or not port.isdecimal() or not 0 < int(port) < 65536:
         raise ValueError(f"{address!r} is not an address: it must have the form HOST:PORT, such as 10.0.0.1:8080")
@@ -95,13 +98,13 @@ def _connect(address: str, timeout: float) -> socket.socket:
     try:
         return socket.create_connection((host, port), timeout)
     except OSError as error:
-        late = isinstance(error, TimeoutError)
-        reason = "no answer in time" if late else (error.strerror or str(error))
-        raise Unreachable(f"nothing answers at {address} ({reason})", sent=False, refused=not late) from error
+        timed_out = isinstance(error, TimeoutError)
+        reason = "no answer in time" if timed_out else (error.strerror or str(error))
+        raise Unreachable(f"nothing answers at {address} ({reason})", sent=False, refused=not timed_out) from error
 
 
-def _silent(address: str, timeout: float) -> Unreachable:
-    """What a server that stands still is to us, and a port that waits for something else than we say."""
+def _no_response_error(address: str, timeout: float) -> Unreachable:
+    """Return the error for a port that accepts connections but never responds: a stalled manager or a wrong port."""
     return Unreachable(
         f"{address} accepts connections, but is silent for {timeout:g} s: the manager is stalled, or this is not a "
         "manager's API port",
@@ -110,7 +113,7 @@ def _silent(address: str, timeout: float) -> Unreachable:
 
 
 def tls_context(resolved: Resolved) -> ssl.SSLContext:
-    """What proves a server as ``resolved`` says, for Python's own TLS. SecurityError for files that do not fit."""
+    """Return an SSLContext that verifies the server as ``resolved`` specifies. Raises SecurityError for bad PEM."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.minimum_version = ssl.TLSVersion.TLSv1_3
     context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN  # a pinned certificate is its own root
@@ -120,11 +123,11 @@ def tls_context(resolved: Resolved) -> ssl.SSLContext:
         raise SecurityError(f"the CA file (warren_load_ca_file) cannot be read as PEM ({error})") from error
     context.set_alpn_protocols(["h2"])
     if resolved.client_pem:
-        handle, path = tempfile.mkstemp()  # 0600; ssl reads certificates from files only
+        handle, path = tempfile.mkstemp()  # mode 0600; the ssl module can only load client certificates from files
         try:
             with os.fdopen(handle, "wb") as file:
                 file.write(b"\n".join(resolved.client_pem))
-            context.load_cert_chain(path, password="")  # without one, OpenSSL would ask on the terminal
+            context.load_cert_chain(path, password="")  # without a password, OpenSSL would prompt on the terminal
         except ssl.SSLError as error:
             raise SecurityError(
                 "the client certificate (warren_load_client_cert_file) and its key do not match, are not PEM, or the "
@@ -135,8 +138,8 @@ def tls_context(resolved: Resolved) -> ssl.SSLContext:
     return context
 
 
-def _leaf(address: str, name: str, timeout: float) -> tuple[bytes, str] | None:
-    """The DER certificate that the port shows, unverified, and the version of TLS; None where it does not speak TLS."""
+def _fetch_certificate(address: str, name: str, timeout: float) -> tuple[bytes, str] | None:
+    """Return the server's unverified DER certificate and TLS version, or None if the port does not speak TLS."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE
@@ -145,7 +148,7 @@ def _leaf(address: str, name: str, timeout: float) -> tuple[bytes, str] | None:
             with context.wrap_socket(plain, server_hostname=name) as tls:
                 return tls.getpeercert(binary_form=True) or b"", tls.version() or ""
         except TimeoutError as error:
-            raise _silent(address, timeout) from error
+            raise _no_response_error(address, timeout) from error
         except (ssl.SSLError, OSError):
             return None
         except (ValueError, TypeError) as error:
@@ -153,9 +156,10 @@ def _leaf(address: str, name: str, timeout: float) -> tuple[bytes, str] | None:
 
 
 def _speaks_http2(address: str, timeout: float) -> bool:
-    """Whether a plaintext port answers HTTP/2's preface with a SETTINGS frame (type 4), as any gRPC server does.
+    """Return whether a plaintext port answers the HTTP/2 preface with a SETTINGS frame (type 4), as gRPC servers do.
 
-    Unreachable where it says nothing, or answers by TLS, which it did not a moment ago: an overloaded server does.
+    Raises Unreachable if the port is silent, or answers with a TLS alert although the TLS handshake has just failed. An
+    overloaded server behaves that way.
     """
     with _connect(address, timeout) as plain:
         try:
@@ -164,9 +168,9 @@ def _speaks_http2(address: str, timeout: float) -> bool:
             while len(header) < 9 and (more := plain.recv(9 - len(header))):
                 header += more
         except TimeoutError as error:
-            raise _silent(address, timeout) from error
+            raise _no_response_error(address, timeout) from error
         except OSError:
-            pass  # what came before counts
+            pass  # use the bytes received before the error
     if not header or header[0] == TLS_ALERT:
         raise Unreachable(
             f"{address} closes connections without an answer: the manager is starting, stopping or overloaded, or "
@@ -176,8 +180,8 @@ def _speaks_http2(address: str, timeout: float) -> bool:
     return len(header) == 9 and header[3] == 4
 
 
-def _prove(address: str, resolved: Resolved, ca_file: str | None, timeout: float) -> None:
-    """Shake hands as the clients will. SecurityError says what the server lacks, and which setting helps."""
+def _verify_server(address: str, resolved: Resolved, ca_file: str | None, timeout: float) -> None:
+    """Verify the server with the same TLS handshake that clients use. Raises SecurityError with cause and remedy."""
     name = resolved.server_name
     context = tls_context(resolved)
     with _connect(address, timeout) as plain:
@@ -187,12 +191,12 @@ def _prove(address: str, resolved: Resolved, ca_file: str | None, timeout: float
                     return
         except ssl.SSLCertVerificationError as error:
             if error.verify_code in WRONG_NAME:
-                carried = _names(address, context, timeout)
+                carried = _certificate_names(address, context, timeout)
                 raise SecurityError(
                     f"the certificate of {address} is not valid for the name {name}, only for {carried}: set "
                     "warren_load_tls_name to a name in the certificate"
                 ) from error
-            raise SecurityError(_misfit(address, ca_file, error)) from error
+            raise SecurityError(_rejection_message(address, ca_file, error)) from error
         except (ssl.SSLEOFError, ConnectionError, TimeoutError) as error:
             raise Unreachable(f"the TLS handshake with {address} was cut off ({error})", sent=False) from error
         except OSError as error:
@@ -204,8 +208,8 @@ def _prove(address: str, resolved: Resolved, ca_file: str | None, timeout: float
     )
 
 
-def _names(address: str, context: ssl.SSLContext, timeout: float) -> str:
-    """The names in a certificate that is good but for them."""
+def _certificate_names(address: str, context: ssl.SSLContext, timeout: float) -> str:
+    """Return the subject alternative names of a server certificate that failed only the host name check."""
     context.check_hostname = False
     with _connect(address, timeout) as plain:
         try:
@@ -216,8 +220,8 @@ def _names(address: str, context: ssl.SSLContext, timeout: float) -> str:
     return untrusted.line(", ".join(str(name) for _kind, name in t.cast("t.Any", carried))[:200]) or "no other"
 
 
-def _misfit(address: str, ca_file: str | None, error: ssl.SSLCertVerificationError) -> str:
-    """Why the certificate of ``address`` is refused, and what to do."""
+def _rejection_message(address: str, ca_file: str | None, error: ssl.SSLCertVerificationError) -> str:
+    """Return a message that explains why the certificate of ``address`` was rejected, and the remedy."""
     certificate = f"the certificate of {address}"
     if error.verify_code in WRONG_TIME:
         return (
@@ -249,8 +253,8 @@ def _read(path: str, what: str) -> bytes:
         raise SecurityError(f"the {what} {error}") from error
 
 
-def _pins(pin_file: str) -> dict[str, str]:
-    """The SHA-256 kept for each address."""
+def _read_pins(pin_file: str) -> dict[str, str]:
+    """Read the pin file, which maps each address to the SHA-256 of its certificate."""
     if not Path(pin_file).exists():
         return {}
     if os.stat(pin_file).st_uid != os.geteuid():
@@ -265,9 +269,9 @@ def _pins(pin_file: str) -> dict[str, str]:
         ) from error
 
 
-def _pin(address: str, digest: str, pin_file: str) -> bool:
-    """Check ``digest`` against the pin kept for ``address``, or keep it: True if it was kept just now."""
-    pins = _pins(pin_file)
+def _check_or_save_pin(address: str, digest: str, pin_file: str) -> bool:
+    """Check ``digest`` against the pin for ``address``, or save it if there is no pin yet. Return True if saved."""
+    pins = _read_pins(pin_file)
     if address in pins:
         if pins[address] != digest:
             raise SecurityError(
@@ -279,7 +283,7 @@ def _pin(address: str, digest: str, pin_file: str) -> bool:
     folder = Path(pin_file).parent
     try:
         folder.mkdir(parents=True, exist_ok=True)
-        handle, part = tempfile.mkstemp(dir=folder)  # 0600, and never a half-written pin file
+        handle, part = tempfile.mkstemp(dir=folder)  # mode 0600; the rename below makes the write atomic
         with os.fdopen(handle, "w", encoding="utf-8") as file:
             json.dump(pins, file, indent=1, sort_keys=True)
         Path(part).replace(pin_file)
@@ -292,12 +296,13 @@ def _pin(address: str, digest: str, pin_file: str) -> bool:
 
 
 def resolve(address: str, security: Security, timeout: float = 5.0) -> Resolved:
-    """Find out what ``address`` speaks and prove it as ``security`` asks; blocks for up to a few times ``timeout`` s.
+    """Detect whether ``address`` speaks TLS or plaintext, and verify the server as ``security`` requires.
 
-    Raises Unreachable where nobody answers, SecurityError with the remedy where the two sides do not fit.
+    Blocks for up to a few times ``timeout`` seconds. Raises Unreachable if nothing answers, and SecurityError, with the
+    remedy, if the server does not match the settings.
     """
-    shown = _leaf(address, security.server_name, timeout)
-    if shown is None:
+    presented = _fetch_certificate(address, security.server_name, timeout)
+    if presented is None:
         if not _speaks_http2(address, timeout):
             raise SecurityError(
                 f"{address} speaks neither TLS nor plaintext gRPC: give the manager's API port (8080 by default), "
@@ -307,7 +312,7 @@ def resolve(address: str, security: Security, timeout: float = 5.0) -> Resolved:
             raise SecurityError(
                 f"{address} speaks plaintext, but TLS was asked for: set warren_load_tls to plaintext or auto"
             )
-        if security.mode == "auto" and security.pin_file and address in _pins(security.pin_file):
+        if security.mode == "auto" and security.pin_file and address in _read_pins(security.pin_file):
             raise SecurityError(
                 f"{address} speaks plaintext, but spoke TLS when its certificate was first trusted: if the cluster was "
                 "recreated without TLS, set warren_load_tls to plaintext, or remove the entry "
@@ -325,7 +330,7 @@ def resolve(address: str, security: Security, timeout: float = 5.0) -> Resolved:
             _read(security.client_key_file, "client key file"),
             _read(security.client_cert_file, "client certificate file"),
         )
-    leaf, version = shown
+    leaf, version = presented
     digest = hashlib.sha256(leaf).hexdigest()
     if version != "TLSv1.3":
         raise SecurityError(
@@ -335,25 +340,26 @@ def resolve(address: str, security: Security, timeout: float = 5.0) -> Resolved:
     if security.ca_file:
         root = _read(security.ca_file, "CA file (warren_load_ca_file)")
         resolved = Resolved(True, "ca file", security.server_name, root, client_pem, digest)
-        _prove(address, resolved, security.ca_file, timeout)
+        _verify_server(address, resolved, security.ca_file, timeout)
         return resolved
-    if not security.first_use and not (security.pin_file and address in _pins(security.pin_file)):
+    if not security.first_use and not (security.pin_file and address in _read_pins(security.pin_file)):
         raise SecurityError(
             f"{address} is the leader but is not a listed manager, and its certificate was never seen before this "
             "run: add the host to the group managers, or set warren_load_ca_file"
         )
     root = ssl.DER_cert_to_PEM_cert(leaf).encode()
     resolved = Resolved(True, "pinned", security.server_name, root, client_pem, digest)
-    _prove(address, resolved, None, timeout)
-    pinned_now = _pin(address, digest, security.pin_file) if security.pin_file else True
+    _verify_server(address, resolved, None, timeout)
+    pinned_now = _check_or_save_pin(address, digest, security.pin_file) if security.pin_file else True
     return dataclasses.replace(resolved, pinned_now=pinned_now)
 
 
 def open_channel(address: str, resolved: Resolved, *, own_connection: bool = False) -> t.Any:
-    """A ``grpc.aio.Channel`` to ``address``; call it inside a running event loop.
+    """Open a ``grpc.aio.Channel`` to ``address``. Must be called inside a running event loop.
 
-    Replies may have 16 MB, and proxies of the environment are ignored. gRPC repeats nothing but calls that the server
-    has not begun with. Channels with equal options share one TCP connection unless ``own_connection`` is set.
+    Replies are limited to untrusted.REPLY bytes, and proxy environment variables are ignored. gRPC retries only calls
+    that the server has not started to process. Channels with equal options share one TCP connection unless
+    ``own_connection`` is set.
     """
     if GRPC_IMPORT_ERROR is not None:
         raise GRPC_IMPORT_ERROR
@@ -362,7 +368,7 @@ def open_channel(address: str, resolved: Resolved, *, own_connection: bool = Fal
         ("grpc.max_receive_message_length", untrusted.REPLY),
         ("grpc.max_send_message_length", -1),
         ("grpc.initial_reconnect_backoff_ms", 100),
-        ("grpc.min_reconnect_backoff_ms", 5000),  # in truth how long an attempt to connect may take
+        ("grpc.min_reconnect_backoff_ms", 5000),  # despite its name, this is the connect timeout
         ("grpc.max_reconnect_backoff_ms", 1000),
         ("grpc.use_local_subchannel_pool", int(own_connection)),
     )

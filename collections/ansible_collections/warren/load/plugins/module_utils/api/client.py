@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""One manager's API as a Python object, in either dialect."""
+"""A gRPC client for one manager's API, in either dialect."""
 
 from __future__ import annotations
 
@@ -19,18 +19,18 @@ if GRPC_IMPORT_ERROR is None:
 if PROTOBUF_IMPORT_ERROR is None:
     from google.protobuf.message import DecodeError
 
-CALL_TIMEOUT = 10.0  # seconds; what Warren's own command line allows a call
+CALL_TIMEOUT = 10.0  # seconds; the same timeout as Warren's own CLI
 
 
 def whole(method: str, reply: bytes | None) -> bytes:
-    """The bytes that raw() gave. WarrenError for an answer without a message, which is one for gRPC."""
+    """Return a reply from Client.raw(). Raises WarrenError if gRPC reported success but delivered no message."""
     if reply is None:
         raise classify("INTERNAL", "the reply is an incomplete message", method)
     return reply
 
 
 def decoded(method: str, reply: bytes | None) -> t.Any:
-    """The response message of ``method`` in the bytes that raw() gave. WarrenError where these are none."""
+    """Decode a reply from Client.raw() into the response message of ``method``. Raises WarrenError if invalid."""
     reply = whole(method, reply)
     try:
         return message(METHODS[method].response).FromString(reply)
@@ -40,10 +40,10 @@ def decoded(method: str, reply: bytes | None) -> t.Any:
 
 
 class Client:
-    """Calls to one manager over one connection; use it as ``async with Client(…) as client``.
+    """A client for one manager, over one connection. Use it as ``async with Client(…) as client``.
 
-    ``address`` is ``host:port`` of the API, ``resolved`` what channel.resolve() agreed on, ``name`` the manager's name
-    in messages to the user.
+    ``address`` is the API's ``host:port``, ``resolved`` is the result of channel.resolve(), and ``name`` identifies the
+    manager in messages to the user.
     """
 
     def __init__(
@@ -63,13 +63,13 @@ class Client:
         await self.close()
 
     async def close(self) -> None:
-        """Close the connection; calls under way end as cancelled."""
+        """Close the connection and cancel the calls in flight."""
         await self.channel.close()
 
     async def call(self, method: str, request: t.Any = None, timeout: float = CALL_TIMEOUT) -> t.Any:
-        """The response message of ``method`` (canonical name); ``request`` None sends an empty one; ``timeout`` in s.
+        """Call ``method`` (canonical name) and return the response message. Raises a WarrenError on failure.
 
-        Raises the WarrenError that fits the server's refusal.
+        If ``request`` is None, an empty request is sent. ``timeout`` is in seconds.
         """
         if method not in self._calls:
             rpc = METHODS[method]
@@ -77,7 +77,7 @@ class Client:
                 raise Unimplemented(
                     f"servers of dialect {self.dialect.value} have no {method}", "UNIMPLEMENTED", method
                 )
-            # Of a reply that it cannot decode gRPC makes None.
+            # Decode the reply ourselves, because gRPC returns None for a reply that it cannot decode.
             self._calls[method] = self.channel.unary_unary(
                 self.dialect.path(method), request_serializer=message(rpc.request).SerializeToString
             )
@@ -90,18 +90,19 @@ class Client:
         return decoded(method, reply)
 
     def raw(self, method: str) -> t.Any:
-        """``method`` as a callable on encoded bytes: ``await call(request_bytes, timeout=…)`` gives the reply's bytes.
+        """Return a callable for ``method`` on encoded bytes: ``reply = await call(request_bytes, timeout=…)``.
 
-        It raises grpc's own errors (errors.from_rpc() makes them ours): nothing but gRPC runs while the clock does.
+        The callable raises grpc's errors, so that only gRPC code runs while a call is timed. Convert them with
+        errors.from_rpc().
         """
         return self.channel.unary_unary(self.dialect.path(method))
 
     def lean(self) -> LeanClient:
-        """A client of the same manager for measuring, on a connection of its own; to be used with ``async with``."""
+        """Return a low-overhead client for measuring this manager, on a separate connection. Use ``async with``."""
         return LeanClient(self.address, self._resolved, self.dialect)
 
     def stream(self, method: str, request: t.Any) -> t.Any:
-        """The server stream ``method`` as an async iterator of messages (it raises grpc's own errors)."""
+        """Call the server-streaming ``method`` and return an async iterator of messages, which raises grpc's errors."""
         rpc = METHODS[method]
         open_stream = self.channel.unary_stream(
             self.dialect.path(method),
@@ -112,10 +113,10 @@ class Client:
 
 
 async def detect_dialect(address: str, resolved: Resolved, timeout: float = CALL_TIMEOUT) -> Dialect:
-    """Which dialect the manager at ``address`` has: only one of the two lists containers under that name."""
+    """Detect the dialect of the manager at ``address`` by checking whether it implements ListContainers."""
     async with Client(address, resolved, Dialect.CONTAINERS) as client:
         try:
-            # No node has this id: the reply is empty however many containers there are.
+            # No node has this id, so the reply is empty however many containers exist.
             await client.call("ListContainers", message("ListContainersRequest")(node_id="-"), timeout)
         except Unimplemented:
             return Dialect.TASKS

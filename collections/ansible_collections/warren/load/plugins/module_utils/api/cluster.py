@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A whole cluster as a Python object: it finds the leader, follows it, and never repeats a write blindly."""
+"""A client for a whole cluster. It finds and follows the leader, and retries a write only when that is safe."""
 
 from __future__ import annotations
 
@@ -30,14 +30,14 @@ from .schema import message
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
-RETRY_PAUSE = 0.1  # seconds between two tries while there is no leader
-ENQUEUE_TIMEOUT = 5.0  # seconds for which Warren may hold a write before it proposes it (facts/warren.md 4.1)
-ENQUEUE_SLACK = 0.5  # seconds a request may take to reach the server, where that time-out starts
+RETRY_PAUSE = 0.1  # seconds between attempts while there is no leader
+ENQUEUE_TIMEOUT = 5.0  # seconds for which Warren may queue a write before proposing it to Raft
+ENQUEUE_SLACK = 0.5  # seconds allowed for a request to reach the server, where ENQUEUE_TIMEOUT starts
 
 
 @dataclasses.dataclass(frozen=True)
 class Manager:
-    """A manager as the inventory knows it: node id, ``host:port`` of its API, and of its Raft where known."""
+    """A manager from the inventory: its node id, API ``host:port``, and Raft ``host:port`` if known."""
 
     name: str
     api_address: str
@@ -45,7 +45,7 @@ class Manager:
 
 
 class Answer(t.NamedTuple):
-    """A write's reply, the manager that gave it, how often it was sent, how often a follower named another leader."""
+    """The result of a write: the response, the manager that answered, and the number of attempts and redirects."""
 
     response: t.Any
     manager: str
@@ -54,10 +54,11 @@ class Answer(t.NamedTuple):
 
 
 class Created(t.NamedTuple):
-    """What became of a CreateService.
+    """The outcome of a CreateService call.
 
-    ``status``: ``created`` (acknowledged), ``found`` (the acknowledgement was lost, the service is there), ``failed``
-    (refused, it is not there), ``ambiguous`` (nobody could say in time). ``service`` is None for the last two.
+    ``status`` is ``created`` (acknowledged), ``found`` (the acknowledgement was lost, but the service exists),
+    ``failed`` (rejected, so the service does not exist) or ``ambiguous`` (still unknown at the deadline). ``service``
+    is None for the last two.
     """
 
     status: str
@@ -82,16 +83,16 @@ class Cluster:
     async def connect(
         cls, managers: Sequence[Manager], security: Security, dialect: str = "auto", timeout: float = 10.0
     ) -> Cluster:
-        """Connect to every manager that answers; at least one must.
+        """Connect to every manager that answers. At least one must answer.
 
-        ``dialect``: "auto" asks the first manager; ``timeout`` in s for each step. Raises Unreachable (nobody answers),
-        SecurityError (a manager answers, but TLS does not fit), ValueError (no managers, or a malformed address).
+        ``dialect`` "auto" detects the dialect from the first manager. ``timeout`` is in seconds per step. Raises
+        Unreachable (no manager answers), SecurityError (TLS mismatch) or ValueError (no managers, or a bad address).
         """
         if not managers:
             raise ValueError("no manager is known: set warren_load_endpoint, or put hosts into the group managers")
         cluster = cls(managers, security, Dialect.CONTAINERS)
         refusals: list[Unreachable] = []
-        for manager in managers:  # one after the other: the pin file is shared
+        for manager in managers:  # sequentially, because all managers share one pin file
             try:
                 cluster.resolved[manager.name] = await asyncio.to_thread(
                     resolve, manager.api_address, security, min(timeout, 5.0)
@@ -127,24 +128,24 @@ class Cluster:
         return client
 
     async def reach(self, name: str) -> Client:
-        """The client of a manager, which may have been down when we connected. Raises Unreachable, SecurityError."""
+        """Return a manager's client, connecting first if necessary. Raises Unreachable or SecurityError."""
         if name not in self.clients:
             address = self.managers[name].api_address
             first_use = name in self._listed or self.security.may_pin
             security = dataclasses.replace(self.security, first_use=first_use)
             self.resolved[name] = await asyncio.to_thread(resolve, address, security, 2.0)
-            if name not in self.clients:  # another call may have opened it meanwhile
+            if name not in self.clients:  # another task may have connected during the await
                 self._open(name)
         return self.clients[name]
 
     async def info(self, manager: str | None = None, timeout: float = CALL_TIMEOUT) -> t.Any:
-        """GetClusterInfo as ``manager`` sees it (any that answers by default): leader id, its Raft address, servers."""
+        """Return GetClusterInfo (leader id, leader Raft address, servers) from ``manager``, or from any manager."""
         return await self.read("GetClusterInfo", manager=manager, timeout=timeout)
 
     async def read(
         self, method: str, request: t.Any = None, manager: str | None = None, timeout: float = CALL_TIMEOUT
     ) -> t.Any:
-        """A local read on ``manager``; without one, on the leader last seen, else on the first manager that answers."""
+        """Send a read to ``manager``. By default, try the last known leader first, then the other managers."""
         if manager is not None:
             return await (await self.reach(manager)).call(method, request, timeout)
         last: WarrenError = Unreachable("no manager is connected", sent=False)
@@ -164,8 +165,8 @@ class Cluster:
                 return name
         return None
 
-    def _manager_of(self, leader_id: str, raft_address: str) -> str:
-        """The manager that leads, by its Raft address, else its id, else a guess; WarrenError where nothing fits."""
+    def _identify_leader(self, leader_id: str, raft_address: str) -> str:
+        """Return the leader's manager name, matched by Raft address, then id, then host. Raises WarrenError if none."""
         name = self._by_raft_address(raft_address)
         if name is None and leader_id in self.managers:
             name = leader_id
@@ -174,13 +175,13 @@ class Cluster:
             if split_address(only.api_address)[0] == split_address(raft_address)[0]:
                 name = only.name
         if name is None:
-            name = self._guess(leader_id, raft_address)
+            name = self._add_unlisted_leader(leader_id, raft_address)
         return name
 
-    def _guess(self, leader_id: str, raft_address: str) -> str:
-        """A leader that the inventory lacks, taken to serve its API on the same port as the managers we know.
+    def _add_unlisted_leader(self, leader_id: str, raft_address: str) -> str:
+        """Add a leader that is not in the inventory, assuming the same API port as the known managers. Return its name.
 
-        Raises UnlistedLeader unless it may be followed.
+        Raises UnlistedLeader unless following unlisted leaders is allowed.
         """
         host, _port = split_address(raft_address)
         known = [split_address(manager.api_address) for manager in self.managers.values()]
@@ -200,7 +201,10 @@ class Cluster:
         return name
 
     async def leader(self, deadline_s: float = 10.0) -> tuple[str, Client]:
-        """The leader's name and client, as soon as one manager names it; NoLeader once ``deadline_s`` has passed."""
+        """Poll the managers until one names a leader, and return the leader's name and client.
+
+        Raises NoLeader after ``deadline_s`` seconds.
+        """
         end = time.monotonic() + deadline_s
         last: WarrenError = NoLeader("no leader elected yet")
         while True:
@@ -208,11 +212,11 @@ class Cluster:
                 try:
                     client = await self.reach(name)
                     info = await client.call("GetClusterInfo", timeout=min(2.0, max(0.1, end - time.monotonic())))
-                except WarrenError as error:  # whatever ails one manager (it may just be starting), another may know
+                except WarrenError as error:  # this manager may still be starting; ask the next one
                     last = error
                     continue
                 if info.leader_addr:
-                    self._leader = self._manager_of(info.leader_id, info.leader_addr)
+                    self._leader = self._identify_leader(info.leader_id, info.leader_addr)
                     try:
                         return self._leader, await self.reach(self._leader)
                     except Unreachable as error:
@@ -224,9 +228,9 @@ class Cluster:
     async def write(
         self, method: str, request: t.Any = None, deadline_s: float = 30.0, timeout: float = CALL_TIMEOUT
     ) -> Answer:
-        """Send a write to the leader, and again where a refusal proves that nothing was written, for ``deadline_s``.
+        """Send a write to the leader. Retry for up to ``deadline_s`` while the error proves that nothing was written.
 
-        An unknown outcome is never repeated: it is raised as OutcomeUnknown. Every error raised carries ``attempts``.
+        A write whose outcome is unknown is never retried and raises OutcomeUnknown. Every error carries ``attempts``.
         """
         end = time.monotonic() + deadline_s
         attempts = redirects = 0
@@ -242,7 +246,8 @@ class Cluster:
                 redirects += 1
                 last: WarrenError = error
                 named = self._by_raft_address(error.raft_address)
-                # The refusing manager may be behind: named again at once it would only bounce us back and forth.
+                # Follow only every other redirect: managers with stale leader information could bounce us back and
+                # forth.
                 self._leader = named if redirects % 2 else None
             except (NoLeader, Unreachable, DeadlineExceeded, OutcomeUnknown) as error:
                 last = error
@@ -267,10 +272,10 @@ class Cluster:
         return await self.leader(max(0.1, end - time.monotonic()))
 
     async def create_service(self, request: t.Any, deadline_s: float = 30.0) -> Created:
-        """Create a service once, however often the leader changes.
+        """Create a service exactly once, even if the leader changes.
 
-        An unknown outcome is settled by looking for the name, which must be unique, on the then leader: after Warren's
-        enqueue time-out has passed and a later write was acknowledged there, what is not there will never be.
+        If the outcome is unknown, look up the service's name, which must be unique, on the current leader. Once
+        Warren's enqueue timeout has passed and a later write is acknowledged, a missing service can no longer appear.
         """
         end = time.monotonic() + deadline_s
         attempts = 0
@@ -284,22 +289,22 @@ class Cluster:
             except WarrenError as error:
                 return Created("failed", None, attempts + error.attempts, error)
             try:
-                service = await self._settled(request.name, unknown.sent_at, end)
+                service = await self._find_service_after_barrier(request.name, unknown.sent_at, end)
             except WarrenError:
                 return Created("ambiguous", None, attempts, unknown)
             if service is not None:
                 return Created("found", service, attempts, unknown)
 
-    async def _settled(self, name: str, sent_at: float, end: float) -> t.Any:
-        """The service of that name, None: not there, once no write sent at ``sent_at`` (monotonic s) can take effect.
+    async def _find_service_after_barrier(self, name: str, sent_at: float, end: float) -> t.Any:
+        """Wait until a write sent at ``sent_at`` (monotonic) can no longer apply, then return the service or None.
 
-        Raises WarrenError where that cannot be known before ``end``.
+        Raises WarrenError if the outcome cannot be determined before ``end``.
         """
         wait = sent_at + ENQUEUE_TIMEOUT + ENQUEUE_SLACK - time.monotonic()
         if time.monotonic() + wait > end:
             raise OutcomeUnknown("the deadline passed before the outcome was known", method="CreateService")
         await asyncio.sleep(max(0.0, wait))
-        # Deleting what does not exist is a write without effect; it is acknowledged after all writes before it.
+        # Write barrier: deleting a nonexistent service changes nothing, but is acknowledged after all earlier writes.
         barrier = message("DeleteServiceRequest")(id=f"barrier-{name}")
         answer = await self.write("DeleteService", barrier, max(0.1, end - time.monotonic()))
         try:

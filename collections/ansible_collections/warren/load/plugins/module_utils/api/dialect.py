@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The two dialects of Warren's wire: which RPCs a server has, and under which names."""
+"""The two dialects of Warren's API: which RPCs a server has, and what they are called."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import enum
 
 from .schema import METHODS, SERVICE
 
-# Canonical names are those of dialect `containers`; servers before v1.1 say task.
+# Canonical RPC names are those of the `containers` dialect. Servers before v1.1 use "Task" instead of "Container".
 _TASK_NAMES = {
     "ListContainers": "ListTasks",
     "GetContainer": "GetTask",
@@ -26,7 +26,7 @@ _NOT_IN_TASKS = frozenset(_SINCE_V1_1.split())
 
 
 class Dialect(str, enum.Enum):
-    """``tasks``: plaintext servers before v1.1; ``containers``: v1.1 and later, TLS on the API port."""
+    """A version of Warren's API: ``tasks`` (before v1.1, plaintext) or ``containers`` (v1.1 and later, TLS)."""
 
     TASKS = "tasks"
     CONTAINERS = "containers"
@@ -35,7 +35,7 @@ class Dialect(str, enum.Enum):
         return str(self.value)
 
     def wire_name(self, method: str) -> str:
-        """The name a server of this dialect gives to ``method`` (canonical): ListContainers is ListTasks in `tasks`."""
+        """Translate a canonical RPC name to this dialect. For example, ListContainers is ListTasks in `tasks`."""
         return _TASK_NAMES.get(method, method) if self is Dialect.TASKS else method
 
     def path(self, method: str) -> str:
@@ -43,9 +43,9 @@ class Dialect(str, enum.Enum):
         return f"/{SERVICE}/{self.wire_name(method)}"
 
     def supports(self, method: str) -> bool:
-        """Whether servers of this dialect have ``method``; others answer UNIMPLEMENTED."""
+        """Return whether servers of this dialect have ``method``. If not, they answer UNIMPLEMENTED."""
         return method in METHODS and not (self is Dialect.TASKS and method in _NOT_IN_TASKS)
 
     def methods(self) -> tuple[str, ...]:
-        """Every RPC that servers of this dialect have, by canonical name."""
+        """Return the canonical names of all RPCs in this dialect."""
         return tuple(name for name in METHODS if self.supports(name))

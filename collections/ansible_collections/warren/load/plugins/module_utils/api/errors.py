@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a Warren server's refusal means: typed errors from gRPC codes and Warren's texts.
+"""Typed errors for failed Warren calls, classified by gRPC status code and error text.
 
-Warren's handlers return plain Go errors, so nearly every refusal is code UNKNOWN and only its text tells them apart.
+Warren's handlers return plain Go errors, so nearly every error has code UNKNOWN and only the text tells them apart.
 """
 
 from __future__ import annotations
@@ -14,14 +14,14 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 
-LONGEST = 2000  # characters of a server's text
+LONGEST = 2000  # a server's error text is truncated to this many characters
 
 
 class WarrenError(Exception):
-    """A call that Warren did not answer with a reply.
+    """A call to Warren failed.
 
-    ``code`` is the gRPC code's name (UNKNOWN), ``details`` the server's text, ``method`` the canonical RPC name
-    (empty where no RPC was made), ``attempts`` how often the call was sent before it was given up.
+    ``code`` is the name of the gRPC status code, such as UNKNOWN. ``details`` is the server's error text, ``method`` is
+    the canonical RPC name (empty if no RPC was made), and ``attempts`` is how many times the call was sent.
     """
 
     def __init__(self, details: str, code: str = "UNKNOWN", method: str = "") -> None:
@@ -37,7 +37,7 @@ class WarrenError(Exception):
 
 
 class NotLeader(WarrenError):
-    """A follower refused a write; ``raft_address`` is the leader's Raft address, None where the text names none."""
+    """A follower rejected a write. ``raft_address`` is the leader's Raft address, or None if the error omits it."""
 
     def __init__(self, details: str, code: str = "UNKNOWN", method: str = "", raft_address: str | None = None) -> None:
         super().__init__(details, code, method)
@@ -45,7 +45,7 @@ class NotLeader(WarrenError):
 
 
 class UnlistedLeader(WarrenError):
-    """The cluster is led by a manager that nobody named, and nobody allowed to follow it there."""
+    """The leader is not among the listed managers, and following an unlisted leader is not allowed."""
 
 
 class NoLeader(WarrenError):
@@ -53,9 +53,9 @@ class NoLeader(WarrenError):
 
 
 class OutcomeUnknown(WarrenError):
-    """A write that may or may not have been committed: it must not be blindly repeated.
+    """A write may or may not have been committed, so it must not be retried blindly.
 
-    ``sent_at`` is when it was last sent, on the monotonic clock, in s.
+    ``sent_at`` is when the write was last sent, in seconds on the monotonic clock.
     """
 
     sent_at = 0.0
@@ -66,19 +66,19 @@ class NotFound(WarrenError):
 
 
 class InvalidToken(WarrenError):
-    """A join token that the manager does not know, or that has expired or is for another role."""
+    """The join token is unknown to the manager, has expired, or is for another role."""
 
 
 class Unimplemented(WarrenError):
-    """The server has no such RPC: another dialect or version, or an RPC that Warren never implemented."""
+    """The server does not implement the RPC, either in this dialect or version, or at all."""
 
 
 class ReplyTooLarge(WarrenError):
-    """A message over the receiver's limit: ours for replies, 4 MiB for a server's requests."""
+    """A message exceeds the receiver's size limit: our limit for replies, or the server's 4 MiB for requests."""
 
 
 def too_large(method: str) -> ReplyTooLarge:
-    """The error of a reply that was not read to its end."""
+    """Return the error for a reply that exceeds our size limit."""
     limit = untrusted.megabytes(untrusted.REPLY)
     return ReplyTooLarge(
         f"the reply exceeds the limit of {limit}: check which program listens on that address, or remove old "
@@ -89,9 +89,9 @@ def too_large(method: str) -> ReplyTooLarge:
 
 
 class Unreachable(WarrenError):
-    """Nobody answered at the address.
+    """The server could not be reached, or the connection was lost.
 
-    Where ``sent`` is False, the request never left; where ``refused`` is True, the host says that no program listens.
+    ``sent`` is False if the request was never sent. ``refused`` is True if the host refused the connection.
     """
 
     def __init__(
@@ -103,28 +103,28 @@ class Unreachable(WarrenError):
 
 
 class DeadlineExceeded(WarrenError):
-    """The reply did not come in time; a write's outcome is unknown."""
+    """The reply did not arrive before the deadline. For a write, the outcome is unknown."""
 
 
 class PermissionDenied(WarrenError):
-    """A write on the read-only Unix socket."""
+    """The server denied the call, as it does for writes on its read-only Unix socket."""
 
 
 class Rejected(WarrenError):
-    """Any other refusal, with Warren's own text."""
+    """The server rejected the call for a reason that has no specific error class. Carries Warren's error text."""
 
 
 class SecurityError(WarrenError):
-    """TLS cannot be agreed on: wrong CA, plaintext to a TLS server, the reverse, or a changed pin."""
+    """TLS negotiation failed: a wrong CA, a TLS/plaintext mismatch, or a certificate that differs from its pin."""
 
     def __str__(self) -> str:
         return self.details
 
 
 _NOT_LEADER = re.compile(r"not the leader, current leader is at: (\S*)")
-# Each text says that a proposal was in flight when leadership or the enqueue time-out ended it (facts/warren.md 3.7).
+# Errors that mean a write was in flight when leadership was lost, the enqueue timed out, or Raft shut down.
 _UNKNOWN_OUTCOME = ("leadership lost while committing log", "timed out enqueuing operation", "raft is already shutdown")
-# gRPC's own, for a stream that a dying connection took along, or a proxy that lost its server.
+# gRPC's error texts for a stream that was lost with its connection, or for a proxy that lost its backend.
 _RESET = "rst_stream"
 _STREAM_LOST = ("stream removed", _RESET, "no status received", "http2 header with status: 5")
 _NO_LEADER = ("no leader elected yet",)
@@ -132,7 +132,7 @@ _FOLLOWER = ("node is not the leader", "not leader, forward to leader", "leaders
 _INVALID_TOKEN = ("invalid token", "invalid join token")
 _NOT_FOUND = re.compile(r"\b(service|node|container|task|secret|volume|ingress|certificate) not found\b")
 _NOT_IMPLEMENTED = ("not yet implemented",)
-# gRPC's own texts for a connection that never came to be, or a server that refused to begin (REFUSED_STREAM).
+# gRPC's error texts for a request that was never processed: no connection, or a refused stream (REFUSED_STREAM).
 _REFUSED = "connection refused"
 _NEVER_SENT = (
     "failed to connect to all addresses",
@@ -164,7 +164,7 @@ def _classify_text(details: str, method: str) -> WarrenError:
 
 
 def classify(code: str, details: str, method: str = "") -> WarrenError:
-    """The typed error of a gRPC status: ``code`` by name (``"UNKNOWN"``), ``details`` as the server wrote it."""
+    """Return the typed error for a gRPC status. ``code`` is its name (``"UNKNOWN"``), ``details`` the server's text."""
     details = untrusted.line(details[:LONGEST])
     if code == "UNKNOWN":
         return _classify_text(details, method)
@@ -176,7 +176,7 @@ def classify(code: str, details: str, method: str = "") -> WarrenError:
     kinds: dict[str, type[WarrenError]] = {
         "DEADLINE_EXCEEDED": DeadlineExceeded,
         "CANCELLED": OutcomeUnknown,
-        "INTERNAL": OutcomeUnknown,  # never Warren's: a broken stream, or a reply that cannot be read
+        "INTERNAL": OutcomeUnknown,  # Warren never sends this code; it means a broken stream or an unreadable reply
         "RESOURCE_EXHAUSTED": ReplyTooLarge,
         "UNIMPLEMENTED": Unimplemented,
         "PERMISSION_DENIED": PermissionDenied,
@@ -185,20 +185,20 @@ def classify(code: str, details: str, method: str = "") -> WarrenError:
 
 
 def from_rpc(error: t.Any, method: str = "") -> WarrenError:
-    """The typed error of a ``grpc.RpcError`` (aio or not) that ``method`` raised."""
+    """Convert a ``grpc.RpcError`` (sync or asyncio) raised by ``method`` to a typed WarrenError."""
     details = error.details() or ""
     if error.code().name == "RESOURCE_EXHAUSTED" and "eceived message larger than max" in details:
-        return too_large(method)  # our side says so, not the server
+        return too_large(method)  # raised by our gRPC client, not by the server
     return classify(error.code().name, details, method)
 
 
 def outcome_is_unknown(error: WarrenError) -> bool:
-    """Whether a write that ended in ``error`` may have been committed all the same."""
+    """Return whether a write that failed with ``error`` may still have been committed."""
     if isinstance(error, Unreachable):
         return error.sent
     return isinstance(error, (OutcomeUnknown, DeadlineExceeded))
 
 
 def is_transient(error: WarrenError) -> bool:
-    """Whether the same read may succeed a little later. For writes, see outcome_is_unknown() first."""
+    """Return whether retrying a read that failed with ``error`` may succeed. For writes, see outcome_is_unknown()."""
     return isinstance(error, (Unreachable, DeadlineExceeded, OutcomeUnknown, NoLeader, NotLeader))

@@ -2,27 +2,27 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Names of images. Warren hands them to containerd as they are, which completes nothing."""
+"""Validation of image names. Warren passes them unchanged to containerd, which does not expand short names."""
 
 from __future__ import annotations
 
 
 def unfit(image: str, setting: str = "warren_load_image") -> str:
-    """Why a real worker could never pull ``image``, as a sentence with the remedy; "" where the name is complete.
+    """Return an error message, with the remedy, if ``image`` is not a full name that a real worker can pull; else "".
 
-    ``setting``: what says the name.
+    ``setting`` is the name of the setting to mention in the message.
     """
     registry, slash, rest = image.partition("/")
     if not (slash and rest) or not ("." in registry or ":" in registry or registry == "localhost"):
-        whole = f"docker.io/{image}" if slash else f"docker.io/library/{image}"
-        lacking = "names no registry"
+        full_name = f"docker.io/{image}" if slash else f"docker.io/library/{image}"
+        problem = "names no registry"
     elif "@" not in rest and ":" not in rest:
-        whole, lacking = image, "has neither a tag nor a digest"
+        full_name, problem = image, "has neither a tag nor a digest"
     else:
         return ""
-    if "@" not in whole and ":" not in whole.rpartition("/")[2]:
-        whole += ":latest"
+    if "@" not in full_name and ":" not in full_name.rpartition("/")[2]:
+        full_name += ":latest"
     return (
-        f"{setting} is {image!r}, which {lacking}: Warren does not expand short image names, so workers could never "
-        f"pull the image; use the full name, such as {whole}."
+        f"{setting} is {image!r}, which {problem}: Warren does not expand short image names, so workers could never "
+        f"pull the image; use the full name, such as {full_name}."
     )

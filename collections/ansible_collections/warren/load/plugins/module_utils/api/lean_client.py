@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Unary gRPC calls in Python alone: for measuring, where gRPC's own cost is in the way.
+"""A pure-Python client for unary gRPC calls, for measurements that the gRPC library's overhead would distort.
 
-Everything else in the collection goes through gRPC itself. Wherever a server or a user can tell, the two do the same,
-and the tests hold them against each other.
+The rest of the collection uses the gRPC library. Both clients behave the same as far as a server or user can observe,
+and the tests compare them.
 """
 
 from __future__ import annotations
@@ -30,15 +30,15 @@ if t.TYPE_CHECKING:
 
     from .dialect import Dialect
 
-LOOK_PERIOD = 0.1  # seconds between two looks for calls that nobody waits for any more
-SWEEP_PERIOD = LOOK_PERIOD  # deprecated
-FINEST = 0.001  # seconds; deadlines are kept that well
-TIMEOUT_MAX = 99_999_999  # ms; gRPC's protocol has eight digits for it
-REFUSALS = 4  # after which a call is sent again: after the first at once
-REQUESTS_KEPT = 1024  # framed ones of each method: a plan repeats its requests
+LOOK_PERIOD = 0.1  # maximum seconds between checks for cancelled and timed-out calls
+SWEEP_PERIOD = LOOK_PERIOD  # deprecated alias
+FINEST = 0.001  # resolution of deadline checks, in seconds
+TIMEOUT_MAX = 99_999_999  # ms; the grpc-timeout header allows at most eight digits
+REFUSALS = 4  # maximum retries of a call that the server refuses; the first retry is immediate
+REQUESTS_KEPT = 1024  # encoded requests cached per method, because a load plan repeats its requests
 RECONNECT_PAUSE = 0.1  # seconds
 CONNECT_TIMEOUT = 5.0  # seconds
-# HPACK's short forms of whole fields and of names (RFC 7541, appendix A).
+# HPACK static table encodings of whole header fields and of header names (RFC 7541, appendix A).
 STATIC: dict[object, bytes] = {
     (":method", "POST"): b"\x83",
     (":scheme", "http"): b"\x86",
@@ -50,8 +50,8 @@ STATIC: dict[object, bytes] = {
 }
 
 
-def _text(value: str) -> bytes:
-    """A string of HPACK, not Huffman-coded; lengths of 127 and more take continuation bytes."""
+def _hpack_string(value: str) -> bytes:
+    """Encode an HPACK string literal without Huffman coding. Lengths of 127 or more need continuation bytes."""
     raw = value.encode()
     length = len(raw)
     if length < 127:
@@ -65,26 +65,26 @@ def _text(value: str) -> bytes:
     return bytes(prefix) + raw
 
 
-def _block(fields: dict[str, str]) -> bytes:
-    """A header block that adds nothing to the server's table, so that it is the same for every call."""
+def _header_block(fields: dict[str, str]) -> bytes:
+    """Encode a header block without adding to the server's dynamic table, so that every call can reuse the bytes."""
     return b"".join(
-        STATIC.get((name, value)) or STATIC.get(name, b"\x00" + _text(name)) + _text(value)
+        STATIC.get((name, value)) or STATIC.get(name, b"\x00" + _hpack_string(name)) + _hpack_string(value)
         for name, value in fields.items()
     )
 
 
-def _timeout(seconds: float) -> bytes:
-    return _block({"grpc-timeout": f"{min(max(1, math.ceil(seconds * 1000)), TIMEOUT_MAX)}m"})
+def _timeout_header(seconds: float) -> bytes:
+    return _header_block({"grpc-timeout": f"{min(max(1, math.ceil(seconds * 1000)), TIMEOUT_MAX)}m"})
 
 
 class LeanClient:
-    """Raw unary calls to one manager; use it as ``async with LeanClient(…) as client``.
+    """A low-overhead client for raw unary calls to one manager. Use it as ``async with LeanClient(…) as client``.
 
-    Calls wait where the server takes no more at the same time, and for a new connection where it has closed the last
-    one. Those that it had not begun with are sent again; where it refused, a few times. Where no connection can be
-    had, calls fail at once until there is one.
+    Calls are queued while the server's stream limit is reached, and while the client reconnects after the server closed
+    the connection. Calls that the server did not process are retried, up to REFUSALS times if it refused them. If
+    connecting fails, calls fail immediately until the client has reconnected.
 
-    ``closed`` counts why connections were closed by the server.
+    ``closed`` counts the connections that the server closed, by reason.
     """
 
     def __init__(self, address: str, resolved: Resolved, dialect: Dialect) -> None:
@@ -96,12 +96,12 @@ class LeanClient:
         self.closed: Counter[str] = Counter()
         self._resolved = resolved
         self._context = tls_context(resolved) if resolved.tls else None
-        self._connection: Connection | None = None  # which takes new calls
-        self._connections: list[Connection] = []  # with calls under way
+        self._connection: Connection | None = None  # the connection that takes new calls
+        self._connections: list[Connection] = []  # all connections that may have calls in flight
         self._opening: asyncio.Task[None] | None = None
-        self._failed = ""  # why there is no connection; empty where none was tried, or the last one was lost
-        self._look_at = math.inf  # in the loop's time
-        self._looking: asyncio.TimerHandle | None = None
+        self._connect_error = ""  # the error of the last connection attempt; empty if it succeeded or none was made
+        self._next_check_at = math.inf  # time of the next deadline check, in event loop time
+        self._check_timer: asyncio.TimerHandle | None = None
 
     async def __aenter__(self) -> LeanClient:
         await self.open()
@@ -110,8 +110,8 @@ class LeanClient:
     async def __aexit__(self, *_exc: object) -> None:
         if self._opening:
             self._opening.cancel()
-        if self._looking:
-            self._looking.cancel()
+        if self._check_timer:
+            self._check_timer.cancel()
         self._connection = None
         self._fail_waiting("the connection was closed")
         for connection in self._connections:
@@ -120,11 +120,11 @@ class LeanClient:
 
     @property
     def streams(self) -> int:
-        """How many calls the server takes at a time on this connection."""
+        """The server's limit on concurrent calls for the current connection; 0 if not connected."""
         return self._connection.max_streams if self._connection else 0
 
     async def open(self) -> None:
-        """Connect; raises Unreachable where nobody answers, or the two sides do not fit."""
+        """Connect to the manager. Raises Unreachable if nothing answers or the handshake fails."""
         host, port = split_address(self.address)
         connection = Connection(self)
         protocol = (
@@ -134,20 +134,20 @@ class LeanClient:
         try:
             async with asyncio_compat.timeout(CONNECT_TIMEOUT):
                 socket, _protocol = await connection.loop.create_connection(lambda: protocol, host, port)
-                await connection.answered.wait()  # its settings limit what may be sent
+                await connection.answered.wait()  # wait for the server's SETTINGS, which limit what we may send
             if connection.why:
                 raise ConnectionError(connection.why)
-            self._failed = ""
+            self._connect_error = ""
             self._connection = connection
             self._connections.append(connection)
-        except OSError as error:  # a TimeoutError is one too
-            self._failed = f"failed to connect to {self.address} ({str(error) or 'no answer in time'})"
-            self._fail_waiting(self._failed)
-            raise Unreachable(self._failed, sent=False) from error
+        except OSError as error:  # includes TimeoutError
+            self._connect_error = f"failed to connect to {self.address} ({str(error) or 'no answer in time'})"
+            self._fail_waiting(self._connect_error)
+            raise Unreachable(self._connect_error, sent=False) from error
         finally:
             if self._connection is not connection:
-                connection.end(self._failed)
-                if socket:  # which the connection does not know before the handshake is done
+                connection.end(self._connect_error)
+                if socket:  # close the socket here: the Connection only gets it after the TLS handshake
                     socket.abort()
         self.room()
 
@@ -163,56 +163,56 @@ class LeanClient:
                 await asyncio.sleep(RECONNECT_PAUSE)
 
     def raw(self, method: str, timeout: float) -> Callable[[bytes], Call]:
-        """``method`` (canonical name) as a callable that sends an encoded request at once. ``timeout`` is in s."""
-        fields = _block(
+        """Return a callable that sends an encoded request to ``method`` (canonical name), with ``timeout`` seconds."""
+        fields = _header_block(
             {
                 ":method": "POST",
                 ":scheme": "https" if self._context else "http",
                 ":path": self.dialect.path(method),
-                ":authority": self._resolved.server_name if self._context else self.address,  # as gRPC says it
+                ":authority": self._resolved.server_name if self._context else self.address,  # as the gRPC library does
                 "te": "trailers",
                 "content-type": "application/grpc",
                 "user-agent": "warren.load",
             }
         )
-        clock, whole_time = asyncio.get_running_loop().time, _timeout(timeout)
+        clock, full_timeout = asyncio.get_running_loop().time, _timeout_header(timeout)
 
         @functools.lru_cache(maxsize=REQUESTS_KEPT)
         def framed(encoded: bytes) -> Request:
-            return request(method, fields, whole_time, MESSAGE.pack(0, len(encoded)) + encoded)
+            return request(method, fields, full_timeout, MESSAGE.pack(0, len(encoded)) + encoded)
 
         def send(encoded: bytes) -> Call:
             deadline = clock() + timeout
             call = Call(framed(encoded), deadline)
             connection = self._connection
             if connection is None or self.waiting or not connection.send(call):
-                self._hold(call)
-            if deadline < self._look_at:
-                self._look_by(deadline)
+                self._enqueue(call)
+            if deadline < self._next_check_at:
+                self._schedule_check(deadline)
             return call
 
         return send
 
-    # --- calls that wait
+    # --- queued calls
 
-    def _hold(self, call: Call, *, first: bool = False) -> None:
-        """Keep a call until there is room for it; fail it where nothing lets us hope for a connection."""
+    def _enqueue(self, call: Call, *, first: bool = False) -> None:
+        """Queue a call until it can be sent. Fail the call if the last connection attempt failed."""
         if self._connection is None:
             self._reconnect()
-            if self._failed:
-                call.end(Unreachable(self._failed, method=call.method, sent=False))
+            if self._connect_error:
+                call.end(Unreachable(self._connect_error, method=call.method, sent=False))
                 return
         call.sent_at = math.inf
         (self.waiting.appendleft if first else self.waiting.append)(call)
 
     def room(self) -> None:
-        """Send waiting calls, as far as the server takes them."""
+        """Send queued calls until the server's limit on concurrent streams is reached."""
         while self.waiting and self._connection is not None:
             call = self.waiting[0]
             if not call.over:
                 now = self._connection.loop.time()
                 old = call.request
-                call.request = request(old.method, old.fields, _timeout(call.deadline - now), old.message)
+                call.request = request(old.method, old.fields, _timeout_header(call.deadline - now), old.message)
                 if not self._connection.send(call):
                     return
                 if not call.left:
@@ -220,16 +220,16 @@ class LeanClient:
             self.waiting.popleft()
 
     def again(self, call: Call, why: str, *, refused: bool) -> None:
-        """Send a call again that the server has not begun with, unless it has refused too often."""
+        """Retry a call that the server did not process, or fail the call after more than REFUSALS refusals."""
         call.refusals += refused
         if call.refusals > REFUSALS:
             call.end(Unreachable(why, method=call.method, sent=False))
             return
         call.left, call.granted, call.reply = 0, 0, b""
-        self._hold(call, first=True)
+        self._enqueue(call, first=True)
 
     def closing(self, connection: Connection) -> None:
-        """Calls go to a new connection from now on."""
+        """Stop using ``connection`` for new calls, and reconnect if calls are queued."""
         if self._connection is connection:
             self._connection = None
             self.closed[connection.why] += 1
@@ -243,16 +243,16 @@ class LeanClient:
 
     # --- deadlines
 
-    def _look_by(self, deadline: float) -> None:
-        """Look for calls that are over at their deadline, and a few times a second at least."""
-        if self._looking:
-            self._looking.cancel()
+    def _schedule_check(self, deadline: float) -> None:
+        """Schedule the next check for timed-out and cancelled calls at ``deadline``, or within LOOK_PERIOD."""
+        if self._check_timer:
+            self._check_timer.cancel()
         loop = asyncio.get_running_loop()
         now = loop.time()
-        self._look_at = max(now + FINEST, min(deadline, now + LOOK_PERIOD))
-        self._looking = loop.call_at(self._look_at, self._look)
+        self._next_check_at = max(now + FINEST, min(deadline, now + LOOK_PERIOD))
+        self._check_timer = loop.call_at(self._next_check_at, self._check_deadlines)
 
-    def _look(self) -> None:
+    def _check_deadlines(self) -> None:
         now = asyncio.get_running_loop().time()
         self._connections = [connection for connection in self._connections if not connection.lost]
         deadlines = [connection.expire(now) for connection in self._connections]
@@ -260,15 +260,15 @@ class LeanClient:
             self.waiting.remove(call)
             call.expire()
         deadlines += [call.deadline for call in self.waiting]
-        self._look_at = math.inf
+        self._next_check_at = math.inf
         if (soonest := min(deadlines, default=math.inf)) < math.inf:
-            self._look_by(soonest)
+            self._schedule_check(soonest)
 
 
 if not t.TYPE_CHECKING:
 
     def __getattr__(name: str) -> object:
-        """Deprecated: the constants of HTTP/2, which are now in http2.py."""
+        """Forward deprecated imports of the HTTP/2 constants, which are now in http2.py."""
         if name.isupper() and hasattr(http2, name):
             return getattr(http2, name)
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")

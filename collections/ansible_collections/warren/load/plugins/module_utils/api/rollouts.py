@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The RPCs that scale and update services, and whether a Warren has them. PRIVATE to the collection."""
+"""The RPCs that scale and update services, and a check that a server implements them. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ PROBE_TIMEOUT = 5.0
 
 
 def unsupported(method: str) -> str:
-    """The sentence for a Warren without the RPC."""
+    """Return the error message for a Warren version that lacks the RPC ``method``."""
     return (
         f"This Warren has no RPC {method}, which {_NEEDED_FOR[method]} needs: test a Warren that has it, such as "
         "v1.6.0, or run a scenario without that step."
@@ -26,7 +26,7 @@ def unsupported(method: str) -> str:
 
 
 async def implemented(cluster: Cluster, method: str) -> bool:
-    """Whether the leader has the RPC. The probe names no service, so it changes nothing."""
+    """Return whether the leader implements ``method``. The test request names no service, so it changes nothing."""
     try:
         await cluster.write(method, None, PROBE_TIMEOUT)
     except WarrenError as error:

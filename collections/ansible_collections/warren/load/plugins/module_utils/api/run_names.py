@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Names that carry their run: every object a run creates is found again by its name alone."""
+"""Object names that contain the run id, so that everything a run creates can be found by name alone."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _NODE = re.compile(rf"x{PREFIX}({_RUN_ID})-[0-9]+")
 
 
 def new_run_id(now: datetime.datetime | None = None) -> str:
-    """A new run id such as ``20261123-120102-4f1a``: UTC start time, and four hex digits against collisions."""
+    """Return a new run id such as ``20261123-120102-4f1a``: the UTC start time and four random hex digits."""
     now = now or datetime.datetime.now(datetime.timezone.utc)
     return f"{now:%Y%m%d-%H%M%S}-{secrets.token_hex(2)}"
 
@@ -40,7 +40,7 @@ def claim_name(run_id: str) -> str:
 
 
 def claiming_run(name: str) -> str | None:
-    """The run that claims the cluster by a service of that name; None for any other service, also one of a run."""
+    """Return the run id in the name of a claim service, or None for any other service."""
     match = _CLAIM.fullmatch(name)
     return match.group(1) if match else None
 
@@ -51,34 +51,34 @@ def probe_name(run_id: str, index: int) -> str:
 
 
 def probing_run(name: str) -> str | None:
-    """The run that a probe service belongs to; None for any other service. Probes come and go during a measurement."""
+    """Return the run id in the name of a probe service, or None. Probes are created and deleted during measurements."""
     match = _PROBE.fullmatch(name)
     return match.group(1) if match else None
 
 
 def node_prefix(run_id: str) -> str:
-    """The start of the id of a hollow node that a run adds. It sorts late, because Warren prefers the smallest id."""
+    """Return the id prefix for hollow nodes that a run adds. It sorts late, because Warren prefers the smallest id."""
     return f"x{PREFIX}{run_id}-"
 
 
 def adding_run(node_id: str) -> str | None:
-    """The run that added a hollow node; None for any other node."""
+    """Return the id of the run that added a hollow node, or None for any other node."""
     match = _NODE.fullmatch(node_id)
     return match.group(1) if match else None
 
 
 def owning_run(name: str) -> str | None:
-    """The run that has to remove a service and its containers, whether it is part of the load or a probe."""
+    """Return the id of the run that must clean up a load or probe service, or None for any other service."""
     return run_id_of(name) or probing_run(name)
 
 
 def run_id_of(name: str) -> str | None:
-    """The run whose load a service is part of; None for a probe, a claim, or a name that no run of ours gave."""
+    """Return the run id in the name of a load service, or None for a probe, a claim or a foreign service."""
     match = _SERVICE.fullmatch(name)
     return match.group(1) if match else None
 
 
 def index_of(name: str) -> int:
-    """The number of a run's service, the inverse of service_name(); 0 for a name that no run of ours gave."""
+    """Return the index in the name of a load service (the inverse of service_name()), or 0 for any other name."""
     match = _SERVICE.fullmatch(name)
     return int(match.group(2)) if match else 0

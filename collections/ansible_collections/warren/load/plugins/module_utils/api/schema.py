@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Warren's messages as protobuf classes, built when first asked for.
+"""Warren's messages as protobuf classes, built on first use.
 
-One schema, that of v1.3.0 to v1.6.0, serves both dialects: servers of dialect ``tasks`` use the same field numbers and
-types under other names (HealthCheck excepted, which is therefore never sent to them). No generated code: it would pin
-the user's protobuf version and fails ansible-test sanity.
+The schema of v1.3.0 to v1.6.0 serves both dialects: ``tasks`` servers use the same field numbers and types under other
+names. The exception is HealthCheck, which is therefore never sent to them. Generated code is avoided because it would
+pin the user's protobuf version and fail ansible-test sanity.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ except ImportError as error:
 PACKAGE = "warren.v1"
 SERVICE = "warren.v1.WarrenAPI"
 
-# message = number name:type; …   ([] = repeated)
+# Format: `Message = number name:type; …`, where `[]` marks a repeated field.
 MESSAGES = """
 # Nodes
 Node = 1 id:string; 2 role:string; 3 address:string; 4 overlay_ip:string; 5 resources:NodeResources; 6
@@ -179,7 +179,7 @@ ENUMS = {
 
 
 class Method(t.NamedTuple):
-    """One RPC: the names of its messages; ``stream``: the server streams; ``write``: it goes through Raft."""
+    """An RPC and its message names. ``stream`` is true if the server streams, ``write`` if the RPC uses Raft."""
 
     name: str
     request: str
@@ -188,7 +188,7 @@ class Method(t.NamedTuple):
     write: bool
 
 
-# Every RPC of v1.6.0; a request message is METHODRequest and a response METHODResponse, but for the two streams.
+# All RPCs of v1.6.0. Their messages are named <Method>Request and <Method>Response, except for two stream responses.
 _WRITES = """
 RegisterNode Heartbeat RemoveNode CreateService UpdateService UpdateServiceImage RollbackService DeleteService
 UpdateContainerStatus ReportContainerHealth CreateSecret DeleteSecret CreateVolume DeleteVolume GenerateJoinToken
@@ -209,15 +209,15 @@ METHODS["StreamEvents"] = Method("StreamEvents", "StreamEventsRequest", "Event",
 _FIELD = re.compile(r"(\d+) (\w+):([\w<>,]+)(\[\])?$")
 
 
-def _table() -> dict[str, str]:
-    """``{message: its fields as one line}``, from MESSAGES with the continuation lines joined."""
+def _parse_messages() -> dict[str, str]:
+    """Parse MESSAGES into ``{message name: its fields on one line}``."""
     joined = MESSAGES.replace("\n    ", " ")
     pairs = (line.partition(" =") for line in joined.splitlines() if line and not line.startswith("#"))
     return {name: fields.strip() for name, _equals, fields in pairs}
 
 
 def _set_type(field: t.Any, kind: str, owner: t.Any) -> None:
-    """Give a FieldDescriptorProto its type: scalar, enum of its message, map, Timestamp or message."""
+    """Set the type of a FieldDescriptorProto: a scalar, a nested enum, a map, Timestamp or another message."""
     field_types = descriptor_pb2.FieldDescriptorProto
     scalars = {
         "string": field_types.TYPE_STRING,
@@ -256,7 +256,7 @@ def file_descriptor() -> t.Any:
         syntax="proto3",
         dependency=["google/protobuf/timestamp.proto"],
     )
-    for name, fields in _table().items():
+    for name, fields in _parse_messages().items():
         owner = file.message_type.add(name=name)
         for text in filter(None, fields.split("; ")):
             match = _FIELD.match(text)
@@ -272,15 +272,18 @@ def file_descriptor() -> t.Any:
 def _classes() -> dict[str, type[Message]]:
     if PROTOBUF_IMPORT_ERROR is not None:
         raise PROTOBUF_IMPORT_ERROR
-    pool = descriptor_pool.DescriptorPool()  # private: a second copy of the schema in this process does not collide
+    pool = descriptor_pool.DescriptorPool()  # a separate pool avoids clashes with other copies of the schema
     pool.AddSerializedFile(timestamp_pb2.DESCRIPTOR.serialized_pb)
     pool.AddSerializedFile(file_descriptor().SerializeToString())
-    return {name: message_factory.GetMessageClass(pool.FindMessageTypeByName(f"{PACKAGE}.{name}")) for name in _table()}
+    return {
+        name: message_factory.GetMessageClass(pool.FindMessageTypeByName(f"{PACKAGE}.{name}"))
+        for name in _parse_messages()
+    }
 
 
 def message(name: str) -> t.Any:
-    """The class of a message, such as ``message("CreateServiceRequest")``; KeyError if there is none of that name.
+    """Return a message class, such as ``message("CreateServiceRequest")``. Raises KeyError for an unknown name.
 
-    Typed Any: the classes come into being at run time, so a type checker cannot know their fields.
+    The return type is Any because the classes are built at run time, so a type checker cannot know their fields.
     """
     return _classes()[name]

@@ -4,8 +4,8 @@
 
 """The timers of Warren v1.6.0, in seconds.
 
-The Warren under test may have others. Use these for estimates, and for text that calls them assumptions; wait for
-observed conditions.
+The Warren under test may use other values. Use these only for estimates and in text that calls them assumptions. To
+wait for something, poll for the condition instead.
 """
 
 from __future__ import annotations
@@ -16,30 +16,31 @@ SCHEDULER_TICK = 5.0
 RECONCILER_TICK = 10.0
 WORKER_POLL = 3.0
 HEARTBEAT = 5.0
-NODE_DOWN_AFTER = 30.0  # without a heartbeat
+NODE_DOWN_AFTER = 30.0  # seconds without a heartbeat before a node counts as down
 METRICS_TICK = 15.0
-HEALTH_CHECK = 30.0  # of containers, by default
-MINUTE = 60.0  # no timer of Warren's, but of what else is on its hosts
-NODE_DOWN_WITHIN = NODE_DOWN_AFTER + RECONCILER_TICK + HEARTBEAT  # of silence, at the latest
-CYCLES = 4  # of the longest timer that a measurement of latency has to see
-WINDOWS = {"small": CYCLES * METRICS_TICK}  # seconds; a small cluster has nothing slower than its metrics
-WINDOW = CYCLES * HEALTH_CHECK  # of larger ones
-PERIODS = (WORKER_POLL, SCHEDULER_TICK, RECONCILER_TICK, METRICS_TICK, HEALTH_CHECK, MINUTE)  # that latency may follow
+HEALTH_CHECK = 30.0  # default interval of container health checks
+MINUTE = 60.0  # not a Warren timer; other software on the hosts often runs once a minute
+NODE_DOWN_WITHIN = NODE_DOWN_AFTER + RECONCILER_TICK + HEARTBEAT  # worst case until a silent node is marked down
+CYCLES = 4  # a latency measurement must cover this many cycles of the longest timer
+WINDOWS = {"small": CYCLES * METRICS_TICK}  # seconds, by scale; metrics are a small cluster's slowest timer
+WINDOW = CYCLES * HEALTH_CHECK  # the latency window for all scales except small, in seconds
+# possible periods of stalls
+PERIODS = (WORKER_POLL, SCHEDULER_TICK, RECONCILER_TICK, METRICS_TICK, HEALTH_CHECK, MINUTE)
 SEEN = (("scheduler tick", SCHEDULER_TICK), ("reconciler cycle", RECONCILER_TICK), ("metrics cycle", METRICS_TICK))
 
 
 def window(scale: str, clock_factor: float = 1.0) -> float:
-    """How many seconds latency is measured for at least, so that nothing the server does regularly is missed."""
+    """Return the minimum duration of a latency measurement, in seconds, to cover all the server's periodic work."""
     return WINDOWS.get(scale, WINDOW) / clock_factor
 
 
 def periods(clock_factor: float = 1.0) -> list[float]:
-    """The periods that stalls may have, in s; the factor is of Warren's timers, and not of a minute."""
+    """Return the candidate periods of recurring stalls, in seconds. ``clock_factor`` scales all but MINUTE."""
     return [*(period / clock_factor for period in PERIODS if period != MINUTE), MINUTE]
 
 
 def cycles_seen(seconds: float, clock_factor: float = 1.0) -> str:
-    """The cycles of the assumed timers in so many seconds: ``12 scheduler ticks, 6 reconciler cycles, ...``."""
+    """Describe how many assumed timer cycles fit into ``seconds``: ``12 scheduler ticks, 6 reconciler cycles, ...``."""
     counts = [(math.floor(seconds * clock_factor / period + 0.05), name) for name, period in SEEN]
     seen = [f"{count} {name}{'' if count == 1 else 's'}" for count, name in counts if count]
     return ", ".join(seen) or "less than one scheduler tick"

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""TLS between a socket's transport and a protocol.
+"""A TLS layer between an asyncio socket transport and a protocol.
 
-asyncio has such a layer, but it ends every read with an exception, which shows in the CPU of a call. OpenSSL makes all
-checks here too, as the context says.
+asyncio's own TLS layer ends every read with an exception, which adds measurable CPU time to each call. OpenSSL still
+performs all the checks that the SSLContext specifies.
 """
 
 from __future__ import annotations
@@ -14,13 +14,13 @@ import asyncio
 import ssl
 import typing as t
 
-RECORD = 16384  # the most bytes in one record (RFC 8446, 5.1)
+RECORD = 16384  # maximum plaintext bytes in one TLS record (RFC 8446, 5.1)
 
 
 class TlsLayer(asyncio.BufferedProtocol):
-    """The protocol of a socket, and the transport of ``inner`` once the handshake is done.
+    """Acts as the socket's protocol and, once the TLS handshake is done, as the transport of the ``inner`` protocol.
 
-    An ssl.SSLError drops the connection, and goes to ``inner.connection_lost()``.
+    An ssl.SSLError drops the connection and is passed to ``inner.connection_lost()``.
     """
 
     _socket: asyncio.Transport
@@ -30,35 +30,35 @@ class TlsLayer(asyncio.BufferedProtocol):
         self._incoming, self._outgoing = ssl.MemoryBIO(), ssl.MemoryBIO()
         self._tls = context.wrap_bio(self._incoming, self._outgoing, server_hostname=name)
         self._buffer = memoryview(bytearray(16 * RECORD))
-        self._proven = False
+        self._handshake_done = False
         self._error: ssl.SSLError | None = None
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
-        """Begin the handshake."""
+        """Start the TLS handshake."""
         self._socket = t.cast("asyncio.Transport", transport)
         self.buffer_updated(0)
 
     def connection_lost(self, exc: Exception | None) -> None:
-        """Pass the reason on."""
+        """Pass the TLS error or socket error to the inner protocol."""
         self._inner.connection_lost(self._error or exc)
 
     def get_buffer(self, sizehint: int) -> memoryview:
-        """Where the socket is read to."""
+        """Return the buffer that asyncio reads socket data into."""
         return self._buffer
 
     def buffer_updated(self, nbytes: int) -> None:
-        """Pass on what the whole records hold."""
+        """Advance the handshake, then decrypt all complete TLS records and pass them to the inner protocol."""
         self._incoming.write(self._buffer[:nbytes])
         records: list[bytes] = []
         ended = False
         try:
-            if not self._proven:
+            if not self._handshake_done:
                 self._tls.do_handshake()
-                self._proven = True
+                self._handshake_done = True
                 self._inner.connection_made(t.cast("asyncio.Transport", self))
             while self._incoming.pending and not ended:
                 records.append(self._tls.read(RECORD))
-                ended = not records[-1]  # close_notify
+                ended = not records[-1]  # an empty read means that the peer sent close_notify
         except ssl.SSLWantReadError:
             pass
         except ssl.SSLError as error:
@@ -66,12 +66,12 @@ class TlsLayer(asyncio.BufferedProtocol):
         if self._outgoing.pending > 0:
             self._socket.write(self._outgoing.read())
         if ended:
-            self.abort()  # connection_lost() follows in the next turn of the loop
+            self.abort()  # asyncio calls connection_lost() in the next loop iteration
         if records:
             self._inner.data_received(b"".join(records))
 
     def write(self, data: bytes) -> None:
-        """Send bytes, unless the connection is ending."""
+        """Encrypt and send ``data``, unless the connection is closing."""
         if self._socket.is_closing():
             return
         try:

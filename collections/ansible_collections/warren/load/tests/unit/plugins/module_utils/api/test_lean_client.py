@@ -818,7 +818,9 @@ def test_through_nginx(tmp_path: Path) -> None:
 
 @given(st.text(max_size=300).filter(lambda text: text.isascii()), st.sampled_from([0.0004, 0.25, 1.0, 99_999.0]))
 def test_the_headers_are_read_back_by_hpack(name: str, timeout: float) -> None:
-    block = lean_client._block({":path": f"/{name}", ":authority": "a" * 127}) + lean_client._timeout(timeout)
+    block = lean_client._header_block({":path": f"/{name}", ":authority": "a" * 127}) + lean_client._timeout_header(
+        timeout
+    )
     headers = {str(key): str(value) for key, value in hpack.Decoder().decode(block)}
     assert (headers[":path"], headers[":authority"]) == (f"/{name}", "a" * 127)
     assert int(headers["grpc-timeout"].removesuffix("m")) >= max(1, timeout * 1000)
