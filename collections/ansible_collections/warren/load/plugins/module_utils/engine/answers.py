@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How many calls were answered between two moments, in a form that is small enough for a step's result."""
+"""A compact timeline of answered calls, small enough to include in a step's result."""
 
 from __future__ import annotations
 
@@ -15,16 +15,16 @@ if t.TYPE_CHECKING:
 
     from .calls import Recording
 
-# Answers whose moments are kept. They are evenly spaced by count, not by time, so that interpolating between two
-# misplaces few answers even where a stalled server sends many at once.
+# The maximum number of reply timestamps (marks) to keep. Marks are evenly spaced by reply count rather than by time, so
+# interpolation stays accurate even when a stalled server sends many replies at once.
 MARKS = 300
 
 
 def answers(recording: Recording) -> dict[str, t.Any] | None:
-    """``{start, end, count, gaps}`` of the time in which calls were sent, in Unix s. None without calls.
+    """Return ``{start, end, count, gaps}`` for the period in which calls were sent, or None if there were no calls.
 
-    ``count`` calls were answered in that time. ``gaps`` has the ms from each mark to the next, as one text, which
-    costs Ansible far less than a list of numbers.
+    ``start`` and ``end`` are Unix times, and ``count`` is the number of calls answered in between. ``gaps`` holds the
+    milliseconds between consecutive marks as one string, which Ansible handles much faster than a list of numbers.
     """
     seconds = max(recording.sent, default=0.0)
     if seconds <= 0:
@@ -37,12 +37,12 @@ def answers(recording: Recording) -> dict[str, t.Any] | None:
 
 
 def _ranks(count: int, marks: int) -> list[int]:
-    """How many answers there have been at each mark."""
+    """Return the cumulative number of replies at each of ``marks`` evenly spaced marks."""
     return [math.ceil(count * mark / marks) for mark in range(1, marks + 1)]
 
 
 class Answers:
-    """Reads the result of answers(). Raises KeyError, TypeError or ValueError if that is damaged."""
+    """A reply timeline, parsed from the result of answers(). Raises KeyError, TypeError or ValueError if corrupt."""
 
     def __init__(self, recorded: Mapping[str, t.Any]) -> None:
         self.start, self.end = float(recorded["start"]), float(recorded["end"])
@@ -51,10 +51,10 @@ class Answers:
         self._totals = [0, *_ranks(int(recorded["count"]), len(gaps))]
 
     def between(self, first: float, last: float) -> float:
-        """The calls that were answered between two moments, in Unix s."""
-        return self._until(last) - self._until(first)
+        """Estimate the number of calls answered between two Unix times."""
+        return self._answered_by(last) - self._answered_by(first)
 
-    def _until(self, moment: float) -> float:
+    def _answered_by(self, moment: float) -> float:
         after = bisect.bisect(self._moments, moment)
         if after in (0, len(self._moments)):
             return self._totals[-1] if after else 0

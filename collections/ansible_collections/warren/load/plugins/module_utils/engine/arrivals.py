@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""When calls are due: schedules drawn before the run, as offsets from its start.
+"""Arrival schedules: the times at which calls are due, generated in advance as offsets from the start.
 
-Offsets are absolute, so a late call never delays the ones after it, and a seed in the results draws the same again.
+Offsets are absolute, so a late call never delays later calls. The seed stored in the results reproduces the schedule.
 """
 
 from __future__ import annotations
@@ -15,13 +15,13 @@ import random
 import typing as t
 
 KINDS = ("poisson", "constant", "ramp", "steps")
-RENAMED = {"uniform": "constant"}  # deprecated names
-RISING = ("ramp", "steps")  # the kinds whose rate is not the same all the time
-STEPS = 5  # of a schedule that rises in steps; a ramp is told in as many parts
+RENAMED = {"uniform": "constant"}  # deprecated name -> current name
+RISING = ("ramp", "steps")  # schedule kinds whose rate increases over time
+STEPS = 5  # number of steps in a `steps` schedule; a ramp is reported in the same number of parts
 
 
 class Part(t.NamedTuple):
-    """A part of a schedule that rises: from ``begin`` to ``end`` (s), at rates of ``low`` to ``high`` (1/s)."""
+    """One segment of a rising schedule: from ``begin`` to ``end`` seconds, at ``low`` to ``high`` calls per second."""
 
     begin: float
     end: float
@@ -30,11 +30,11 @@ class Part(t.NamedTuple):
 
 
 def schedule(kind: str, rate: float, calls: int, seed: int) -> list[float]:
-    """``calls`` offsets in s, ascending, within lasting() seconds: the rate that is offered is the one given.
+    """Return ``calls`` ascending offsets in seconds, spread over lasting() seconds so that exactly ``rate`` is offered.
 
-    ``poisson``: independent users. Their moments, drawn from ``seed``, are those of a Poisson process that is known to
-    send so many calls in that time. ``constant``: a metronome. ``ramp`` and ``steps``: independent users who become
-    more, up to ``rate``. ValueError for a kind that does not exist, a rate that is not positive or fewer than one call.
+    ``poisson`` models independent users: a Poisson process, seeded by ``seed`` and conditioned on the number of calls.
+    ``constant`` spaces calls evenly. ``ramp`` and ``steps`` model independent users whose rate rises to ``rate``.
+    Raises ValueError for an unknown kind, a rate that is not positive, or fewer than one call.
     """
     kind = RENAMED.get(kind, kind)
     if kind not in KINDS:
@@ -47,21 +47,21 @@ def schedule(kind: str, rate: float, calls: int, seed: int) -> list[float]:
         return [index / rate for index in range(calls)]
     seeded = random.Random(seed)
     seconds = lasting(kind, rate, calls)
-    return sorted(seconds * _reached(kind, seeded.random()) for _call in range(calls))
+    return sorted(seconds * _time_fraction(kind, seeded.random()) for _call in range(calls))
 
 
 def mean_share(kind: str) -> float:
-    """The mean rate of a schedule, as a share of the highest one."""
+    """Return a schedule's mean rate as a fraction of its peak rate."""
     return {"ramp": 0.5, "steps": (STEPS + 1) / (2 * STEPS)}.get(kind, 1.0)
 
 
 def lasting(kind: str, rate: float, calls: int) -> float:
-    """How many seconds so many calls take at ``rate``/s, the highest rate of the schedule."""
+    """Return the duration in seconds of a schedule with ``calls`` calls and a peak of ``rate`` calls per second."""
     return calls / (rate * mean_share(kind))
 
 
 def parts(kind: str, rate: float, seconds: float) -> list[Part]:
-    """Parts of equal time of a schedule that rises; none of another."""
+    """Split a rising schedule into STEPS segments of equal duration. Return an empty list for other kinds."""
     if kind not in RISING:
         return []
     rates = [rate * step / STEPS for step in range(STEPS + 1)]
@@ -71,12 +71,12 @@ def parts(kind: str, rate: float, seconds: float) -> list[Part]:
     ]
 
 
-def _reached(kind: str, share: float) -> float:
-    """After which share of the time that share of the calls is due."""
+def _time_fraction(kind: str, share: float) -> float:
+    """Return the fraction of a schedule's duration by which the fraction ``share`` of its calls is due."""
     if kind == "ramp":
         return math.sqrt(share)
     if kind == "steps":
-        due = share * STEPS * (STEPS + 1) / 2  # in calls of the first step
+        due = share * STEPS * (STEPS + 1) / 2  # in units of the first step's number of calls
         for step in range(1, STEPS + 1):
             if due <= step:
                 return (step - 1 + due / step) / STEPS

@@ -2,15 +2,16 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Sending calls and clocking them: by plan whatever is outstanding (open loop), or one after another (closed loop).
+"""Sends and times calls, either on a schedule (open loop) or each after the previous reply (closed loop).
 
-Three clocks a call, in s since the start: when it was intended, sent and done. Send lag (sent - intended) is what
-passed before the request had left, service time (done - sent) what one call saw, response time (done - intended) what a
-user who came at the planned moment would have seen. A closed loop has no plan: a stalled server also stalls its
-questions, so its percentiles hide the stall. (A call ends with its whole reply: there is no time of first byte.)
+Each call has three timestamps, in seconds since the start: intended, sent and done. Send lag (sent - intended) is the
+delay before the request left. Service time (done - sent) is the latency of the call itself. Response time (done -
+intended) is the latency for a user who arrived at the planned time. A closed loop has no schedule: a stalled server
+also delays the next requests, so the percentiles hide the stall. A call is done when its whole reply has arrived; time
+to first byte is not measured.
 
-A fourth, ``ready``, is when the generator got to the call. What passed until then is its own fault. From then on a
-request can still wait for the server: for a new connection, or where it takes no more at the same time.
+A fourth timestamp, ``ready``, is when the generator started the call. Any delay before that is the generator's fault.
+After that, a request may still wait for the server: for a new connection, or for a free stream.
 """
 
 from __future__ import annotations
@@ -32,22 +33,25 @@ if t.TYPE_CHECKING:
 
     Call = Callable[[int], Awaitable[object]]
 
-LEAD = 0.02  # seconds from the call of open_loop() to its offset 0, so that the first arrival is not late
-WATCH_PERIOD = 0.25  # seconds between two looks at progress and stop
-AGAIN = 0.01  # seconds after a failed call: where nobody can be reached calls fail at once, and would go on for ever
-UNANSWERED = 1.0  # seconds without an answer from which on a full house of calls is the server's doing, not ours
-BATCH = 512  # calls that are converted at a time: more would take new memory each time
-EDGE = 0.1  # seconds of running time in which the generator gets a request out, or a whole reply in
+LEAD = 0.02  # seconds between calling open_loop() and offset 0, so that the first call is not late
+WATCH_PERIOD = 0.25  # seconds between progress reports and checks for a stop
+AGAIN = 0.01  # seconds to pause after a failed call, so that instant connection failures do not cause a busy loop
+UNANSWERED = 1.0  # seconds without a reply after which hitting the limit on outstanding calls counts against the server
+BATCH = 512  # calls converted per batch; larger batches would allocate new memory each time
+EDGE = 0.1  # seconds of unstalled time that the generator needs to send a request or read a whole reply
 CUT_OFF = "cut off: the phase ended before the reply came"
 
 
 def describe_by_type(error: BaseException) -> str:
-    """A failure's text where the caller knows no better."""
+    """Return an error's message, or its type name if the message is empty. The default ``describe`` callback."""
     return str(error) or type(error).__name__
 
 
 class Share(t.NamedTuple):
-    """Every ``of``-th call of a schedule from number ``place`` on. ``start``: its offset 0, in the loop's time."""
+    """One generator's share of a schedule: every ``of``-th call, starting at index ``place``.
+
+    ``start`` is the event loop time of offset 0.
+    """
 
     place: int = 0
     of: int = 1
@@ -58,29 +62,31 @@ ALL = Share()
 
 
 class Recording:
-    """What became of every call, in the order in which they ended; in columns, as there may be very many."""
+    """The timestamps and outcome of every call, in order of completion. Stored in columns to save memory."""
 
     def __init__(self) -> None:
-        self.index = array.array("l")  # which call it was
+        self.index = array.array("l")  # the call's number in the schedule
         self.intended = array.array("d")
         self.ready = array.array("d")
         self.sent = array.array("d")
         self.done = array.array("d")
-        self.outcome = array.array("l")  # 0: answered, else a position in texts
+        self.outcome = array.array("l")  # 0 if answered, otherwise the index of the error message in `texts`
         self.texts = [""]
         self.failed = 0
-        self.unanswered: list[tuple[int, float]] = []  # (index, intended): not sent, as too many had no answer yet
-        self.refused = 0  # not sent because of the generator's own bound of outstanding calls
-        self.left_out = 0  # not sent because the phase was ended
-        self.gave_up = False  # there was nothing left to hope for, so the rest was left out
-        self.began = 0.0  # 0 of the clocks, in the loop's time
-        self.origin = 0.0  # the same as Unix time
-        self.clock_error = 0.0  # seconds by which origin may be off the journal's clock
-        self.sending = 0.0  # seconds until the last call was sent
+        # (index, intended) of calls that were not sent because too many earlier calls were still unanswered
+        self.unanswered: list[tuple[int, float]] = []
+        self.refused = 0  # calls not sent because of the generator's own limit on outstanding calls
+        self.left_out = 0  # calls not sent because the phase was stopped
+        self.gave_up = False  # whether sending stopped early because the `hopeless` callback returned true
+        self.began = 0.0  # the zero point of all timestamps, in event loop time
+        self.origin = 0.0  # the zero point of all timestamps, in Unix time
+        self.clock_error = 0.0  # maximum error of `origin` relative to the journal's clock, in seconds
+        self.sending = 0.0  # seconds from the start until the last call was sent
         self.duration = 0.0
-        self.queued: list[float] = []  # index, sent and done of answered calls of a closed loop, until flush()
-        self.replies = Replies()  # of the lean client's answered calls
-        self._positions: dict[str, int] = {}
+        # flat (index, sent, done) triples of answered closed-loop calls that flush() has not yet moved to the columns
+        self.queued: list[float] = []
+        self.replies = Replies()  # replies to answered LeanClient calls, kept for validation
+        self._text_indexes: dict[str, int] = {}
 
     def add(
         self,
@@ -91,7 +97,7 @@ class Recording:
         failure: str | None = None,
         ready: float | None = None,
     ) -> None:
-        """Call number ``index``; ``failure`` None where it was answered, ``ready`` None where it was sent at once."""
+        """Record call number ``index``. ``failure`` is None if answered; ``ready`` is None if sent without waiting."""
         if self.queued:
             self.flush()
         position = 0 if failure is None else self._count_failure(failure)
@@ -104,18 +110,18 @@ class Recording:
 
     def _count_failure(self, failure: str) -> int:
         self.failed += 1
-        position = self._positions.setdefault(failure, len(self.texts))
+        position = self._text_indexes.setdefault(failure, len(self.texts))
         if position == len(self.texts):
             self.texts.append(failure)
         return position
 
     def reject(self, failures: Mapping[int, str]) -> None:
-        """Turn answered calls into failed ones. The keys are rows of the columns, not call numbers."""
+        """Mark answered calls as failed. ``failures`` maps row numbers (not call numbers) to error messages."""
         for row, failure in failures.items():
             self.outcome[row] = self._count_failure(failure)
 
     def flush(self) -> None:
-        """Move the queued calls to the columns. That is much faster for many calls than add() is for each."""
+        """Move the queued calls into the columns in bulk, which is much faster than calling add() for each."""
         count = len(self.queued) // 3
         index, sent, done = (struct.pack(f"{count}{kind}", *self.queued[at::3]) for at, kind in enumerate("ldd"))
         self.queued.clear()
@@ -130,16 +136,19 @@ class Recording:
 
     @property
     def unsent(self) -> int:
-        """Planned calls that were never sent."""
+        """The number of planned calls that were never sent."""
         return len(self.unanswered) + self.refused + self.left_out
 
     @property
     def unserved(self) -> int:
-        """Calls that the server failed, did not answer in time, or kept from being sent."""
+        """The number of calls that failed, timed out, or were not sent because the server was not answering."""
         return self.failed + len(self.unanswered)
 
     def only(self, wanted: Callable[[int], bool]) -> Recording:
-        """The calls whose number is wanted, as a recording of their own; of unsent ones it knows the unanswered."""
+        """Return a new recording with the calls whose number passes ``wanted``.
+
+        Of the unsent calls, only ``unanswered`` is carried over.
+        """
         part = Recording()
         part.texts = self.texts
         part.began, part.sending, part.duration = self.began, self.sending, self.duration
@@ -154,41 +163,42 @@ class Recording:
         return part
 
     def errors(self) -> dict[str, int]:
-        """How many calls failed with each text, the most frequent first."""
+        """Return the number of failed calls per error message, most frequent first."""
         counts = Counter(position for position in self.outcome if position)
         return {self.texts[position]: times for position, times in counts.most_common()}
 
-    def _answered(self, starts: Sequence[float]) -> list[float]:
+    def _latencies_from(self, starts: Sequence[float]) -> list[float]:
         rows = zip(starts, self.done, self.outcome, strict=True)
         return [(done - start) * 1e3 for start, done, position in rows if not position]
 
     def service_time(self) -> list[float]:
-        """Of every answered call, in ms."""
-        return self._answered(self.sent)
+        """Return the service time (done - sent) of every answered call, in ms."""
+        return self._latencies_from(self.sent)
 
     def response_time(self) -> list[float]:
-        """Of every answered call, in ms."""
-        return self._answered(self.intended)
+        """Return the response time (done - intended) of every answered call, in ms."""
+        return self._latencies_from(self.intended)
 
     def due(self) -> list[float]:
-        """When each planned call was due, in s, in the order of waits()."""
+        """Return the time in seconds at which each planned call was due, in the same order as waits()."""
         return sorted([*self.intended, *(intended for _index, intended in self.unanswered)])
 
     def send_lag(self) -> list[float]:
-        """Of every call sent, in ms."""
+        """Return the send lag (sent - intended) of every sent call, in ms."""
         return [(sent - intended) * 1e3 for intended, sent in zip(self.intended, self.sent, strict=True)]
 
     def own_lag(self) -> list[float]:
-        """The generator's part of the send lag, in ms."""
+        """Return the part of each call's send lag that the generator caused (ready - intended), in ms."""
         return [(ready - intended) * 1e3 for intended, ready in zip(self.intended, self.ready, strict=True)]
 
     def waits(self, timeout: float, stalled: Callable[[float, float], float] | None = None) -> list[float]:
-        """How long a user waited for each planned call, in ms, in the order in which they were due.
+        """Return how long a user waited for each planned call, in ms, ordered by due time.
 
-        A call that failed, or was not sent as the server was silent, counts with ``timeout`` (s) at least. With
-        ``stalled``, which says how long the generator stood still between two moments, all that it can have added is
-        subtracted: its own lag, and its stalls at either end of the call. If stalls filled most of the time-out, a
-        failure says nothing about the server.
+        A call that failed, or was not sent because the server was silent, counts as at least ``timeout`` seconds.
+
+        ``stalled(begin, end)`` returns how long the generator was stalled in that period. If it is given, all delay
+        that the generator may have added is subtracted: its send lag, and its stalls at either end of the call. If
+        stalls took up half the timeout or more, a failure is not blamed on the server.
         """
         waits = [(intended, timeout) for _index, intended in self.unanswered]
         columns = zip(self.intended, self.ready, self.done, self.outcome, strict=True)
@@ -204,15 +214,15 @@ class Recording:
         return [waited * 1e3 for _intended, waited in sorted(waits)]
 
     def rows(self) -> Iterator[tuple[float, float, float, str]]:
-        """``(intended, sent, done, failure)`` of every call; failure "" where answered."""
+        """Yield ``(intended, sent, done, failure)`` for every call. ``failure`` is "" if the call was answered."""
         for intended, sent, done, position in zip(self.intended, self.sent, self.done, self.outcome, strict=True):
             yield intended, sent, done, self.texts[position]
 
 
 def stalled_midway(stalled: Callable[[float, float], float], ready: float, done: float) -> float:
-    """Seconds of the generator's stalls that cannot have delayed a call: its request had left, and no reply was there.
+    """Return the seconds of generator stalls that cannot have delayed a call, because it was waiting for the server.
 
-    These are the stalls with EDGE seconds of running time both before and after them.
+    These are the stalls with at least EDGE seconds of unstalled time both before and after them.
     """
     start, end = ready, done
     while start < end and (missing := EDGE - (start - ready - stalled(ready, start))) > 0:
@@ -223,9 +233,9 @@ def stalled_midway(stalled: Callable[[float, float], float], ready: float, done:
 
 
 def merged(parts: Sequence[Recording], each: int, duration: float) -> Recording:
-    """What several callers did at the same time as one recording, in the order in which calls ended.
+    """Merge the recordings of concurrent callers into one, in order of completion.
 
-    The calls of part i are numbered from i times ``each`` on.
+    The calls of part i are renumbered to start at ``i * each``.
     """
     whole = Recording()
     whole.sending = whole.duration = duration
@@ -249,8 +259,8 @@ def merged(parts: Sequence[Recording], each: int, duration: float) -> Recording:
 COLUMNS = ("origin_unix_s", "intended_s", "sent_s", "done_s", "error")
 
 
-class _Watch:
-    """Looks a few times a second at whether to stop, off the path of the calls."""
+class _Monitor:
+    """A background task that reports progress and checks for a stop a few times a second, outside the timed path."""
 
     def __init__(
         self,
@@ -267,13 +277,13 @@ class _Watch:
 
     @contextlib.asynccontextmanager
     async def over(self, recording: Recording) -> AsyncIterator[None]:
-        task = asyncio.create_task(self._look(recording))
+        task = asyncio.create_task(self._poll(recording))
         try:
             yield
         finally:
             task.cancel()
 
-    async def _look(self, recording: Recording) -> None:
+    async def _poll(self, recording: Recording) -> None:
         while True:
             recording.flush()
             if self._hopeless is not None and self._hopeless(recording):
@@ -288,14 +298,15 @@ def _never() -> bool:
     return False
 
 
-def _silent(_done: object) -> None:
+def _ignore(_done: object) -> None:
     return None
 
 
-class _Clocked:
-    """Makes calls and records what became of each; ``start`` is 0 of the clocks, on the loop's own.
+class _TimedCaller:
+    """Makes calls and records their timestamps and outcomes. ``start`` is the zero point, in event loop time.
 
-    An awaitable with an attribute ``sent_at`` says when its request left, in the loop's time; others leave at once.
+    If a call's awaitable has a ``sent_at`` attribute, that is when its request was sent, in event loop time. Otherwise
+    the request counts as sent immediately.
     """
 
     def __init__(
@@ -308,10 +319,10 @@ class _Clocked:
         self._clock = asyncio.get_running_loop().time
 
     async def make(self, index: int, intended: float | None = None, following: Iterator[int] | None = None) -> None:
-        """Call number ``index``, intended for that time, or for when it is sent.
+        """Make and record call number ``index``, which was due at ``intended`` (by default, when it is sent).
 
-        A call of the lean client (api.call.Call) starts the next of ``following`` itself, for as long as calls leave at
-        once and are answered. To wake this task for each would cost a turn of the loop.
+        A LeanClient call (api.call.Call) starts the next call in ``following`` from its completion callback, as long as
+        calls are sent immediately and succeed. Waking this task for each call would cost an event loop iteration.
         """
         call, clock, start, queued = self._call, self._clock, self._start, self._recording.queued
         keep_reply = self._recording.replies.keep
@@ -330,7 +341,8 @@ class _Clocked:
                 index, ready = after, now
                 try:
                     then, reply = reply.then, call(index)
-                    reply.then = then  # to name go_on here would make a cycle that keeps every reply alive
+                    # referring to this function by name would create a reference cycle that keeps every reply alive
+                    reply.then = then
                     if not reply.over:
                         return
                 except Exception as error:
@@ -345,14 +357,15 @@ class _Clocked:
                     await chain
                 finally:
                     reply.then = None
-                    reply.cancel()  # it is over, unless this task was cancelled
+                    reply.cancel()  # does nothing unless this task was cancelled mid-call
             await reply
         except asyncio.CancelledError:
             failure = CUT_OFF
             raise
         except Exception as error:
             failure = self._describe(error)
-            error.__traceback__ = None  # a cycle: the collector would run just when the server fails
+            # break the reference cycle, or garbage collection would run just when the server fails
+            error.__traceback__ = None
         finally:
             done = self._clock() - self._start
             sent_at = getattr(reply, "sent_at", None)
@@ -372,22 +385,24 @@ async def open_loop(
     drain: float = 10.0,
     ended: Callable[[], object] = _never,
     hopeless: Callable[[Recording], object] | None = None,
-    progress: Callable[[int], None] = _silent,
-    keep: Callable[[Recording], None] = _silent,
+    progress: Callable[[int], None] = _ignore,
+    keep: Callable[[Recording], None] = _ignore,
     describe: Callable[[BaseException], str] = describe_by_type,
 ) -> Recording:
-    """Start ``call(index)`` at every offset (s, ascending), whatever is outstanding up to that many.
+    """Start ``call(index)`` at each offset (seconds, ascending), with at most ``outstanding`` calls in flight.
 
-    Calls over the bound are never sent late: they are unanswered where the server has been silent for a while, else
-    refused. With ``patient`` they wait, and are sent late. Replies to the last ones are waited for up to ``drain`` s.
-    As soon as ``ended()`` or ``hopeless(recording)`` says so, no more are sent. ``keep`` gets the recording every
-    WATCH_PERIOD and at the end, to bring into safety what is new. Only the calls of ``share`` are sent.
+    Calls over that limit are skipped, not sent late. They count as unanswered if the server has been silent for a
+    while, and as refused otherwise. With ``patient``, they wait and are sent late instead. After the last call, wait up
+    to ``drain`` seconds for replies.
+
+    Sending stops as soon as ``ended()`` or ``hopeless(recording)`` is true. ``keep`` receives the recording every
+    WATCH_PERIOD and at the end, so that it can save new calls. Only the calls in ``share`` are sent.
     """
     recording = Recording()
     loop = asyncio.get_running_loop()
     clock = loop.time
-    pending: dict[asyncio.Task[None], float] = {}  # and when each was started, the oldest first
-    watch = _Watch(ended, progress, keep, hopeless)
+    pending: dict[asyncio.Task[None], float] = {}  # task -> start time, oldest first
+    watch = _Monitor(ended, progress, keep, hopeless)
 
     def forget(task: asyncio.Task[None]) -> None:
         pending.pop(task, None)
@@ -395,10 +410,10 @@ async def open_loop(
     async with watch.over(recording):
         start = recording.began = clock() + LEAD if share.start is None else share.start
         recording.origin = time.time() + start - clock()
-        clocked = _Clocked(call, recording, start, describe)
+        clocked = _TimedCaller(call, recording, start, describe)
         for index, offset in itertools.islice(enumerate(offsets), share.place, None, share.of):
             due = start + offset
-            while (delay := due - clock()) > 0 and not watch.stop:  # noqa: ASYNC110 - it waits for a time
+            while (delay := due - clock()) > 0 and not watch.stop:  # noqa: ASYNC110 - waits for a time, not an event
                 await asyncio.sleep(min(delay, WATCH_PERIOD))
             while patient and len(pending) >= outstanding and not watch.stop:
                 await asyncio.wait(pending, timeout=WATCH_PERIOD, return_when=asyncio.FIRST_COMPLETED)
@@ -415,7 +430,7 @@ async def open_loop(
             task = loop.create_task(clocked.make(index, offset))
             pending[task] = clock()
             task.add_done_callback(forget)
-            await asyncio.sleep(0)  # lets the task send, also when the plan is behind
+            await asyncio.sleep(0)  # yield so that the task can send, even when we are behind schedule
         recording.sending = clock() - start
         until = clock() + drain
         while pending and clock() < until:
@@ -434,22 +449,22 @@ async def closed_loop(
     *,
     drain: float = 10.0,
     ended: Callable[[], object] = _never,
-    progress: Callable[[int], None] = _silent,
-    keep: Callable[[Recording], None] = _silent,
+    progress: Callable[[int], None] = _ignore,
+    keep: Callable[[Recording], None] = _ignore,
     describe: Callable[[BaseException], str] = describe_by_type,
 ) -> Recording:
-    """Make ``calls`` calls of ``call(index)``, ``concurrency`` at a time, each as soon as one before it has ended.
+    """Run ``call(index)`` ``calls`` times, ``concurrency`` at a time, starting each call as soon as another ends.
 
-    As soon as ``ended()`` says so, no more are made, and those under way are waited for up to ``drain`` s. ``keep`` as
-    in open_loop().
+    Once ``ended()`` is true, start no more calls and wait up to ``drain`` seconds for those in flight. ``keep`` works
+    as in open_loop().
     """
     recording = Recording()
     clock = asyncio.get_running_loop().time
-    watch = _Watch(ended, progress, keep)
+    watch = _Monitor(ended, progress, keep)
 
     def until_stop() -> Iterator[int]:
         for first in range(0, calls, BATCH):
-            asyncio.get_running_loop().call_soon(recording.flush)  # not here, where a call's clock runs
+            asyncio.get_running_loop().call_soon(recording.flush)  # deferred, because a call is being timed now
             for index in range(first, min(first + BATCH, calls)):
                 if watch.stop:
                     return
@@ -466,7 +481,7 @@ async def closed_loop(
     async with watch.over(recording):
         start = recording.began = clock()
         recording.origin = time.time()
-        clocked = _Clocked(call, recording, start, describe)
+        clocked = _TimedCaller(call, recording, start, describe)
         pending = {asyncio.ensure_future(worker()) for _worker in range(min(concurrency, calls))}
         until = None
         while pending:

@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether the generator itself was fit to measure, and what it can have added to each call.
+"""Checks whether the load generator was fit to measure, and how much delay it may have added to each call.
 
-``Stalls`` are exact enough to be subtracted from a call's time, so that a busy generator bounds a value and does not
-void it. The report says whether lag, waiting for a CPU and pressure kept to their limits. What a host lacks (macOS has
-no /proc) is said in a sentence and judged no further.
+``Stalls`` are precise enough to subtract from a call's latency, so a busy generator gives bounds on a value instead of
+invalidating it. The report says whether send lag, CPU wait and CPU pressure stayed within their limits. A counter that
+the host lacks (macOS has no /proc) is reported as unavailable and is not judged.
 """
 
 from __future__ import annotations
@@ -23,43 +23,43 @@ from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-SEND_LAG_LIMIT_MS = 20.0  # p99; beyond it, latency in the tens of ms is no longer the server's alone
-RUN_DELAY_LIMIT = 200.0  # ms waited for a CPU in each second
-PRESSURE_LIMIT = 75.0  # percent of the time in which some task of the host waited for a CPU
-RUN_DELAY_HIGH = 50.0  # from here on it explains a lag
+SEND_LAG_LIMIT_MS = 20.0  # limit for p99; above it, the generator distorts latencies in the tens of ms
+RUN_DELAY_LIMIT = 200.0  # limit on the time spent waiting for a CPU, in ms per second
+PRESSURE_LIMIT = 75.0  # limit on the percentage of time in which some task on the host waited for a CPU
+RUN_DELAY_HIGH = 50.0  # ms per second; above this, CPU wait is reported as a likely cause of send lag
 PRESSURE_HIGH = 25.0
 STEAL_HIGH = 2.0  # percent of CPU time taken by the hypervisor
-STALL_PERIOD = 0.005  # seconds between two looks at the loop
-SHORTEST_STALL = 0.001  # seconds; less is the loop at its work
+STALL_PERIOD = 0.005  # seconds between checks that the event loop is responsive
+SHORTEST_STALL = 0.001  # seconds; shorter delays are normal event loop work
 
 
 class Stalls:
-    """When the loop was due to run and did not, in its own time: paused, busy, or waiting for a CPU."""
+    """The periods in which the event loop ran late because it was paused, busy or waiting for a CPU, in loop time."""
 
     def __init__(self) -> None:
         self._begins: list[float] = []
         self._ends: list[float] = []
-        self._before = [0.0]  # seconds of all stalls before each
+        self._before = [0.0]  # prefix sums: total seconds of all stalls before each stall
 
     def add(self, begin: float, end: float) -> None:
-        """A stall, later than all before."""
+        """Record a stall. Stalls must be added in chronological order."""
         self._begins.append(begin)
         self._ends.append(end)
         self._before.append(self._before[-1] + end - begin)
 
     def spans(self) -> list[tuple[float, float]]:
-        """The begin and end of each stall, in order."""
+        """Return ``(begin, end)`` of each stall, in order."""
         return list(zip(self._begins, self._ends, strict=True))
 
     @property
     def total(self) -> float:
-        """Seconds of all stalls."""
+        """The total duration of all stalls, in seconds."""
         return self._before[-1]
 
     def within(self, begin: float, end: float) -> float:
-        """Seconds of stalls between two moments: what the generator can have added to a call under way then.
+        """Return the seconds stalled between two times: the most that the generator added to a call in flight then.
 
-        A server on the same host may have waited for a CPU at the same times.
+        A server on the same host may have been waiting for a CPU during the same stalls.
         """
         first, last = bisect.bisect_right(self._ends, begin), bisect.bisect_left(self._begins, end)
         if first >= last:
@@ -69,7 +69,7 @@ class Stalls:
 
 
 class _Reading(t.NamedTuple):
-    """The host's counters at one moment; None where it has none."""
+    """A snapshot of the host's CPU counters. A counter that the host lacks is None."""
 
     time: float
     run_delay_ns: int | None
@@ -79,7 +79,7 @@ class _Reading(t.NamedTuple):
 
 
 def run_delay(proc: Path) -> int | None:
-    """How long this process's threads have waited for a CPU so far, in ns; None where the kernel does not tell."""
+    """Return the total time that this process's threads have waited for a CPU, in ns, or None if unavailable."""
     total, seen = 0, False
     for path in proc.glob("self/task/*/schedstat"):
         try:
@@ -91,7 +91,7 @@ def run_delay(proc: Path) -> int | None:
 
 
 def pressure(proc: Path) -> dict[str, float]:
-    """The line "some" of /proc/pressure/cpu: avg10, avg60, avg300 in percent, total in µs; empty without one."""
+    """Parse the "some" line of /proc/pressure/cpu: avg10, avg60, avg300 (percent) and total (µs). Empty if missing."""
     try:
         line = (proc / "pressure/cpu").read_text(encoding="ascii").splitlines()[0]
         return {key: float(value) for key, _equals, value in (word.partition("=") for word in line.split()[1:])}
@@ -100,7 +100,7 @@ def pressure(proc: Path) -> dict[str, float]:
 
 
 def cpu_ticks(proc: Path) -> tuple[int | None, int | None]:
-    """``(stolen, all)`` CPU time of the host so far, in ticks; None where there is no /proc/stat."""
+    """Return the host's ``(stolen, total)`` CPU time in ticks, or ``(None, None)`` without /proc/stat."""
     try:
         words = (proc / "stat").read_text(encoding="ascii").splitlines()[0].split()
         ticks = [int(word) for word in words[1:9]]
@@ -109,7 +109,7 @@ def cpu_ticks(proc: Path) -> tuple[int | None, int | None]:
         return None, None
 
 
-def _read(proc: Path) -> _Reading:
+def _read_counters(proc: Path) -> _Reading:
     total = pressure(proc).get("total")
     return _Reading(time.monotonic(), run_delay(proc), None if total is None else int(total), *cpu_ticks(proc))
 
@@ -119,10 +119,10 @@ def _difference(after: int | None, before: int | None) -> int | None:
 
 
 class Share:
-    """How much of a CPU the generator used in a block, and waited for one, in percent of the time.
+    """Measures the percentage of a block's time in which the generator used a CPU, or waited for one.
 
-    ``with Share() as share: …``; ``waited`` is None where the kernel does not tell. A generator has one CPU at most, so
-    one that used or awaited it nearly all the time could not have done more.
+    Use it as ``with Share() as share: …``. ``waited`` is None if the kernel does not report CPU wait. A generator uses
+    at most one CPU, so it was saturated if ``used`` and ``waited`` add up to nearly 100.
     """
 
     def __init__(self, proc: str | Path = "/proc") -> None:
@@ -142,7 +142,7 @@ class Share:
 
 
 class Audit:
-    """Watches the generator while it sends: ``with Audit() as audit: …`` inside a running loop, then report()."""
+    """Monitors the generator during sending. Use ``with Audit() as audit:`` in a running loop, then call report()."""
 
     def __init__(self, proc: str | Path = "/proc") -> None:
         self._proc = Path(proc)
@@ -155,18 +155,18 @@ class Audit:
         self._task: asyncio.Task[None] | None = None
 
     def __enter__(self) -> Audit:
-        self._before = _read(self._proc)
-        gc.callbacks.append(self._collected)
+        self._before = _read_counters(self._proc)
+        gc.callbacks.append(self._on_gc)
         self._task = asyncio.get_running_loop().create_task(self._watch_loop())
         return self
 
     def __exit__(self, *_exc: object) -> None:
-        gc.callbacks.remove(self._collected)
+        gc.callbacks.remove(self._on_gc)
         if self._task is not None:
             self._task.cancel()
-        self._after = _read(self._proc)
+        self._after = _read_counters(self._proc)
 
-    def _collected(self, phase: str, _info: dict[str, int]) -> None:
+    def _on_gc(self, phase: str, _info: dict[str, int]) -> None:
         if phase == "start":
             self._gc_started = time.perf_counter()
         else:
@@ -185,12 +185,12 @@ class Audit:
     def report(
         self, send_lag_ms: Sequence[float], shares_host_with: Iterable[str] = (), shortfall: str = ""
     ) -> dict[str, t.Any]:
-        """The generator's part of ``audit`` in the results: numbers, ``valid``, ``reasons``, ``unavailable``.
+        """Return the generator's part of ``audit`` in the results: figures, ``valid``, ``reasons``, ``unavailable``.
 
-        ``send_lag_ms``: of every call sent by plan; empty where nothing was (a closed loop has no lag to judge).
-        ``shortfall``: a sentence where less was offered than planned.
+        ``send_lag_ms`` is the lag of every scheduled call, and is empty for a closed loop, which has no schedule.
+        ``shortfall`` is a message if less load was offered than planned.
         """
-        before, after = self._before, self._after or _read(self._proc)
+        before, after = self._before, self._after or _read_counters(self._proc)
         if before is None:
             raise ValueError("the audit was never started")
         seconds = max(after.time - before.time, 1e-6)
@@ -218,9 +218,9 @@ class Audit:
             if result[key] is None
         ]
         result |= {"offered": not shortfall, "shortfall": shortfall}
-        beyond = _beyond(result)
-        result["valid"] = not beyond
-        result["reasons"] = [*beyond, *_explanations(result)] if beyond else []
+        exceeded = _exceeded_limits(result)
+        result["valid"] = not exceeded
+        result["reasons"] = [*exceeded, *_explanations(result)] if exceeded else []
         return result
 
 
@@ -228,8 +228,8 @@ def _round(value: float) -> float:
     return round(value, 3)
 
 
-def _beyond(audit: dict[str, t.Any]) -> list[str]:
-    """Sentences on the limits that the generator did not keep to."""
+def _exceeded_limits(audit: dict[str, t.Any]) -> list[str]:
+    """Return a message for each limit that the generator exceeded."""
     reasons = []
     if (lag := audit["send_lag_p99_ms"]) is not None and lag > SEND_LAG_LIMIT_MS:
         late = f"1 % of the calls were sent more than {lag:.1f} ms late"
@@ -243,7 +243,7 @@ def _beyond(audit: dict[str, t.Any]) -> list[str]:
 
 
 def _explanations(audit: dict[str, t.Any]) -> list[str]:
-    """Sentences on what else of the host explains them."""
+    """Return messages about other conditions on the host that may explain why a limit was exceeded."""
     reasons = []
     if (delay := audit["run_delay_ms_per_s"]) is not None and RUN_DELAY_HIGH < delay <= RUN_DELAY_LIMIT:
         reasons.append(f"it waited {delay:.0f} ms of each second for a CPU")

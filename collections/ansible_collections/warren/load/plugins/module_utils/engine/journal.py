@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The journal of a run: one line of JSON for each intent, before it is sent, and for each acknowledgement."""
+"""The journal of a run: one JSON line for each write before it is sent, and one for each acknowledgement."""
 
 from __future__ import annotations
 
@@ -15,32 +15,32 @@ from pathlib import Path
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
-BEGINS, ENDED = "phase-begins", "phase-ended"  # events of every phase; the latter has its ``result``
-FAULT_OVER = "fault-over"  # the file beside the journal that is there once the last fault of a run is over
+BEGINS, ENDED = "phase-begins", "phase-ended"  # events that every phase logs; ENDED includes the phase's ``result``
+FAULT_OVER = "fault-over"  # marker file, created next to the journal once a run's last fault has ended
 
 
 class Journal:
-    """Appends events to a file; every write() has reached the kernel when it returns, so a kill loses none of them.
+    """Appends events to a file. Writes are unbuffered, so killing the process loses no event.
 
-    A journal that cannot be written (disk full) does not end the run: everything created carries the run's name and is
-    found by it. What was lost is counted in ``lost`` and said in ``error``.
+    A write error, such as a full disk, does not end the run, because everything that a run creates can also be found by
+    name. ``lost`` counts the events that were not written, and ``error`` holds the message.
     """
 
     def __init__(self, path: str | os.PathLike[str]) -> None:
         self.path = Path(path)
         self.lost = 0
         self.error: str | None = None
-        self._torn = False  # the file may end within a line
+        self._torn = False  # whether the file may end with an incomplete line
         self._file: int | None = None
         try:
             self._file = os.open(self.path, os.O_RDWR | os.O_CREAT | os.O_APPEND | os.O_CLOEXEC, 0o644)
             size = os.fstat(self._file).st_size
             self._torn = size > 0 and os.pread(self._file, 1, size - 1) != b"\n"
         except OSError as error:
-            self._failed(error, 0)
+            self._record_error(error, 0)
 
     def write(self, phase: str, *events: dict[str, t.Any]) -> None:
-        """Append a batch of events; each gets ``t`` (Unix time in s) and ``phase`` in front."""
+        """Append a batch of events, adding ``t`` (Unix time in seconds) and ``phase`` to each."""
         now = round(time.time(), 6)
         lines = "".join(json.dumps({"t": now, "phase": phase, **event}, default=str) + "\n" for event in events)
         if self._file is None:
@@ -48,33 +48,33 @@ class Journal:
             return
         data = (b"\n" if self._torn else b"") + lines.encode()
         try:
-            while data:  # a write may be short where the disk is filling up
+            while data:  # a write may be partial when the disk is nearly full
                 data = data[os.write(self._file, data) :]
         except OSError as error:
-            self._failed(error, len(events))
+            self._record_error(error, len(events))
         self._torn = bool(data)
 
-    def _failed(self, error: OSError, events: int) -> None:
+    def _record_error(self, error: OSError, events: int) -> None:
         self.lost += events
         self.error = f"the journal {self.path} could not be written ({error.strerror})"
 
     def close(self) -> None:
-        """Have the disk take what was written, and close."""
+        """Sync the journal to disk and close it."""
         if self._file is None:
             return
         try:
             os.fsync(self._file)
         except OSError as error:
-            self._failed(error, 0)
+            self._record_error(error, 0)
         os.close(self._file)
         self._file = None
 
 
 def read(path: str | os.PathLike[str], unreadable: t.Callable[[str], None] | None = None) -> Iterator[dict[str, t.Any]]:
-    """The events of a journal in order. A damaged line goes to ``unreadable``, and a missing file has no events."""
+    """Yield a journal's events in order, passing corrupt lines to ``unreadable``. A missing file yields nothing."""
     if not Path(path).exists():
         return
-    decode = json.JSONDecoder(parse_int=_whole).decode
+    decode = json.JSONDecoder(parse_int=_parse_int).decode
     with Path(path).open("rb") as file:
         for line in file:
             try:
@@ -87,8 +87,8 @@ def read(path: str | os.PathLike[str], unreadable: t.Callable[[str], None] | Non
                 unreadable(line.decode(errors="replace"))
 
 
-def _whole(digits: str) -> int:
-    """OverflowError for a number that readers could not calculate with."""
+def _parse_int(digits: str) -> int:
+    """Parse a JSON integer. Raises OverflowError if it is too large to convert to a float."""
     number = int(digits)
     float(number)
     return number

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""p50, p99 and errors for the progress line of calls that are under way. PRIVATE to the collection."""
+"""Running p50, p99 and error count for the progress line while calls are being sent. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ if t.TYPE_CHECKING:
 
     from .calls import Recording
 
-SAMPLE = 200  # calls read at each poll of a loop, so the cost does not grow with the rate
-BUCKETS = 50  # for each factor of e: 2 % wide
+SAMPLE = 200  # maximum calls sampled per progress poll, so that the cost does not grow with the call rate
+BUCKETS = 50  # histogram buckets per factor of e, so each bucket is 2 % wide
 SHARES = {"p50": 0.5, "p99": 0.99}
 
 
 class LiveFigures:
-    """Estimates of the response time so far, from a histogram of a sample. Results never use them."""
+    """Estimates response time percentiles from a histogram of sampled calls. For progress only, never for results."""
 
     def __init__(self) -> None:
         self._buckets: Counter[int] = Counter()
@@ -34,7 +34,7 @@ class LiveFigures:
         self._text, self._expires = "", 0.0
 
     def watching(self, keep: Callable[[Recording], None] | None = None) -> Callable[[Recording], None]:
-        """For ``keep`` of one loop: counts its new calls, then calls ``keep``."""
+        """Return a ``keep`` callback for one open or closed loop, which counts new calls and then calls ``keep``."""
         seen = failed = 0
 
         def watch(recording: Recording) -> None:
@@ -52,7 +52,7 @@ class LiveFigures:
         return watch
 
     def percentiles(self, *, fresh: bool = False) -> str:
-        """``, p50 1.8 ms, p99 7 ms``, or "" while no call was answered."""
+        """Return text such as ``, p50 1.8 ms, p99 7 ms``, or "" if no call has been answered yet."""
         if fresh or not self._text or time.monotonic() >= self._expires:
             self._expires = time.monotonic() + STATUS_PERIOD
             self._text = "".join(
@@ -61,7 +61,7 @@ class LiveFigures:
         return self._text
 
     def text(self) -> str:
-        """The percentiles and the errors, to be appended to a count."""
+        """Return the percentiles and the error count as text to append to the progress line's call count."""
         return f"{self.percentiles()}, {many(self.errors, 'error')}"
 
     def _estimate(self, share: float) -> str:
@@ -75,7 +75,7 @@ class LiveFigures:
 
 
 def final_text(recording: Recording) -> str:
-    """LiveFigures.text() with exact values, for when the calls are over and their replies checked."""
+    """Return the same text as LiveFigures.text(), but with exact values. Use it after the replies are validated."""
     times = sorted(recording.response_time())
     percentiles = "".join(f", {name} {number(quantile(times, share))} ms" for name, share in SHARES.items() if times)
     return f"{percentiles}, {many(recording.unserved, 'error')}"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""An event loop for precise sending, and a stop that everything in it can see."""
+"""An event loop with precise timers for sending calls, and a stop flag that all its tasks share."""
 
 from __future__ import annotations
 
@@ -28,19 +28,19 @@ TIMER_SLACK_NS = 1_000
 
 
 class Stop:
-    """Set once, by a signal: ``reason`` says which."""
+    """A stop flag, set once, usually by a signal. ``reason`` says why, and is None until the flag is set."""
 
     def __init__(self) -> None:
         self.reason: str | None = None
         self._event = asyncio.Event()
 
     def set(self, reason: str) -> None:
-        """Ask everything to end; the first reason stays."""
+        """Ask all tasks to stop. If called again, the first reason is kept."""
         self.reason = self.reason or reason
         self._event.set()
 
     async def pause(self, seconds: float) -> None:
-        """Sleep, but not beyond a stop."""
+        """Sleep for ``seconds``, or until a stop is requested."""
         if seconds <= 0.0:
             await asyncio.sleep(0)
             return
@@ -50,7 +50,7 @@ class Stop:
 
 
 def tighten_timers() -> bool:
-    """Have this thread's timers fire within 1 µs instead of 50 (Linux); False where that cannot be had."""
+    """Reduce this thread's timer slack from 50 µs to 1 µs (Linux only). Return False if that is not possible."""
     if not sys.platform.startswith("linux"):
         return False
     try:
@@ -61,15 +61,15 @@ def tighten_timers() -> bool:
 
 
 def new_loop() -> asyncio.AbstractEventLoop:
-    """A loop on select(): epoll rounds timers up to the next ms, which is half of a send lag."""
+    """Return an event loop that uses select(), because epoll rounds timers up to 1 ms, which adds to the send lag."""
     loop = asyncio.SelectorEventLoop(selectors.SelectSelector())
-    loop.time = time.monotonic  # type: ignore[method-assign]  # the same clock, without a Python call around it
+    loop.time = time.monotonic  # type: ignore[method-assign]  # same clock, without the Python wrapper's overhead
     return loop
 
 
 @contextlib.contextmanager
 def collected() -> Iterator[None]:
-    """Collect garbage now, and keep what lives out of the collector's sight: it walks less while calls are clocked."""
+    """Collect garbage, then freeze the surviving objects, so that GC pauses are shorter while calls are timed."""
     gc.collect()
     gc.freeze()
     try:
@@ -79,7 +79,7 @@ def collected() -> Iterator[None]:
 
 
 def run(main: Callable[[Stop], Coroutine[t.Any, t.Any, T]]) -> T:
-    """Run ``main(stop)`` to its end; SIGTERM and SIGINT set ``stop``, on which it is expected to end by itself."""
+    """Run ``main(stop)`` to completion. SIGTERM and SIGINT set ``stop``; ``main`` must then return by itself."""
 
     async def guarded() -> T:
         stop = Stop()

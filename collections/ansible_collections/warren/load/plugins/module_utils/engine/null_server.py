@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A gRPC server that does nothing: what calls to it take, the host itself takes.
+"""A gRPC server that does no work, so the latency of calls to it is the overhead of the host and the generator.
 
-It runs from its source in a process of its own, serves one connection on a socket that it inherits, and ends with it.
-It answers every call with a message of zeros. Standard library only.
+It runs from its source text in a separate process, serves one connection on an inherited socket, and exits when that
+connection closes. It answers every call with a message filled with zeros. Standard library only.
 """
 
 from __future__ import annotations
@@ -24,10 +24,10 @@ PREFACE = len(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")
 DATA, HEADERS, SETTINGS, PING, WINDOW_UPDATE = 0, 1, 4, 6, 8
 INITIAL_WINDOW_SIZE = 4
 END_STREAM, ACK, END_HEADERS = 0x1, 0x1, 0x4
-FRAME_MAX = 16384  # bytes
-WINDOW_DEFAULT, WINDOW_MAX = 65535, 2**31 - 1  # bytes that a client may send
-PATIENCE = 10.0  # seconds without a client after which it ends
-_HEAD = struct.Struct(">BHBBI")  # length (24 bits in two), type, flags, stream
+FRAME_MAX = 16384  # maximum frame payload, in bytes
+WINDOW_DEFAULT, WINDOW_MAX = 65535, 2**31 - 1  # HTTP/2 flow-control window sizes, in bytes
+PATIENCE = 10.0  # idle timeout: the server exits after this many seconds without a client or a request
+_HEAD = struct.Struct(">BHBBI")  # frame header: length (24 bits, in two fields), type, flags, stream id
 
 
 def _frame(kind: int, flags: int, stream: int, payload: bytes = b"") -> bytes:
@@ -35,27 +35,27 @@ def _frame(kind: int, flags: int, stream: int, payload: bytes = b"") -> bytes:
 
 
 def _field(name: bytes, value: bytes) -> bytes:
-    """A header that is not indexed."""
+    """Encode a header field as an HPACK literal without indexing."""
     return b"\x00" + bytes((len(name),)) + name + bytes((len(value),)) + value
 
 
-_FIRST = b"\x88" + _field(b"content-type", b"application/grpc")  # 0x88 is ":status: 200"
-_LAST = _field(b"grpc-status", b"0")
+_REPLY_HEADERS = b"\x88" + _field(b"content-type", b"application/grpc")  # 0x88 is ":status: 200"
+_REPLY_TRAILERS = _field(b"grpc-status", b"0")
 
 
 def _reply(stream: int, message: bytes) -> bytes:
     data = [message[begin : begin + FRAME_MAX] for begin in range(0, len(message), FRAME_MAX)]
     return b"".join(
         [
-            _frame(HEADERS, END_HEADERS, stream, _FIRST),
+            _frame(HEADERS, END_HEADERS, stream, _REPLY_HEADERS),
             *(_frame(DATA, 0, stream, part) for part in data),
-            _frame(HEADERS, END_HEADERS | END_STREAM, stream, _LAST),
+            _frame(HEADERS, END_HEADERS | END_STREAM, stream, _REPLY_TRAILERS),
         ]
     )
 
 
 def serve(listener: socket.socket, reply_bytes: int) -> None:
-    """Answer the calls of the first client until it leaves."""
+    """Accept one client and answer its calls until it disconnects."""
     listener.settimeout(PATIENCE)
     connection, _address = listener.accept()
     connection.settimeout(PATIENCE)
@@ -74,7 +74,8 @@ def serve(listener: socket.socket, reply_bytes: int) -> None:
             if end > len(received):
                 break
             if kind in (HEADERS, DATA) and flags & END_STREAM:
-                connection.sendall(_reply(stream, message))  # at once: many answers would take much memory
+                # send now; buffering many replies would use too much memory
+                connection.sendall(_reply(stream, message))
             elif kind in (SETTINGS, PING) and not flags & ACK:
                 connection.sendall(_frame(kind, ACK, 0, bytes(received[end - 8 : end]) if kind == PING else b""))
             position = end
@@ -85,7 +86,7 @@ def serve(listener: socket.socket, reply_bytes: int) -> None:
 
 @contextlib.contextmanager
 def running(source: str, reply_bytes: int) -> Iterator[str]:
-    """The address of such a server, which runs from ``source``, that of this module. Raises OSError."""
+    """Start a null server from ``source``, this module's source text, and yield its address. Raises OSError."""
     with socket.create_server(("127.0.0.1", 0)) as listener:
         number = listener.fileno()
         with subprocess.Popen(  # pylint: disable=ansible-bad-function

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What every phase reports to: progress, journal, samples, and whether to go on."""
+"""The interface through which a phase reports progress, journal events and samples, and learns when to stop."""
 
 from __future__ import annotations
 
@@ -24,15 +24,14 @@ if t.TYPE_CHECKING:
 
 
 class Reporter:
-    """One phase's files in ``work_dir``; use it as ``with Reporter(…) as reporter``.
+    """Manages one phase's files in ``work_dir``. Use it as ``with Reporter(…) as reporter``.
 
-    Beside its measurements a phase may leave an ``audit`` of the generator and sentences in ``problems``;
-    ``ended_early`` says why it ended before it was done, or that not all of what it did is on disk. ``retries`` counts
-    failed calls that were repeated, by what they said. ``returned`` is what its module returns besides, for other
-    tasks.
+    Besides its measurements, a phase may set a generator ``audit`` and add messages to ``problems``. ``ended_early``
+    says why the phase did not finish, or that some of its data could not be saved. ``retries`` counts retried calls by
+    error message. ``returned`` holds extra return values of the phase's module, for other tasks.
 
-    ``deadline``: seconds from now after which the phase ends with what it has, None for no deadline. ``step`` names
-    the samples. They and the journal go to ``run_dir``, which steps that run side by side share.
+    ``deadline`` is the number of seconds after which the phase stops with partial results, or None for no deadline.
+    ``step`` names the sample files. Samples and the journal go to ``run_dir``, which concurrent steps share.
     """
 
     def __init__(
@@ -57,9 +56,9 @@ class Reporter:
         self._stop = stop or Stop()
         self._status = Status(self.work_dir, phase)
         self._lease = Lease(self.work_dir, deadline)
-        self._label: str | None = None  # of a part
+        self._label: str | None = None  # the progress prefix of a nested phase; None at the top level
         self._part_ends = math.inf
-        self._whole = self
+        self._root = self
         self.journal = Journal(self.run_dir / "journal.jsonl")
 
     def __enter__(self) -> Reporter:
@@ -68,12 +67,12 @@ class Reporter:
     def __exit__(self, *_exc: object) -> None:
         self.journal.close()
         if self.journal.error:
-            self._unwritten(f"{self.journal.error}; {self.journal.lost} events are missing from it")
+            self._record_write_error(f"{self.journal.error}; {self.journal.lost} events are missing from it")
 
     def part(self, step: str, label: str = "", seconds: float = math.inf) -> Reporter:
-        """A reporter for a phase that runs within this one, with its own samples, audit, problems and time limit.
+        """Return a reporter for a nested phase, with separate samples, audit, problems and time limit.
 
-        Its progress starts with ``label``, and has no percentage: that would be the part's.
+        Its progress text starts with ``label`` and has no percentage, which would cover only the nested phase.
         """
         part = copy.copy(self)
         part.step, part.problems, part.audit, part.returned = step, [], {}, {}
@@ -82,35 +81,35 @@ class Reporter:
         return part
 
     def stopped(self) -> str | None:
-        """Why the phase must end now, as a clause for a sentence; None to go on."""
+        """Return the reason why the phase must stop now, as a clause for a message, or None to continue."""
         over = "the time for this part has passed" if time.monotonic() >= self._part_ends else None
         return self._stop.reason or self._lease.ended() or over
 
     def end_early(self, reason: str = "it was stopped") -> None:
-        """Keep the reason for which the phase ends now with work left: that of the stop, else the one given."""
+        """Record why the phase is ending with work left: the reason from stopped(), or else ``reason``."""
         self.ended_early = self.stopped() or reason
 
     def time_left(self) -> float:
-        """Seconds until the deadline, infinite where there is none."""
+        """Return the seconds until the deadline, or infinity if there is no deadline."""
         return min(self._lease.time_left(), self._part_ends - time.monotonic())
 
     def extend(self) -> None:
-        """Let the deadline begin again, for a phase that ends by it only where nothing moves any more."""
+        """Restart the deadline, for a phase that should time out only when it stops making progress."""
         self._lease.extend()
 
     async def pause(self, seconds: float) -> None:
-        """Sleep, but neither beyond a stop nor beyond the deadline."""
+        """Sleep for ``seconds``, or until a stop is requested or the deadline passes."""
         await self._stop.pause(min(seconds, max(0.0, self.time_left())))
 
     def progress(self, done: int, total: int, unit: str, text: str, *, now: bool = False) -> None:
-        """Tell whoever watches; cheap enough for every event."""
+        """Report progress in status.json. Writes are rate-limited, so this is cheap enough to call for every event."""
         if self._label is not None:
             done, total, text = 0, 0, self._label + text
         self._status.update(done, total, unit, text, now=now)
 
     @contextlib.contextmanager
     def asking(self, request: dict[str, t.Any]) -> Iterator[None]:
-        """Within the block, the progress carries a request to the controller."""
+        """Include ``request`` for the controller in every progress update within the block."""
         self._status.asks = request
         try:
             yield
@@ -118,12 +117,12 @@ class Reporter:
             self._status.asks = {}
 
     def event(self, event: str, **details: t.Any) -> None:
-        """Write one event into the journal, before going on."""
+        """Write one event to the journal synchronously."""
         self.journal.write(self.phase, {"event": event, **details})
 
     @contextlib.contextmanager
     def table(self, columns: Sequence[str], part: str = "") -> Iterator[samples.Table]:
-        """``<step>[-<part>]-samples.csv`` for samples that are kept while they come; a .csv.gz once all are there."""
+        """Yield a table that streams samples to ``<step>[-<part>]-samples.csv``, which is gzipped after the block."""
         name = f"{self.step}-{part}" if part else self.step
         table = samples.Table(self.run_dir / f"{name}-samples.csv", columns)
         try:
@@ -131,13 +130,13 @@ class Reporter:
         finally:
             table.close()
             if table.error:
-                self._unwritten(table.error)
+                self._record_write_error(table.error)
 
     def samples(self, columns: Sequence[str], rows: Iterable[Sequence[t.Any]], part: str = "") -> None:
-        """The same for samples that are all there."""
+        """Write a complete set of sample rows at once to ``<step>[-<part>]-samples.csv.gz``."""
         with self.table(columns, part) as table:
             table.append(samples.lines(rows))
 
-    def _unwritten(self, problem: str) -> None:
-        whole = self._whole
+    def _record_write_error(self, problem: str) -> None:
+        whole = self._root
         whole.ended_early = whole.ended_early or f"{problem}: free up space there, or set warren_load_state_dir"

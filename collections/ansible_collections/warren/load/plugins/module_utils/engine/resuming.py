@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a killed run can be resumed, and which of its steps have finished, by its journal. Pure."""
+"""Decides from its journal whether a killed run can be resumed, and which steps have finished. Pure functions."""
 
 from __future__ import annotations
 
@@ -13,14 +13,15 @@ from .journal import BEGINS, ENDED
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
-LOADED = ("create", "await")  # what cannot be measured a second time on the same services
-_LAST_PHASE = {"load": "latency", "api-throughput": "throughput"}  # for callers that give no steps
+LOADED = ("create", "await")  # phases that cannot be measured twice on the same services
+# the final phase of each built-in scenario, for resumed()
+_LAST_PHASE = {"load": "latency", "api-throughput": "throughput"}
 
 
 def resumed(
     run_id: str, events: Iterable[Mapping[str, t.Any]], scenario: str, asked: Mapping[str, t.Any]
 ) -> dict[str, t.Any]:
-    """finished_steps() of a built-in scenario. ``asked``: the options of phase create, as the journal holds them."""
+    """Return finished_steps() for a built-in scenario. ``asked`` is the create phase's options, as in the journal."""
     if scenario not in _LAST_PHASE:
         raise ValueError(
             f"Run {run_id} cannot be resumed: only runs of {' and '.join(_LAST_PHASE)} can be resumed, and this is a "
@@ -34,9 +35,9 @@ def resumed(
 def finished_steps(
     run_id: str, events: Iterable[Mapping[str, t.Any]], steps: Sequence[Mapping[str, t.Any]]
 ) -> dict[str, t.Any]:
-    """The result of each finished step, by its key. Raises ValueError with a sentence if the run cannot be resumed.
+    """Return the result of each finished step, by step key. Raises ValueError if the run cannot be resumed.
 
-    ``steps``: ``{key, phase, beside, resume}`` as in plugin_utils/scenario, with ``asked`` for a create.
+    Each step is ``{key, phase, beside, resume}`` as in plugin_utils/scenario. A create step also has ``asked``.
     """
     results: dict[str, t.Any] = {}
     begun: dict[str, Mapping[str, t.Any]] = {}
@@ -76,21 +77,21 @@ def finished_steps(
 
 
 def _obstacle(steps: Sequence[Mapping[str, t.Any]], begun: t.Container[str], ended: t.Container[str]) -> str:
-    """Why the steps cannot continue with the first one that has not finished."""
+    """Return the reason why the run cannot resume at its first unfinished step, or "" if it can."""
     groups = [list(group) for _key, group in itertools.groupby(steps, lambda step: step["beside"] or step["key"])]
-    waiting = False  # services were created, and their containers not yet awaited
+    waiting = False  # whether services were created but their `await` step has not finished
     for place, group in enumerate(groups):
         if all(step["key"] in ended for step in group):
             for phase in (step["phase"] for step in group):
                 waiting = phase == "create" or (waiting and phase != "await")
             continue
-        cut = [step for step in group if step["key"] in begun]
+        interrupted = [step for step in group if step["key"] in begun]
         rest = [step for later in groups[place:] for step in later]
-        if any(step["phase"] == "create" for step in cut) or (
+        if any(step["phase"] == "create" for step in interrupted) or (
             waiting and any(step["phase"] == "await" for step in rest)
         ):
             return "before all its containers ran, and their startup can be measured only once"
-        once = any(step["resume"] != "again" or step["key"] in ended for step in cut)
+        once = any(step["resume"] != "again" or step["key"] in ended for step in interrupted)
         if once or any(step["key"] in begun for step in rest[len(group) :]):
             return f"before step `{group[0]['key']}` had finished, and that step cannot be repeated"
         break
@@ -98,7 +99,7 @@ def _obstacle(steps: Sequence[Mapping[str, t.Any]], begun: t.Container[str], end
 
 
 def _differences(before: Mapping[str, t.Any], now: Mapping[str, t.Any]) -> list[str]:
-    """In what the services that were created differ from those that are asked for now."""
+    """Return the names of the settings that differ between the services created earlier and those requested now."""
     differ = [] if before.get("services") == now["services"] else ["number"]
     kinds = before.get("kinds") or []
     if len(kinds) != len(now["kinds"]):

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Raw samples, one row a call: CSV that grows while they come, and is compressed once all are there."""
+"""Raw samples as CSV, one row per call. The file is appended to during a phase and compressed at the end."""
 
 from __future__ import annotations
 
@@ -25,10 +25,10 @@ if t.TYPE_CHECKING:
 
 
 class Table:
-    """Appends rows to ``path`` (.csv); close() replaces it by ``path``.gz. A .csv that stays is one of a killed phase.
+    """Appends rows to the CSV file ``path``, which close() replaces with ``path``.gz.
 
-    What was appended has reached the kernel, so a kill loses none of it. Samples are worth having, but no reason to end
-    a run: ``error`` is a sentence about what could not be written.
+    A leftover .csv file belongs to a killed phase. Writes are unbuffered, so killing the process loses no rows. A write
+    error does not end the run; ``error`` holds the message.
     """
 
     def __init__(self, path: str | os.PathLike[str], columns: Sequence[str]) -> None:
@@ -37,39 +37,39 @@ class Table:
         self._packed = Path(f"{self.path}.gz")
         self._file: int | None = None
         try:
-            self._packed.unlink(missing_ok=True)  # of the same phase, where the run was killed in it and goes on
+            self._packed.unlink(missing_ok=True)  # left over if this phase is being repeated in a resumed run
             self._file = os.open(self.path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_CLOEXEC, 0o644)
         except OSError as error:
-            self._failed(error)
+            self._record_error(error)
         self.append(lines([columns]))
 
     def append(self, text: str) -> None:
-        """Append whole rows, as lines() makes them."""
+        """Append complete CSV rows, as formatted by lines()."""
         if self._file is None:
             return
         data = text.encode("ascii", "backslashreplace")
         try:
-            while data:  # a write may be short where the disk is filling up
+            while data:  # a write may be partial when the disk is nearly full
                 data = data[os.write(self._file, data) :]
         except OSError as error:
-            self._failed(error)
+            self._record_error(error)
 
     def tell(self) -> int:
-        """The end of the rows so far, for truncate()."""
+        """Return the current end of the file, as a position for truncate()."""
         return 0 if self._file is None else os.lseek(self._file, 0, os.SEEK_CUR)
 
     def truncate(self, position: int) -> None:
-        """Drop the rows after ``position``, to append corrected ones."""
+        """Delete the rows after ``position``, so that corrected rows can be appended."""
         if self._file is None:
             return
         try:
             os.ftruncate(self._file, position)
             os.lseek(self._file, position, os.SEEK_SET)
         except OSError as error:
-            self._failed(error)
+            self._record_error(error)
 
     def close(self) -> None:
-        """Compress what is there, if it is all there."""
+        """Close and compress the file. After a write error, the incomplete file stays uncompressed."""
         if self._file is None:
             return
         os.close(self._file)
@@ -79,10 +79,10 @@ class Table:
                 shutil.copyfileobj(rows, target, 1 << 20)
             self.path.unlink()
         except OSError as error:
-            self._failed(error)
+            self._record_error(error)
 
-    def _failed(self, error: OSError) -> None:
-        """Write no more: rows after a gap would hide it."""
+    def _record_error(self, error: OSError) -> None:
+        """Record a write error and stop writing, so that the file has no hidden gaps."""
         self.error = f"the samples {self.path} could not be written ({error.strerror})"
         if self._file is not None:
             os.close(self._file)
@@ -100,7 +100,7 @@ def write(path: str | os.PathLike[str], columns: Sequence[str], rows: Iterable[S
 
 
 def lines(rows: Iterable[Sequence[t.Any]]) -> str:
-    """Rows as CSV. Floats are written with µs and nothing below, as seconds. No text becomes a formula."""
+    """Format rows as CSV. Floats get six decimals (microseconds), and text is escaped against spreadsheet formulas."""
     return "".join(",".join(map(_value, row)) + "\n" for row in rows)
 
 
@@ -114,10 +114,10 @@ _cell = functools.lru_cache(maxsize=1000)(cell)
 
 
 def calls_into(table: Table, what: Callable[[int], str], before: str = "") -> Callable[[Recording], None]:
-    """For ``keep`` of a loop: appends a row for each call that ended since the last time, in calls.COLUMNS and more.
+    """Return a ``keep`` callback for an open or closed loop, which appends a row for each newly finished call.
 
-    ``what(index)`` are the cells behind those, ``before`` is one in front of them. This goes on beside the calls that
-    are clocked, so a row takes 1 µs.
+    A row consists of the optional cell ``before``, calls.COLUMNS, and the cells from ``what(index)``. The callback runs
+    while other calls are being timed, so it is optimised to take about 1 µs per row.
     """
     kept = 0
 
@@ -129,8 +129,8 @@ def calls_into(table: Table, what: Callable[[int], str], before: str = "") -> Ca
         for begin in range(kept, len(recording), BATCH):
             part = slice(begin, begin + BATCH)
             intended, sent, done = (column[part] for column in columns)
-            left = _seconds(sent)
-            times = (left if intended == sent else _seconds(intended), left, _seconds(done))
+            sent_cells = _format_seconds(sent)
+            times = (sent_cells if intended == sent else _format_seconds(intended), sent_cells, _format_seconds(done))
             new = zip(*times, recording.outcome[part], recording.index[part], strict=True)
             table.append("".join([f"{front},{a},{b},{c},{failures[how]},{what(at)}\n" for a, b, c, how, at in new]))
         kept = len(recording)
@@ -138,6 +138,6 @@ def calls_into(table: Table, what: Callable[[int], str], before: str = "") -> Ca
     return keep
 
 
-def _seconds(column: Sequence[float]) -> list[str]:
-    """Its cells. One format for all is faster than one for each."""
+def _format_seconds(column: Sequence[float]) -> list[str]:
+    """Format a column of seconds as CSV cells. One format operation for all values is faster than one per value."""
     return ("%.6f " * len(column) % tuple(column)).split()

@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One generator's part of a shared schedule: its file format, and the merge of all parts. PRIVATE to the collection.
+"""The file format for one generator's part of a shared schedule, and merging the parts. PRIVATE to the collection.
 
-Of n generators, number k (from 0) sends calls k, k + n, k + 2n and so on. All count time from the same start, so their
-recordings merge call by call, and the statistics are those of one generator that had sent everything.
+With n generators, generator k (from 0) sends calls k, k + n, k + 2n and so on. All measure time from the same start, so
+their recordings merge call by call, and the statistics are the same as if one generator had sent every call.
 """
 
 from __future__ import annotations
@@ -27,9 +27,9 @@ from .replies import Reply
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-READY, SENT = "ready", "sent"  # the stages in which an engine waits for the controller
-START, OUTCOME = "shared-start.json", "shared-outcome.json"  # its answers
-LARGEST = 512 * untrusted.MEGABYTE  # bytes of an unpacked part: about 5 million calls
+READY, SENT = "ready", "sent"  # the stages at which a load engine waits for the controller
+START, OUTCOME = "shared-start.json", "shared-outcome.json"  # the files with the controller's replies at those stages
+LARGEST = 512 * untrusted.MEGABYTE  # maximum uncompressed size of a part: about 5 million calls
 _UNREADABLE = (EOFError, OSError, RecursionError, zlib.error)
 _DAMAGED = (*_UNREADABLE, ArithmeticError, AttributeError, LookupError, TypeError, ValueError)
 _COLUMNS = ("index", "intended", "ready", "sent", "done", "outcome")
@@ -45,18 +45,18 @@ _FIGURES = (
 
 
 def part_file(place: int) -> str:
-    """The name of the packed part of a generator. The first generator has place 0."""
+    """Return the file name of a generator's compressed part. The first generator has ``place`` 0."""
     return f"shared-part-{place + 1}.json.gz"
 
 
 def samples_file(step: str, place: int) -> str:
-    """The name of a generator's own samples. Whatever ends in -samples.csv is read as further calls."""
+    """Return the file name of one generator's samples. It avoids -samples.csv, or the calls would be counted twice."""
     return f"{step}-generator-{place + 1}.csv"
 
 
 @dataclasses.dataclass
 class Part:
-    """What one generator recorded. ``audit``: see Audit.report()."""
+    """One generator's recording, stalls and audit. For ``audit``, see Audit.report()."""
 
     recording: Recording
     stalls: Stalls
@@ -65,7 +65,7 @@ class Part:
 
 
 def pack(part: Part) -> bytes:
-    """The part as compressed JSON, with its replies still unchecked."""
+    """Serialise a generator's part as gzipped JSON, including the replies that still have to be validated."""
     recording = part.recording
     document = {
         **{name: getattr(recording, name).tolist() for name in _COLUMNS},
@@ -83,14 +83,14 @@ def pack(part: Part) -> bytes:
 
 
 def unpack(content: bytes, numbers: range) -> Part:
-    """The reverse of pack(). Raises ValueError unless the part accounts for exactly the calls ``numbers``."""
+    """Deserialise the output of pack(). Raises ValueError unless it accounts for exactly the calls in ``numbers``."""
     try:
-        return _part(json.loads(untrusted.unpack(content, "the part", LARGEST)), numbers)
+        return _parse_part(json.loads(untrusted.unpack(content, "the part", LARGEST)), numbers)
     except _DAMAGED as error:
         raise ValueError(f"its samples are damaged ({untrusted.line(str(error))})") from error
 
 
-def _part(document: Mapping[str, t.Any], numbers: range) -> Part:
+def _parse_part(document: Mapping[str, t.Any], numbers: range) -> Part:
     recording = Recording()
     texts = [untrusted.line(text) for text in document["texts"]]
     for index, intended, ready, sent, done, outcome in zip(*(document[name] for name in _COLUMNS), strict=True):
@@ -118,12 +118,12 @@ def _part(document: Mapping[str, t.Any], numbers: range) -> Part:
     for begin, end in document["stalls"]:
         stalls.add(begin, end)
     audit = untrusted.clean(document["audit"])
-    merged_audit({"": audit})  # raises if a field is missing
+    merged_audit({"": audit})  # validation only: raises if a field is missing
     return Part(recording, stalls, audit, [untrusted.line(text) for text in document["problems"]])
 
 
 class Merged(Recording):
-    """The calls of several parts as one recording, in the order in which they ended."""
+    """The calls of several generators as one recording, in order of completion."""
 
     def __init__(self, parts: Sequence[Part]) -> None:
         super().__init__()
@@ -147,11 +147,11 @@ class Merged(Recording):
         self.duration = max(one.duration for one in recordings)
 
     def only(self, wanted: Callable[[int], bool]) -> Recording:
-        """See Recording.only()."""
+        """Return a merged recording with only the calls whose number passes ``wanted``."""
         return Merged([dataclasses.replace(part, recording=part.recording.only(wanted)) for part in self._parts])
 
     def waits(self, timeout: float, stalled: Callable[[float, float], float] | None = None) -> list[float]:
-        """See Recording.waits(). With any ``stalled``, a call is corrected by the stalls of its own generator."""
+        """Like Recording.waits(), but if ``stalled`` is given, correct each call by its own generator's stalls."""
         if stalled is None:
             return super().waits(timeout)
         waits = [
@@ -163,9 +163,9 @@ class Merged(Recording):
 
 
 def merged_audit(audits: Mapping[str, Mapping[str, t.Any]], lost: Sequence[str] = ()) -> dict[str, t.Any]:
-    """One audit with the worst figures of all generators, whose sentences name the generator.
+    """Combine the generators' audits into one, with the worst value of each figure and messages labelled by generator.
 
-    ``lost``: a sentence for each generator whose calls are missing.
+    ``lost`` has a message for each generator whose calls are missing.
     """
 
     def named(key: str) -> list[str]:

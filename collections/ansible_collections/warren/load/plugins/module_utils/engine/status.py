@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The two small files between an engine and whoever started it: status.json tells, the lease is renewed."""
+"""Two files shared by a load engine and the controller: status.json reports progress, and the lease is a heartbeat."""
 
 from __future__ import annotations
 
@@ -20,15 +20,15 @@ from ansible_collections.warren.load.plugins.module_utils.node import process_ta
 if t.TYPE_CHECKING:
     from collections.abc import Callable
 
-LEASE_AGE = 90.0  # seconds without a renewal after which nobody waits any more; a laptop may sleep for a minute
-STATUS_PERIOD = 0.5  # seconds between two writes of status.json
-LEASE_PERIOD = 1.0  # seconds between two looks at the lease
+LEASE_AGE = 90.0  # seconds until an unrenewed lease expires; allows for a laptop that sleeps for a minute
+STATUS_PERIOD = 0.5  # minimum seconds between writes of status.json
+LEASE_PERIOD = 1.0  # seconds between checks of the lease file
 
 
 class Status:
-    """Keeps ``status.json``: {phase, pid, pid_start, done, total, unit, text, started, updated}; always whole.
+    """Writes ``status.json`` atomically: {phase, pid, pid_start, done, total, unit, text, started, updated}.
 
-    Times are Unix times in s.
+    ``started`` and ``updated`` are Unix times in seconds.
     """
 
     def __init__(self, work_dir: Path, phase: str, clock: Callable[[], float] = time.time) -> None:
@@ -37,11 +37,11 @@ class Status:
         self._clock = clock
         self._started = clock()
         self._written = 0.0
-        self.asks: dict[str, t.Any] = {}  # what the engine waits for from the controller
+        self.asks: dict[str, t.Any] = {}  # the engine's pending request to the controller
         self._pid_start = process_table.start_time(os.getpid())
 
     def update(self, done: int, total: int, unit: str, text: str, *, now: bool = False) -> None:
-        """Say how far the phase is, at most twice a second unless ``now``; a failure to write is not one of the run."""
+        """Write the phase's progress, at most twice a second unless ``now`` is set. Write errors are ignored."""
         time_now = self._clock()
         if not now and 0.0 <= time_now - self._written < STATUS_PERIOD:
             return
@@ -66,14 +66,14 @@ class Status:
 
 
 class Lease:
-    """Tells when to stop: nobody waits for the result any more, or the deadline has passed.
+    """Decides when a phase must stop: the controller is no longer waiting for the result, or the deadline has passed.
 
-    The lease is a file that whoever waits touches again and again. It may name that process, in the three lines of
-    lease_text(). On the same machine the process itself then counts, so one that is suspended keeps its engine.
-    Only changes of the file's time are looked at, on the monotonic clock, so the machine's clock may be set.
+    The lease is a file that the controller touches regularly. The file may also identify the controller's process (see
+    lease_text()). On the same machine, the lease then holds while that process exists, even if it is suspended. Only
+    changes of the file's mtime matter, timed on the monotonic clock, so setting the system clock is harmless.
 
-    Where there is no lease file at the start nobody renews one (a module called by hand), and only the deadline counts.
-    One that was taken away is a link that leads nowhere.
+    If there is no lease file at the start, as when a module is called by hand, only the deadline applies. A revoked
+    lease is a dangling symlink.
     """
 
     def __init__(
@@ -86,35 +86,35 @@ class Lease:
         self._path = work_dir / "lease"
         self._clock = clock
         self._deadline = deadline
-        self._since = clock()  # when the deadline's time began
+        self._since = clock()  # the time from which the deadline is counted
         self._extended = False
         self._held = os.path.lexists(self._path)
-        self._looked = self._since - LEASE_PERIOD
-        self._stamp = 0
+        self._checked_at = self._since - LEASE_PERIOD
+        self._mtime = 0
         self._renewed = self._since
         self._lost: str | None = None
 
     def time_left(self) -> float:
-        """Seconds until the deadline, infinite where there is none."""
+        """Return the seconds until the deadline, or infinity if there is no deadline."""
         return float("inf") if self._deadline is None else self._since + self._deadline - self._clock()
 
     def extend(self) -> None:
-        """Let the deadline's time begin again."""
+        """Restart the deadline from now."""
         self._since, self._extended = self._clock(), True
 
     def ended(self) -> str | None:
-        """Why to stop, as a clause for a sentence; None as long as there is no reason."""
+        """Return the reason why the phase must stop, as a clause for a message, or None to continue."""
         now = self._clock()
         if self._deadline is not None and now - self._since >= self._deadline:
             if self._extended:
                 return f"nothing has changed for {self._deadline:g} s, so the deadline was reached"
             return f"the deadline of {self._deadline:g} s has passed"
-        if self._held and self._lost is None and now - self._looked >= LEASE_PERIOD:
-            self._looked = now
-            self._lost = self._look(now)
+        if self._held and self._lost is None and now - self._checked_at >= LEASE_PERIOD:
+            self._checked_at = now
+            self._lost = self._check_file(now)
         return self._lost
 
-    def _look(self, now: float) -> str | None:
+    def _check_file(self, now: float) -> str | None:
         try:
             stamp = self._path.stat().st_mtime_ns
             owner = self._path.read_text(encoding="utf-8").splitlines()
@@ -123,12 +123,12 @@ class Lease:
         named = len(owner) == 3 and owner[1].isdecimal()
         if named and (alive := process_table.owner_alive(owner[0], int(owner[1]), owner[2])) is not None:
             return None if alive else "ansible-playbook has ended"
-        if stamp != self._stamp:
-            self._stamp, self._renewed = stamp, now
+        if stamp != self._mtime:
+            self._mtime, self._renewed = stamp, now
         silent = now - self._renewed
         return f"the lease has not been renewed for {silent:.0f} s" if silent > LEASE_AGE else None
 
 
 def lease_text(pid: int) -> str:
-    """What a lease holds that the process ``pid`` of this machine renews."""
+    """Return the content of a lease file that is owned by the local process ``pid``."""
     return f"{process_table.machine()}\n{pid}\n{process_table.start_time(pid) or ''}\n"

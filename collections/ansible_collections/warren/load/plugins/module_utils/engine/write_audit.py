@@ -2,12 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether the cluster kept its word: what it acknowledged is there once, what it refused is not there at all.
+"""Checks writes after a fault: an acknowledged create must exist exactly once, and a refused create must not exist.
 
-Works from the journal of who wrote and a listing made after the fault; pure functions. A write whose outcome nobody
-could say is neither kept nor broken, and is counted apart. What is there twice was doubled by the cluster where it was
-sent again only after a refusal, which proves that the first had no effect. Where it may have been sent again after an
-outcome that nobody could say, it is counted apart, too.
+Pure functions that compare the writer's journal with a service listing made after the fault. A write with an unknown
+outcome is neither correct nor a defect, and is counted separately. A duplicate is the cluster's fault if the write was
+retried only after a refusal, which proves that the first attempt had no effect. If the write may have been retried
+after an unknown outcome, the duplicate is also counted separately.
 """
 
 from __future__ import annotations
@@ -22,16 +22,16 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
 ACKNOWLEDGED, REFUSED, AMBIGUOUS = "acknowledged", "refused", "ambiguous"
-# What the events of phase create say of a write.
-_SAID = {"created": ACKNOWLEDGED, "found": ACKNOWLEDGED, "failed": REFUSED, "ambiguous": AMBIGUOUS}
-SHOWN = 20  # names of each defect in the results
+# Maps the create phase's journal events to write outcomes.
+_OUTCOMES = {"created": ACKNOWLEDGED, "found": ACKNOWLEDGED, "failed": REFUSED, "ambiguous": AMBIGUOUS}
+SHOWN = 20  # maximum service names listed in the results for each kind of defect
 
 
 @dataclasses.dataclass(frozen=True)
 class Write:
-    """What became of one create, as who sent it knows. ``id`` is empty where none was told; ``time`` in Unix s.
+    """The outcome of one create, as the sender saw it. ``id`` is empty if none was returned; ``time`` is Unix time.
 
-    ``attempts``: how often it was sent, within ``seconds``, which are endless where it was not followed to its end.
+    The create was sent ``attempts`` times within ``seconds``, which is infinite if the journal lacks its start or end.
     """
 
     service: str
@@ -42,34 +42,34 @@ class Write:
     seconds: float = 0.0
 
     def may_be_resent(self, settles: float) -> bool:
-        """Whether it may have been sent again after an outcome that nobody could say, which takes ``settles`` s."""
-        # How often it was sent is not known of what was not followed to its end.
+        """Return whether the create may have been retried after an unknown outcome, which takes ``settles`` seconds."""
+        # The number of attempts is unknown if the journal has no outcome for the create.
         return self.seconds >= settles and (self.attempts > 1 or self.said == AMBIGUOUS)
 
 
 @dataclasses.dataclass(frozen=True)
 class WriteAudit:
-    """Names by what is wrong with them, and what became of the ambiguous ones."""
+    """The result of a write audit: counts by outcome, and the names of the affected services by kind of defect."""
 
     acknowledged: int
     refused: int
     ambiguous: int
     lost: list[str]
     doubled: list[str]
-    resent_doubled: list[str]  # the same, where we may have done it ourselves
-    resurrected: list[str]  # refused, and there all the same
-    unasked: list[str]  # there, and never asked for
+    resent_doubled: list[str]  # duplicates that our own retry may have caused
+    resurrected: list[str]  # services that exist although their create was refused
+    unasked: list[str]  # services that exist but were never requested
     ambiguous_present: int
     ambiguous_absent: int
 
     @property
     def kept(self) -> bool:
-        """Whether nothing is lost, doubled or there against what was said."""
+        """Whether the audit found no lost, duplicated, resurrected or unrequested service."""
         return not (self.lost or self.doubled or self.resurrected or self.unasked)
 
 
 def writes(events: Iterable[Mapping[str, t.Any]]) -> dict[str, Write]:
-    """What the journal says of each service, by name. An intent that was never answered (a kill) is ambiguous."""
+    """Return each service's create outcome from the journal, by name. A create with no logged outcome is ambiguous."""
     found: dict[str, Write] = {}
     for event in events:
         name, kind = event.get("service"), event.get("event")
@@ -77,11 +77,11 @@ def writes(events: Iterable[Mapping[str, t.Any]]) -> dict[str, Write]:
             continue
         if kind == "create":
             found.setdefault(name, Write(name, AMBIGUOUS, time=_time(event), seconds=math.inf))
-        elif kind in _SAID:
+        elif kind in _OUTCOMES:
             ended, attempts = _time(event), event.get("attempts")
             found[name] = Write(
                 name,
-                _SAID[kind],
+                _OUTCOMES[kind],
                 str(event.get("id") or ""),
                 ended,
                 attempts if isinstance(attempts, int) else 1,
@@ -91,36 +91,36 @@ def writes(events: Iterable[Mapping[str, t.Any]]) -> dict[str, Write]:
 
 
 def audit(said: Mapping[str, Write], there: Iterable[tuple[str, str]], settles: float) -> WriteAudit:
-    """Compare what was said with ``there``: ``(name, id)`` of every service of the run that is listed after the fault.
+    """Compare the journal's outcomes ``said`` with ``there``, the ``(name, id)`` of the run's services after the fault.
 
-    An acknowledged one that is there under another id alone is lost, and another one is in its place. ``settles``:
-    seconds without which nobody sends again what may have had an effect.
+    An acknowledged service that exists only under a different id counts as lost. ``settles`` is the minimum number of
+    seconds before a write with an unknown outcome is retried.
     """
     listed: dict[str, list[str]] = {}
     for name, service_id in there:
         listed.setdefault(name, []).append(service_id)
-    by_said: dict[str, list[Write]] = {ACKNOWLEDGED: [], REFUSED: [], AMBIGUOUS: []}
+    by_outcome: dict[str, list[Write]] = {ACKNOWLEDGED: [], REFUSED: [], AMBIGUOUS: []}
     for write in said.values():
-        by_said[write.said].append(write)
+        by_outcome[write.said].append(write)
     twice = sorted(name for name, ids in listed.items() if len(ids) > 1)
     resent = [name for name in twice if name in said and said[name].may_be_resent(settles)]
-    present = [write for write in by_said[AMBIGUOUS] if write.service in listed]
+    present = [write for write in by_outcome[AMBIGUOUS] if write.service in listed]
     return WriteAudit(
-        acknowledged=len(by_said[ACKNOWLEDGED]),
-        refused=len(by_said[REFUSED]),
-        ambiguous=len(by_said[AMBIGUOUS]),
-        lost=sorted(write.service for write in by_said[ACKNOWLEDGED] if not _is_there(write, listed)),
+        acknowledged=len(by_outcome[ACKNOWLEDGED]),
+        refused=len(by_outcome[REFUSED]),
+        ambiguous=len(by_outcome[AMBIGUOUS]),
+        lost=sorted(write.service for write in by_outcome[ACKNOWLEDGED] if not _is_there(write, listed)),
         doubled=[name for name in twice if name not in resent],
         resent_doubled=resent,
-        resurrected=sorted(write.service for write in by_said[REFUSED] if write.service in listed),
+        resurrected=sorted(write.service for write in by_outcome[REFUSED] if write.service in listed),
         unasked=sorted(name for name in listed if name not in said),
         ambiguous_present=len(present),
-        ambiguous_absent=len(by_said[AMBIGUOUS]) - len(present),
+        ambiguous_absent=len(by_outcome[AMBIGUOUS]) - len(present),
     )
 
 
 def measurements(found: WriteAudit) -> dict[str, t.Any]:
-    """The audit as ``measurements.audit_writes`` of the results has it: counts, and the first names of each defect."""
+    """Format the audit as ``measurements.audit_writes``: counts, and example service names for each kind of defect."""
     defects = {name: getattr(found, name) for name in ("lost", "doubled", "resurrected", "unasked")}
     named = {**defects, "resent_doubled": found.resent_doubled}
     return {
@@ -136,8 +136,8 @@ def measurements(found: WriteAudit) -> dict[str, t.Any]:
 
 
 def sentences(found: WriteAudit) -> list[str]:
-    """One for each thing that is wrong, or may be; none where the cluster kept its word."""
-    told = (
+    """Return a message for each kind of actual or possible defect found. Empty if all writes were correct."""
+    defects = (
         (found.lost, "acknowledged but {is_} missing", "lost writes"),
         (found.doubled, "present more than once", "doubled writes"),
         (
@@ -149,7 +149,7 @@ def sentences(found: WriteAudit) -> list[str]:
         (found.unasked, "present but {was} never requested", "writes that nobody sent"),
     )
     lines = []
-    for names, text, what in told:
+    for names, text, what in defects:
         if names:
             one = len(names) == 1
             clause = text.format(is_="is" if one else "are", was="was" if one else "were")
