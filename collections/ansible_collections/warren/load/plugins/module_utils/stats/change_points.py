@@ -2,12 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Where the level of a series of runs changes.
+"""Change point detection: finds where the level of a measurement shifts in a series of runs.
 
-The test is the largest two-sample t over all splits, of logarithms in which isolated outliers are clipped. It looks at
-the whole series, and at ever shorter windows so that a regression and its fix do not hide each other (seeded binary
-segmentation). That test assumes normal noise, and would take three slow runs in a row on a shared machine for a change.
-So a rank test, which assumes no distribution, has to agree. Both sides of a change are searched again.
+The test statistic is the largest two-sample t over all splits, computed on logarithms with isolated outliers clipped.
+The test runs on the whole series and on ever shorter windows, so that a regression and its fix do not hide each other
+(seeded binary segmentation). It assumes normal noise, and would mistake three consecutive slow runs on a shared machine
+for a change, so a distribution-free rank test must agree. Both sides of a change are then searched recursively.
 """
 
 from __future__ import annotations
@@ -21,17 +21,17 @@ import typing as t
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Sequence
 
-FEWEST = 10  # values of a part or a window that is searched
-SHORTEST = 3  # values on each side of a change
-SMALLEST = 0.02  # a change by less than this share is not reported
-CLIP = 2.5  # standard deviations from the median of its neighbours, at which a value is clipped
-WHOLE = 0.85  # the share of the false alarm rate that the whole series gets; its windows share the rest
-_EXACT = 20_000  # steps that an exact rank test may take
-_PLAUSIBLE = 7.35  # twice the log likelihood ratio that bounds a 95 % set for the place of a change
+FEWEST = 10  # minimum number of values in a segment or window to search
+SHORTEST = 3  # minimum number of values on each side of a change
+SMALLEST = 0.02  # relative changes smaller than this are not reported
+CLIP = 2.5  # clip a value at this many standard deviations from the median of its neighbours
+WHOLE = 0.85  # fraction of the false alarm rate allotted to the whole series; the windows share the rest
+_MAX_EXACT_STEPS = 20_000  # maximum steps for an exact rank test; beyond that, the normal approximation is used
+_PLAUSIBLE = 7.35  # twice the log likelihood ratio that bounds the 95 % confidence set for a change's position
 
 
 class Change(t.NamedTuple):
-    """A new level from index ``at`` on, or from any of ``earliest`` to ``latest``. The levels are medians."""
+    """A level shift at index ``at``, plausibly anywhere from ``earliest`` to ``latest``. The levels are medians."""
 
     at: int
     earliest: int
@@ -41,10 +41,10 @@ class Change(t.NamedTuple):
 
 
 def change_points(values: Sequence[float], alpha: float, suspects: Collection[int] = ()) -> list[Change]:
-    """The changes of positive ``values``, in order. A flat series has one with a probability of about ``alpha``.
+    """Return the change points of positive ``values``, in order. The false alarm rate is about ``alpha`` per series.
 
-    ``suspects`` are indexes at which a cause is known. They do not affect whether a change is found, only its place:
-    it is put at a suspect if the values allow that.
+    ``suspects`` are indexes with a known possible cause. They do not affect whether a change is found, only its
+    position: a change is placed at a suspect if the data allows.
     """
     if len(values) < fewest(alpha):
         return []
@@ -52,14 +52,14 @@ def change_points(values: Sequence[float], alpha: float, suspects: Collection[in
     edges, parts = [0, len(logs)], [(0, len(logs))]
     while parts:
         start, end = parts.pop()
-        if (found := _strongest(logs[start:end], values[start:end], alpha)) is not None:
+        if (found := _strongest_split(logs[start:end], values[start:end], alpha)) is not None:
             edges.append(start + found)
             parts += [(start, start + found), (start + found, end)]
-    edges = _confirmed(logs, sorted(edges), alpha)
+    edges = _confirmed_edges(logs, sorted(edges), alpha)
     ranges = []
     for index in range(1, len(edges) - 1):
         start, end = edges[index - 1], edges[index + 1]
-        places = [start + place for place in _places(logs[start:end])]
+        places = [start + place for place in _plausible_splits(logs[start:end])]
         edges[index] = next((place for place in places if place in suspects), places[0])
         ranges.append((edges[index], min(places), max(places)))
     levels = [statistics.median(values[start:end]) for start, end in itertools.pairwise(edges)]
@@ -67,14 +67,15 @@ def change_points(values: Sequence[float], alpha: float, suspects: Collection[in
 
 
 def fewest(alpha: float) -> int:
-    """The number of values from which on a change can be found: in fewer, no order of ranks is rare enough."""
-    return next(n for n in itertools.count(FEWEST) if 2 / math.comb(n, n // 2) * _looks(n) <= alpha)
+    """Return the minimum series length at which the rank test can detect a change at significance ``alpha``."""
+    return next(n for n in itertools.count(FEWEST) if 2 / math.comb(n, n // 2) * _effective_tests(n) <= alpha)
 
 
 def rank_chance(first: Sequence[float], second: Sequence[float]) -> float:
-    """The two-sided p-value of Mann and Whitney's test, with every tie counted against a difference.
+    """Return the two-sided p-value of the Mann-Whitney test, counting ties as evidence against a difference.
 
-    It is exact where that is cheap. Otherwise it is the normal approximation, whose small p-values are too large.
+    The value is exact if that is cheap to compute. Otherwise it is the normal approximation, which overestimates small
+    p-values.
     """
     few, many = sorted((len(first), len(second)))
     ordered = sorted(second)
@@ -82,10 +83,10 @@ def rank_chance(first: Sequence[float], second: Sequence[float]) -> float:
         sum(bisect.bisect_right(ordered, value) for value in first),
         sum(len(ordered) - bisect.bisect_left(ordered, value) for value in first),
     )
-    if few * pairs > _EXACT:
+    if few * pairs > _MAX_EXACT_STEPS:
         spread = math.sqrt(few * many * (few + many + 1) / 12)
         return min(1.0, math.erfc((few * many / 2 - pairs - 0.5) / spread / math.sqrt(2)))
-    orders = [1] + [0] * pairs  # by their number of such pairs: the coefficients of a Gaussian binomial
+    orders = [1] + [0] * pairs  # number of orderings for each value of U: Gaussian binomial coefficients
     for size in range(1, few + 1):
         for count in range(pairs, many + size - 1, -1):
             orders[count] -= orders[count - many - size]
@@ -95,7 +96,7 @@ def rank_chance(first: Sequence[float], second: Sequence[float]) -> float:
 
 
 def explained(values: Sequence[float]) -> dict[int, float]:
-    """For each split, the share of the variance that a step there explains: t² / (t² + n - 2) of Student's test."""
+    """Return the fraction of variance that a step at each split explains: t² / (t² + n - 2), with Student's t."""
     n = len(values)
     mean = math.fsum(values) / n
     centred = [value - mean for value in values]
@@ -105,10 +106,11 @@ def explained(values: Sequence[float]) -> dict[int, float]:
 
 
 def chance(share: float, n: int) -> float:
-    """An upper bound of the probability that some split explains ``share`` of the variance of n normal values.
+    """Return an upper bound on the probability that any split explains ``share`` of the variance of n normal values.
 
-    It is the probability for the first split, plus for each other split that it does and the one before does not
-    (Hunter and Worsley's bound). Both are integrals of one function, up to half the angle between two splits.
+    This is the Hunter-Worsley bound: the probability for the first split, plus, for each later split, the probability
+    that it reaches ``share`` and the previous split does not. Both terms integrate the same function, the latter up to
+    half the angle between adjacent splits.
     """
 
     def integral(angle: float, steps: int) -> float:
@@ -121,54 +123,54 @@ def chance(share: float, n: int) -> float:
 
 
 def _noise(values: Sequence[float]) -> float:
-    """The standard deviation, from the differences of neighbours, which a step hardly affects."""
+    """Estimate the standard deviation from successive differences, which a level shift barely affects."""
     return statistics.fmean(abs(b - a) for a, b in itertools.pairwise(values)) * math.sqrt(math.pi) / 2
 
 
 def _clipped(values: Sequence[float]) -> list[float]:
-    """The values, each no further than CLIP from the median of the five around it. That keeps steps of SHORTEST."""
+    """Clip each value to CLIP standard deviations around a rolling median of five. Shifts of SHORTEST runs survive."""
     size = 2 * SHORTEST - 1
     medians = [sorted(values[start : start + size])[size // 2] for start in range(len(values) - size + 1)]
     medians = [medians[0]] * (size // 2) + medians + [medians[-1]] * (size // 2)
     clipped = list(values)
-    for _each in range(3):  # outliers inflate the first estimates of the noise
+    for _each in range(3):  # iterate, because outliers inflate the first noise estimates
         reach = CLIP * _noise(clipped)
         clipped = [min(max(value, mid - reach), mid + reach) for value, mid in zip(values, medians, strict=True)]
     return clipped
 
 
 def _windows(n: int) -> Iterator[tuple[int, int]]:
-    """Halves, quarters and so on of n values, each overlapping the next by half."""
+    """Yield ``(start, end)`` of windows of n/2, n/4, … values. Windows of the same size overlap by half."""
     parts = 2
     while n // parts >= FEWEST:
         yield from ((n * step // (2 * parts), n * (step + 2) // (2 * parts)) for step in range(2 * parts - 1))
         parts *= 2
 
 
-def _strongest(logs: Sequence[float], values: Sequence[float], alpha: float) -> int | None:
-    """The split with the best evidence, if that is good enough."""
+def _strongest_split(logs: Sequence[float], values: Sequence[float], alpha: float) -> int | None:
+    """Return the most significant split that the rank test confirms, or None if there is none."""
     n = len(logs)
     if n < FEWEST:
         return None
     windows, noise = list(_windows(n)), _noise(logs)
-    probability, split = _test(logs, noise / 2)
+    probability, split = _test_best_split(logs, noise / 2)
     tests = [(probability / WHOLE, split)]
     for start, end in windows:
-        probability, split = _test(logs[start:end], noise)
+        probability, split = _test_best_split(logs[start:end], noise)
         tests.append((probability * len(windows) / (1 - WHOLE), start + split))
     splits = dict.fromkeys(split for probability, split in sorted(tests) if probability <= alpha)
     return next((split for split in splits if _ranks_agree(values, split, alpha)), None)
 
 
-def _looks(n: int) -> float:
-    """How many independent rank tests the splits of n values are worth. A rule of thumb, checked by simulation."""
+def _effective_tests(n: int) -> float:
+    """Return the effective number of independent rank tests over all splits of n values (checked by simulation)."""
     return math.log(n) ** 2
 
 
 def _ranks_agree(values: Sequence[float], split: int, alpha: float) -> bool:
-    """Whether the values on one side of the split, or a stretch that begins or ends there, rank apart from the rest."""
+    """Return whether a rank test confirms a split: between its two sides, or for a segment starting or ending there."""
     n = len(values)
-    if rank_chance(values[:split], values[split:]) * _looks(n) <= alpha:
+    if rank_chance(values[:split], values[split:]) * _effective_tests(n) <= alpha:
         return True
     ordered = sorted(values)
     ranks = (bisect.bisect_left(ordered, value) + bisect.bisect_right(ordered, value) - n for value in values)
@@ -178,13 +180,13 @@ def _ranks_agree(values: Sequence[float], split: int, alpha: float) -> bool:
         key=lambda edge: (sums[edge] - sums[split]) ** 2 / (abs(edge - split) * (n - abs(edge - split))),
     )
     start, end = sorted((split, other))
-    return rank_chance(values[start:end], [*values[:start], *values[end:]]) * n * _looks(n) <= alpha
+    return rank_chance(values[start:end], [*values[:start], *values[end:]]) * n * _effective_tests(n) <= alpha
 
 
-def _test(values: Sequence[float], noise: float) -> tuple[float, int]:
-    """The chance of the best split, and that split. The values are taken to vary by at least ``noise``.
+def _test_best_split(values: Sequence[float], noise: float) -> tuple[float, int]:
+    """Return the p-value and index of the best split, assuming a standard deviation of at least ``noise``.
 
-    Without that floor, a count that happens to repeat for a while would look free of noise.
+    Without that floor, a count that happens to repeat for a while would appear noise-free.
     """
     n, shares = len(values), explained(values)
     split = max(shares, key=shares.__getitem__)
@@ -193,15 +195,15 @@ def _test(values: Sequence[float], noise: float) -> tuple[float, int]:
         return 1.0, split
     between = (statistics.fmean(after) - statistics.fmean(before)) ** 2 * split * (n - split) / n
     share = min(shares[split], between / (between + (n - 2) * noise**2))
-    return (chance(share, n) if share * (n - 2) > 4 * (1 - share) else 1.0), split  # t < 2 is not worth the integrals
+    return (chance(share, n) if share * (n - 2) > 4 * (1 - share) else 1.0), split  # skip the costly integrals if t < 2
 
 
-def _confirmed(values: Sequence[float], edges: list[int], alpha: float) -> list[int]:
-    """The edges without those that are no change between their neighbours. A split may miss its step by a little."""
+def _confirmed_edges(values: Sequence[float], edges: list[int], alpha: float) -> list[int]:
+    """Retest each change point between its neighbours: drop it if insignificant, or move it to the best split."""
     edges, index = list(edges), 1
     while index < len(edges) - 1:
         part = values[edges[index - 1] : edges[index + 1]]
-        probability, split = _test(part, _noise(part) / 2)
+        probability, split = _test_best_split(part, _noise(part) / 2)
         if probability <= alpha:
             edges[index] = edges[index - 1] + split
             index += 1
@@ -211,8 +213,8 @@ def _confirmed(values: Sequence[float], edges: list[int], alpha: float) -> list[
     return edges
 
 
-def _places(values: Sequence[float]) -> list[int]:
-    """The splits at which the one step in ``values`` may be, the most likely first."""
+def _plausible_splits(values: Sequence[float]) -> list[int]:
+    """Return the plausible positions of the single level shift in ``values``, most likely first."""
     shares = explained(values)
     most = (1 - max(shares.values())) * math.exp(_PLAUSIBLE / (len(values) - 2))
     return sorted((split for split in shares if 1 - shares[split] <= most), key=shares.__getitem__, reverse=True)

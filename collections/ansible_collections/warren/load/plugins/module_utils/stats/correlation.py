@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How many independent samples a series is worth.
+"""Effective sample size: the number of independent samples that a correlated series is equivalent to.
 
-Calls that follow each other share the server's ticks and stalls, so n samples carry less than n samples' worth. The
-effective number is n over the integrated autocorrelation time, which differs with what is asked of the series: of its
-mean, or of how many of its values lie beyond a quantile.
+Consecutive calls share the server's ticks and stalls, so n samples carry less information than n independent ones. The
+effective size is n divided by the integrated autocorrelation time, which depends on the statistic: the mean, or the
+fraction of values above a quantile.
 """
 
 from __future__ import annotations
@@ -17,17 +17,17 @@ import typing as t
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
 
-FEWEST_CORRELATED = 20  # independent samples; of fewer, with a memory that is so long, nobody knows how few they are
-MOST = 5000  # values that lags are taken of; more are taken together
-UNSEEN = 8.0  # how much longer a memory is than it looks, for each n-th part of the series that it seems to last
+FEWEST_CORRELATED = 20  # below this effective size, the estimate for a correlated series is itself unreliable
+MOST = 5000  # longer series are averaged in blocks before computing autocorrelations
+UNSEEN = 8.0  # bias correction: a short series underestimates its autocorrelation time by about UNSEEN * time / n
 
 
-def _time(correlation: Callable[[int], float], n: int) -> float:
-    """The integrated autocorrelation time in samples, at least 1.
+def _autocorrelation_time(correlation: Callable[[int], float], n: int) -> float:
+    """Return the integrated autocorrelation time in samples, at least 1.
 
-    Sums autocorrelations in pairs of lags as long as a pair is positive, and takes none for more than the one before
-    (Geyer's initial monotone sequence); of long lags every so-manyth is looked at. A short series hides a part of its
-    own memory, so the sum is stretched by what simulations of autoregressions showed to be missing.
+    Uses Geyer's initial monotone sequence: sum autocorrelations in pairs of lags while the pairs are positive, capping
+    each pair at the previous one. Long lags are subsampled. A short series underestimates its autocorrelation, so the
+    sum is scaled up by a correction found by simulating autoregressive series.
     """
     total, lag, before = 0.0, 1, math.inf
     while lag < n // 2:
@@ -41,7 +41,7 @@ def _time(correlation: Callable[[int], float], n: int) -> float:
 
 
 def effective_size(values: Sequence[float]) -> float:
-    """How many independent samples ``values``, in the order measured, are worth for their mean: 1 to n."""
+    """Return the effective sample size (1 to n) for the mean of ``values``, given in measurement order."""
     n = len(values)
     if n < 3:
         return float(n)
@@ -51,7 +51,7 @@ def effective_size(values: Sequence[float]) -> float:
     if variance <= 0.0:
         return float(n)
     if n > MOST:
-        # How much the means of neighbours vary says what all are worth.
+        # For a long series, derive the effective size from the variance of block means.
         size = -(-n // MOST)
         means = [math.fsum(centred[begin : begin + size]) / size for begin in range(0, n - size + 1, size)]
         spread = math.fsum(mean * mean for mean in means) / len(means)
@@ -60,21 +60,22 @@ def effective_size(values: Sequence[float]) -> float:
     def correlation(lag: int) -> float:
         return sum(a * b for a, b in zip(centred, centred[lag:])) / variance
 
-    return max(1.0, n / _time(correlation, n))
+    return max(1.0, n / _autocorrelation_time(correlation, n))
 
 
-def _ones(bits: int) -> int:
+def _popcount(bits: int) -> int:
     return bits.bit_count() if hasattr(bits, "bit_count") else bin(bits).count("1")  # Python 3.9 has no bit_count()
 
 
 def effective_size_beyond(
     values: Sequence[float], limit: float, regular: Collection[int] = (), most: float = math.inf
 ) -> float:
-    """How many independent samples they are worth for the share of them above ``limit``: 1 to n.
+    """Return the effective sample size (1 to n) for the fraction of ``values`` above ``limit``.
 
-    ``regular``: the positions of samples whose number is no matter of chance, as they come in every cycle of a timer;
-    they do not make the others worth less. Those others are worth ``most`` at most.
-    One bit a sample, all in one whole number: a lag costs a shift and a count.
+    ``regular`` holds the indexes of samples caused by a periodic timer. Their number is not random, so they do not
+    reduce the effective size. The effective size of the other samples is capped at ``most``.
+
+    The samples are packed into one integer, one bit each, so each lag costs only a shift and a bit count.
     """
     n = len(values)
     beyond = [value > limit for value in values]
@@ -82,7 +83,7 @@ def effective_size_beyond(
     for position in regular:
         beyond[position] = False
     bits = int("".join("1" if one else "0" for one in beyond) or "0", 2)
-    ones = _ones(bits)
+    ones = _popcount(bits)
     mean = ones / n if n else 0.0
     variance = ones * (1.0 - mean)
     if variance <= 0.0:
@@ -90,8 +91,8 @@ def effective_size_beyond(
 
     def correlation(lag: int) -> float:
         shifted = bits >> lag
-        both, ends = _ones(bits & shifted), _ones(shifted) + ones - _ones(bits >> (n - lag))
+        both, ends = _popcount(bits & shifted), _popcount(shifted) + ones - _popcount(bits >> (n - lag))
         return (both - mean * ends + (n - lag) * mean * mean) / variance
 
-    time = max(_time(correlation, n), n / most)
+    time = max(_autocorrelation_time(correlation, n), n / most)
     return max(1.0, n / (1.0 + (time - 1.0) * ones / total))

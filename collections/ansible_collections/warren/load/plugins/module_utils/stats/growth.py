@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How a measurement grows with size: a fit of ``a + b * size ** k``. Pure. PRIVATE to the collection.
+"""Fits ``a + b * size ** k`` to show how a measurement grows with size. Pure. PRIVATE to the collection.
 
-Errors are taken to be relative. The interval of k is its profile-likelihood interval, and the interval of a prediction
-covers every exponent in it.
+Errors are assumed to be relative. The interval of k is its profile-likelihood interval, and a prediction's interval
+covers every exponent in that interval.
 """
 
 from __future__ import annotations
@@ -19,16 +19,16 @@ from .slopes import quantile
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
-EXPONENTS = [step / 20 for step in range(10, 61)]  # 0.5 to 3
-FEWEST_SIZES = 4  # for three parameters and an error
-LEAST_ERROR = 0.01  # relative; a few points can lie on a curve by chance
+EXPONENTS = [step / 20 for step in range(10, 61)]  # candidate exponents, 0.5 to 3
+FEWEST_SIZES = 4  # three parameters to fit, plus one degree of freedom for the error
+LEAST_ERROR = 0.01  # floor for the relative error, because a few points can fit a curve by chance
 LINEAR = 1.1  # the highest exponent that still counts as linear
 LEAST_RISE = 1.5  # factor by which a measurement must have grown to be called superlinear
 
 
 @dataclasses.dataclass(frozen=True)
 class _Curve:
-    """The weighted least-squares line in ``size ** exponent``."""
+    """A weighted least-squares fit that is linear in ``size ** exponent``."""
 
     exponent: float
     center: float
@@ -42,12 +42,12 @@ class _Curve:
         return self.level + self.slope * (size**self.exponent - self.center)
 
     def reach(self, size: float) -> float:
-        """The standard error of a new measurement at that size, for a relative error of 1."""
+        """Return the standard error of a new measurement at ``size``, assuming a relative error of 1."""
         distance = size**self.exponent - self.center
         return math.sqrt(self.at(size) ** 2 + 1 / self.weight + distance**2 / self.spread)
 
 
-def _curve(sizes: Sequence[float], values: Sequence[float], exponent: float) -> _Curve:
+def _fit_curve(sizes: Sequence[float], values: Sequence[float], exponent: float) -> _Curve:
     points = [(size**exponent, values[at], values[at] ** -2) for at, size in enumerate(sizes)]
     weight = sum(w for _x, _y, w in points)
     center, level = sum(w * x for x, _y, w in points) / weight, sum(w * y for _x, y, w in points) / weight
@@ -58,13 +58,13 @@ def _curve(sizes: Sequence[float], values: Sequence[float], exponent: float) -> 
 
 
 class Growth:
-    """The fit of positive ``values``. Raises ValueError for fewer than FEWEST_SIZES different sizes."""
+    """A growth curve fitted to positive ``values``. Raises ValueError for fewer than FEWEST_SIZES distinct sizes."""
 
     def __init__(self, sizes: Sequence[float], values: Sequence[float]) -> None:
         if len(set(sizes)) < FEWEST_SIZES:
             raise ValueError(f"a fit needs {FEWEST_SIZES} different sizes")
         self._ends = min(sizes), max(sizes)
-        curves = [_curve(sizes, values, exponent) for exponent in EXPONENTS]
+        curves = [_fit_curve(sizes, values, exponent) for exponent in EXPONENTS]
         self._best = min(curves, key=lambda curve: curve.residual)
         freedom = len(sizes) - 3
         self._error = quantile(0.975, freedom) * max(LEAST_ERROR, math.sqrt(self._best.residual / freedom))
@@ -72,7 +72,7 @@ class Growth:
 
     @property
     def exponent(self) -> tuple[float, float, float]:
-        """``(k, low, high)``."""
+        """The fitted exponent and its 95 % interval: ``(k, low, high)``."""
         return self._best.exponent, self._plausible[0].exponent, self._plausible[-1].exponent
 
     @property
@@ -82,7 +82,7 @@ class Growth:
         return self.exponent[1] > LINEAR and last >= LEAST_RISE * first
 
     def at(self, size: float) -> tuple[float, float, float]:
-        """``(value, low, high)`` of a measurement at that size."""
+        """Predict the measurement at ``size``, with its interval: ``(value, low, high)``."""
         bounds = [
             curve.at(size) + sign * self._error * curve.reach(size) for curve in self._plausible for sign in (-1, 1)
         ]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The mean with an interval that does not take correlated samples for independent ones."""
+"""The mean, with a confidence interval that accounts for correlation between samples."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ from .correlation import FEWEST_CORRELATED, effective_size, effective_size_beyon
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
-FEWEST = 6  # below this many effective samples no interval is claimed
+FEWEST = 6  # minimum effective sample size for a confidence interval
 
 
 def student(probability: float, freedom: float) -> float:
-    """Student's quantile by the Cornish-Fisher expansion: within 1 % from 5 degrees of freedom on."""
+    """Approximate a quantile of Student's t (Cornish-Fisher), within 1 % for 5 or more degrees of freedom."""
     z = statistics.NormalDist().inv_cdf(probability)
     first = (z**3 + z) / 4
     second = (5 * z**5 + 16 * z**3 + 3 * z) / 96
@@ -28,15 +28,16 @@ def student(probability: float, freedom: float) -> float:
 
 
 def mean_interval(values: Sequence[float], confidence: float = 0.95) -> tuple[float, float | None, float | None]:
-    """``(mean, low, high)`` of samples in the order measured; None bounds where too few; ValueError for none.
+    """Return ``(mean, low, high)`` for samples in measurement order. The bounds are None if there are too few samples.
 
-    Where none is negative, as with times, the interval is positive: it is taken of the mean's logarithm.
+    If no sample is negative, as with times, the interval is computed on a log scale and so stays positive. Raises
+    ValueError if there are no samples.
     """
     n = len(values)
     if n == 0:
         raise ValueError("a mean needs at least one sample")
     mean = math.fsum(values) / n
-    # A few large values hide how long the memory of the others is.
+    # A few large values can hide the autocorrelation of the rest, so also estimate it around the median.
     usual = effective_size_beyond(values, statistics.median(values))
     effective = min(effective_size(values), usual)
     if effective < FEWEST or usual < min(FEWEST_CORRELATED, n / 2):
@@ -46,6 +47,6 @@ def mean_interval(values: Sequence[float], confidence: float = 0.95) -> tuple[fl
     if min(values) < 0 or not spread:
         return mean, mean - half, mean + half
     factor = math.exp(half / mean)
-    # Rare large values may be missing from the samples, and the mean with them (Johnson 1978).
+    # Raise the upper bound for skew: the sample may have missed rare large values (Johnson 1978).
     skew = math.fsum((value - mean) ** 3 for value in values) / n / spread**2
     return mean, mean / factor, mean * factor + max(0.0, skew) / (6 * effective) * (1 + 2 * reach**2)

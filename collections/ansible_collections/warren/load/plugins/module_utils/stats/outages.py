@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""When nothing was answered, from probes that were sent whatever came back.
+"""Finds outages from probe calls, which are sent at regular intervals whether or not they are answered.
 
-An outage is a time between two answers that is longer than ``least``. It is known only as finely as probes were sent:
-its true length lies between two resolutions less than what is seen, and that.
+An outage is a gap between two replies that is longer than ``least``. Its precision is limited by the probe interval:
+the true length is between the observed length minus two intervals and the observed length.
 """
 
 from __future__ import annotations
@@ -18,18 +18,18 @@ if t.TYPE_CHECKING:
 
 
 class Outage(t.NamedTuple):
-    """From the last answer before it to the first one after; ``end`` None where none came any more. Times in s."""
+    """An outage, from the last reply before it to the first reply after it, in seconds. ``end`` is None if ongoing."""
 
     start: float
     end: float | None
 
     def seconds(self, until: float) -> float:
-        """How long it was, or had been by ``until``, where it had not ended."""
+        """Return the outage's duration, measured up to ``until`` if it has not ended."""
         return (until if self.end is None else self.end) - self.start
 
 
 class Term(t.NamedTuple):
-    """Somebody and no other answered, from his first answer to his last."""
+    """A period in which only the manager ``who`` answered, from its first reply to its last."""
 
     who: str
     start: float
@@ -37,7 +37,7 @@ class Term(t.NamedTuple):
 
 
 def outages(answers: Iterable[float], begin: float, until: float, least: float) -> list[Outage]:
-    """The outages between ``begin`` and ``until``, in order; ``answers`` are the times at which one came."""
+    """Return the outages between ``begin`` and ``until``, in order. ``answers`` are the times of the replies."""
     known = [begin, *sorted(answers)]
     found = [Outage(before, after) for before, after in pairwise(known) if after - before > least]
     if until - known[-1] > least:
@@ -46,20 +46,20 @@ def outages(answers: Iterable[float], begin: float, until: float, least: float) 
 
 
 def blindness(sent: Sequence[float], outage: Outage, until: float) -> float:
-    """The longest time between two probes around and within an outage, in s: so finely it is known."""
+    """Return the longest gap between probes during and around an outage, in seconds: the outage's time resolution."""
     end = until if outage.end is None else outage.end
     pairs = [(before, after) for before, after in pairwise(sorted(sent)) if after >= outage.start and before <= end]
     return max((after - before for before, after in pairs), default=end - outage.start)
 
 
 def resolution(sent: Sequence[float]) -> float | None:
-    """The longest time between two probes of a stream, in s; None for fewer than two."""
+    """Return the longest gap between consecutive probes, in seconds, or None for fewer than two probes."""
     ordered = sorted(sent)
     return max((after - before for before, after in pairwise(ordered)), default=None)
 
 
 def terms(answers: Iterable[tuple[float, str]]) -> list[Term]:
-    """Who answered when, as one term for each row of answers of the same one; ``answers``: ``(time, who)``."""
+    """Group consecutive replies from the same manager into terms. ``answers`` holds ``(time, manager)`` pairs."""
     found: list[Term] = []
     for moment, who in sorted(answers):
         if found and found[-1].who == who:
@@ -70,9 +70,9 @@ def terms(answers: Iterable[tuple[float, str]]) -> list[Term]:
 
 
 def elected(views: Iterable[tuple[float, str, str]], was: str, since: float) -> tuple[float, str] | None:
-    """``(time, leader)`` of the first view after ``since`` in which another than ``was`` leads; None for none.
+    """Return ``(time, leader)`` of the first view since ``since`` with a leader other than ``was``, or None.
 
-    ``views``: ``(time, who says so, leader)``; what ``was`` itself says does not count, nor that nobody leads.
+    Each view is ``(time, reporting manager, leader)``. Views from ``was`` itself, or without a leader, are ignored.
     """
     later = (
         (moment, leader)

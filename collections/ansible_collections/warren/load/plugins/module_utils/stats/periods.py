@@ -19,18 +19,18 @@ if t.TYPE_CHECKING:
 
 FEWEST_EVENTS = 8
 FEWEST_TICKS = 3
-MOST_TICKS = 2000  # in the span of the events; bounds the search
-COHERENCE = 0.75  # 1 if all events have the same phase; 0.75 allows them to spread over 40 % of the period
-SURPRISE = 4.0  # random events fit some candidate with a probability of about exp(-SURPRISE) at most
-STEPS = 16  # candidates per cycle of drift over the span
+MOST_TICKS = 2000  # maximum timer ticks in the time span of the events, which bounds the search
+COHERENCE = 0.75  # minimum phase coherence: 1 means identical phases, 0.75 a spread over 40 % of the period
+SURPRISE = 4.0  # limits false detections: random events fit some period with probability at most about exp(-SURPRISE)
+STEPS = 16  # search resolution: candidate frequencies per cycle of phase drift over the time span
 
 
 def timer_period(moments: Sequence[float], waits: Sequence[float]) -> Number:
-    """The period in s, with value None if the events show none.
+    """Estimate a timer's period in seconds. The value is None if the events show no period.
 
     Each event was requested at a random time, waited ``waits[i]`` s for the next tick, and happened at ``moments[i]``.
-    The waits are thus uniform over one period, which narrows the search enough to exclude its multiples and fractions.
-    The candidate at which the moments agree best in phase (Rayleigh's test) is refined by least squares.
+    The waits are thus uniform over one period, which narrows the search enough to exclude multiples and fractions of
+    the period. The candidate with the best phase coherence (Rayleigh test) is refined by least squares.
     """
     count = len(moments)
     unknown = number(None, "s", count)
@@ -58,6 +58,6 @@ def timer_period(moments: Sequence[float], waits: Sequence[float]) -> Number:
         return unknown
     period, offset = statistics.linear_regression(ticks, times)
     residuals = math.fsum((time - offset - period * tick) ** 2 for tick, time in zip(ticks, times, strict=True))
-    # Events of one tick share its delay, so only the ticks count as independent.
+    # Events in the same tick share that tick's delay, so only distinct ticks count as independent samples.
     reach = student(0.975, distinct - 2) * math.sqrt(residuals / (distinct - 2) / count / statistics.pvariance(ticks))
     return number(period, "s", count, max(0.0, period - reach), period + reach)

@@ -2,13 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Quantiles by nearest rank, and order-statistic intervals around them.
+"""Nearest-rank quantiles, with confidence intervals from order statistics.
 
-Nearest rank (the inverted distribution function) returns a value that was measured, never one between two. The
-interval makes no assumption about the distribution of the samples. Nor does it take them for independent: slow calls
-come in clumps, as they share the server's ticks and stalls, so it is as wide as that of the number of independent
-samples that they are worth. Where these are fewer than a 95 % bound takes, the largest sample stands in for it as long
-as it bounds with 90 %; then there is none.
+Nearest rank (the inverse distribution function) always returns a measured value and never interpolates. The interval
+assumes neither a distribution nor independence. Slow calls come in bursts, because they share the server's ticks and
+stalls, so the interval's width is based on the effective sample size. If that size is too small for a 95 % upper bound,
+the largest sample is used as long as it gives 90 % confidence. Otherwise there is no upper bound.
 """
 
 from __future__ import annotations
@@ -23,27 +22,28 @@ if t.TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
 CONFIDENCE = 0.95
-TAIL = 2.0  # slow calls are worth at most so many times what all calls are: a tail has a shorter memory than the whole
-LEAST_CONFIDENCE = 0.90  # of an upper bound where samples that are enough by number depend on each other
+TAIL = 2.0  # cap on the tail's effective sample size, as a multiple of the median's; a tail looks less correlated
+# minimum confidence for using the largest sample as the upper bound when samples are numerous but correlated
+LEAST_CONFIDENCE = 0.90
 
 
 class Ranks(t.NamedTuple):
-    """Ranks (from 1) of the samples that bound a quantile; None where n samples cannot bound it on that side."""
+    """The 1-based ranks of the samples that bound a quantile. A side is None if there are too few samples for it."""
 
     low: int | None
     high: int | None
 
 
 def nearest_rank(n: int, q: float) -> int:
-    """The rank (from 1) of quantile ``q`` (0 to 1) among ``n`` samples; ValueError if there is no such sample."""
+    """Return the 1-based rank of quantile ``q`` (0 to 1) among ``n`` samples. Raises ValueError if out of range."""
     if n < 1 or not 0.0 <= q <= 1.0:
         raise ValueError(f"no quantile {q} of {n} samples")
-    # 0.07 * 100 is 7.000000000000001 in floating point, which is rank 7 all the same.
+    # Round first: 0.07 * 100 is 7.000000000000001 in floating point, but must give rank 7.
     return max(1, math.ceil(round(q * n, 9)))
 
 
 def quantile(ordered: Sequence[float], q: float) -> float:
-    """Quantile ``q`` (0 to 1) of samples in ascending order; ValueError if there are none."""
+    """Return quantile ``q`` (0 to 1) of sorted samples. Raises ValueError if there are no samples."""
     return ordered[nearest_rank(len(ordered), q) - 1]
 
 
@@ -52,9 +52,9 @@ def _log_pmf(n: int, k: int, q: float) -> float:
     return ways + k * math.log(q) + (n - k) * math.log1p(-q)
 
 
-def _last_within(n: int, q: float, tail: float) -> int:
-    """The largest k with P(B <= k) <= ``tail`` for B binomial (n, q); -1 if even k = 0 has more."""
-    # Beyond 12 standard deviations (and some, as small tails are skewed) lies less than a double can add up.
+def _binomial_cutoff(n: int, q: float, tail: float) -> int:
+    """Return the largest k with P(B <= k) <= ``tail``, where B is binomial(n, q), or -1 if there is no such k."""
+    # Start 12 standard deviations below the mean, plus a margin for skew. Earlier terms are too small to matter.
     k = max(0, math.floor(n * q - 12 * math.sqrt(n * q * (1 - q)) - 50))
     term = math.exp(_log_pmf(n, k, q))
     total = term
@@ -67,20 +67,20 @@ def _last_within(n: int, q: float, tail: float) -> int:
 
 @functools.lru_cache(maxsize=256)
 def interval_ranks(n: int, q: float, confidence: float = CONFIDENCE) -> Ranks:
-    """Ranks whose samples enclose quantile ``q`` (0 < q < 1) of the population with at least ``confidence``.
+    """Return the ranks of the samples that enclose the true quantile ``q`` (0 < q < 1) with at least ``confidence``.
 
-    Equal-tailed and exact: the number of samples below the quantile is binomial (n, q).
+    The interval is exact and equal-tailed: the number of samples below the quantile is binomial(n, q).
     """
     if n < 1:
         return Ranks(None, None)
     tail = (1 - confidence) / 2
-    below = _last_within(n, q, tail)  # P(fewer than `below` + 1 samples lie under the quantile) <= tail
-    above = _last_within(n, 1 - q, tail)
+    below = _binomial_cutoff(n, q, tail)  # P(fewer than `below` + 1 samples lie under the quantile) <= tail
+    above = _binomial_cutoff(n, 1 - q, tail)
     return Ranks(below + 1 if below >= 0 else None, n - above if above >= 0 else None)
 
 
 class Interval(t.NamedTuple):
-    """The values that bound a quantile (None where nothing does), and how many independent samples that rests on."""
+    """A quantile's confidence interval (a missing bound is None), and the effective sample size behind it."""
 
     low: float | None
     high: float | None
@@ -90,10 +90,11 @@ class Interval(t.NamedTuple):
 def quantile_interval(
     values: Sequence[float], ordered: Sequence[float], q: float, regular: Collection[int] = ()
 ) -> Interval:
-    """A 95 % interval around quantile ``q`` (0 < q < 1) of ``values`` in the order measured, which are ``ordered`` too.
+    """Return the 95 % confidence interval of quantile ``q`` (0 < q < 1).
 
-    The ranks are those of as many independent samples as ``values`` are worth, stretched to their number. ``regular``:
-    the positions of those that waited in a stall which every cycle of a timer has, see stalls.py.
+    ``values`` are the samples in measurement order, and ``ordered`` the same samples sorted. Ranks are computed for the
+    effective sample size and then scaled to the actual size. ``regular`` holds the indexes of samples that were delayed
+    by a periodic stall (see stalls.py).
     """
     n = len(values)
     if not n:
@@ -114,6 +115,6 @@ def quantile_interval(
 
 
 def samples_to_bound(q: float, confidence: float = CONFIDENCE, *, one_sided: bool = False) -> int:
-    """How many samples it takes until the upper bound of quantile ``q`` exists: 368 for p99 at 95 %."""
+    """Return the number of samples needed for an upper bound on quantile ``q``: 368 for p99 at 95 %."""
     tail = (1 - confidence) if one_sided else (1 - confidence) / 2
     return math.ceil(math.log(tail) / math.log(q))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether two sets of independent values differ: Welch's t-test, and Fisher's test for counts.
+"""Tests whether two independent samples differ: Welch's t-test, and Fisher's exact test for counts.
 
 PRIVATE to the collection.
 """
@@ -26,21 +26,21 @@ class Shift(t.NamedTuple):
 
     @property
     def p(self) -> float:
-        """The two-sided p-value of "the true value is 0"."""
+        """The two-sided p-value for the null hypothesis that the true value is 0."""
         if not self.error:
             return 0.0 if self.estimate else 1.0
         return student_tail(self.estimate / self.error, self.freedom)
 
     def interval(self, alpha: float) -> tuple[float, float]:
-        """The interval that misses the true value with probability ``alpha``."""
+        """Return the confidence interval at level 1 - ``alpha``."""
         reach = student_reach(alpha, self.freedom) * self.error
         return self.estimate - reach, self.estimate + reach
 
 
 def welch(base: Sequence[float], new: Sequence[float], least_spread: float = 0.0) -> Shift:
-    """Mean of ``new`` minus mean of ``base``. Each needs two values.
+    """Estimate the mean of ``new`` minus the mean of ``base`` (Welch's t-test). Each needs at least two values.
 
-    ``least_spread`` is a floor for the standard deviations, for rounded values that may be equal by chance.
+    ``least_spread`` is a floor for the standard deviations, because rounded values may be equal by chance.
     """
     sides = (base, new)
     parts = [max(statistics.variance(side), least_spread**2) / len(side) for side in sides]
@@ -52,7 +52,7 @@ def welch(base: Sequence[float], new: Sequence[float], least_spread: float = 0.0
 def adjusted(
     base: Sequence[float], new: Sequence[float], covariate: Sequence[Sequence[float]], least_spread: float = 0.0
 ) -> Shift:
-    """``welch`` after removing what a covariate explains within the sides (ANCOVA). It has a list for each side."""
+    """Like welch(), but adjusted for a covariate (ANCOVA). ``covariate`` has one list for base and one for new."""
     xs, ys = ([one - statistics.fmean(side) for side in sides for one in side] for sides in (covariate, (base, new)))
     squares = math.fsum(x * x for x in xs)
     if squares < 1e-12:
@@ -60,7 +60,7 @@ def adjusted(
     slope = math.fsum(x * y for x, y in zip(xs, ys, strict=True)) / squares
     rests = [[y - slope * x for x, y in zip(*pair, strict=True)] for pair in zip(covariate, (base, new), strict=True)]
     shift = welch(rests[0], rests[1], least_spread)
-    freedom = len(xs) - 3  # the slope costs one
+    freedom = len(xs) - 3  # the two means and the slope each use one degree of freedom
     residual = math.fsum((y - slope * x) ** 2 for x, y in zip(xs, ys, strict=True)) / freedom
     apart = statistics.fmean(covariate[1]) - statistics.fmean(covariate[0])
     variance = shift.error**2 * (freedom + 1) / freedom + residual * apart**2 / squares
@@ -68,25 +68,25 @@ def adjusted(
 
 
 def mean(values: Sequence[float], least_spread: float = 0.0) -> Shift:
-    """The mean of two or more values."""
+    """Return the mean of two or more values, with its standard error."""
     spread = max(statistics.stdev(values), least_spread)
     return Shift(statistics.fmean(values), spread / math.sqrt(len(values)), len(values) - 1)
 
 
 def fisher(base_hits: int, base: int, new_hits: int, new: int) -> float:
-    """The one-sided p-value of "hits are no more likely among ``new`` trials than among ``base`` trials"."""
+    """Return the one-sided p-value of Fisher's exact test for a higher hit rate in ``new`` than in ``base`` trials."""
     hits = base_hits + new_hits
     ways = sum(math.comb(new, count) * math.comb(base, hits - count) for count in range(new_hits, min(hits, new) + 1))
     return ways / math.comb(base + new, hits)
 
 
 def student_tail(value: float, freedom: float) -> float:
-    """The probability that Student's variable is further from 0 than ``value``."""
+    """Return the two-sided tail probability of Student's t: P(|T| > |value|)."""
     return _incomplete_beta(freedom / (freedom + value * value), freedom / 2, 0.5)
 
 
 def student_reach(alpha: float, freedom: float) -> float:
-    """The inverse of ``student_tail``."""
+    """Return the two-sided critical value of Student's t for ``alpha``. The inverse of student_tail()."""
     if alpha >= 1:
         return 0.0
     low, high = 0.0, 1.0
@@ -102,7 +102,7 @@ def _incomplete_beta(x: float, a: float, b: float) -> float:
     """The regularized incomplete beta function, by its continued fraction (Abramowitz and Stegun 26.5.8)."""
     if not 0 < x < 1:
         return x
-    if x > (a + 1) / (a + b + 2):  # the fraction converges quickly only below this
+    if x > (a + 1) / (a + b + 2):  # the continued fraction converges quickly only below this point; use symmetry
         return 1 - _incomplete_beta(1 - x, b, a)
     tail = 0.0
     for m in range(20 + int(math.sqrt(a + b)), 0, -1):

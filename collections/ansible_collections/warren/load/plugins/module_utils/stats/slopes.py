@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The straight line through a few points, with Student's interval of its slope. Pure functions.
+"""Linear regression through a few points, with a Student's t interval for the slope. Pure functions.
 
 Python 3.9 and newer.
 """
@@ -22,10 +22,10 @@ if t.TYPE_CHECKING:
 def slope(
     xs: Sequence[float], ys: Sequence[float], confidence: float = 0.95, grain: float = 0.0
 ) -> tuple[float, float | None, float | None]:
-    """``(slope, low, high)`` by least squares; low and high are None for two points, which always lie on a line.
+    """Return the least-squares ``(slope, low, high)``. The bounds are None for two points, which always fit exactly.
 
-    ``grain``: what the values are rounded to; a line is then no surer than that. ValueError for points that have less
-    than two places.
+    ``grain`` is the resolution of the values, and sets a floor for the error. Raises ValueError for fewer than two
+    distinct x values.
     """
     n = len(xs)
     middle, level = math.fsum(xs) / n, math.fsum(ys) / n
@@ -36,13 +36,13 @@ def slope(
     freedom = n - 2
     if freedom < 1:
         return rise, None, None
-    rest = math.fsum((ys[at] - level - rise * (x - middle)) ** 2 for at, x in enumerate(xs)) / freedom
-    rest = max(rest, grain**2 / 12)  # the variance of what lies anywhere within a grain
-    reach = quantile((1 + confidence) / 2, freedom) * math.sqrt(rest / width)
+    variance = math.fsum((ys[at] - level - rise * (x - middle)) ** 2 for at, x in enumerate(xs)) / freedom
+    variance = max(variance, grain**2 / 12)  # at least the variance of the rounding error
+    reach = quantile((1 + confidence) / 2, freedom) * math.sqrt(variance / width)
     return rise, rise - reach, rise + reach
 
 
 @functools.lru_cache(maxsize=1024)
 def quantile(probability: float, freedom: int) -> float:
-    """Student's quantile, for a probability of 0.5 or more."""
+    """Return a quantile of Student's t distribution, for a probability of 0.5 or more."""
     return student_reach(2 * (1 - probability), freedom)

@@ -2,12 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Stalls, in which calls wait for each other, and whether they come back like a clock. Pure functions.
+"""Detects server stalls in call timings, and whether they recur periodically. Pure functions.
 
-A server that stops for a moment answers all calls of that moment together, so calls that waited long and overlap are
-one stall. One that recurs in every cycle of a timer is no accident: how many of them a window holds is known, and calls
-that are sent at planned moments sample the cycle evenly. Time is folded by each period that the server is assumed to
-have, and by those that the stalls suggest. An assumed period takes fewer stalls to tell, as it is not made of them.
+A server that pauses answers all the waiting calls together, so slow calls that overlap form one stall. A stall that
+recurs in every cycle of a timer is not random: the number of such stalls in a window is known, and scheduled calls
+sample the cycle evenly. The search folds time by each of the server's assumed periods, and by periods derived from the
+stalls. An assumed period needs fewer stalls to confirm, because it was not fitted to them.
 """
 
 from __future__ import annotations
@@ -19,22 +19,23 @@ import typing as t
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
-LEAST = 0.02  # seconds that a call waits at least in a stall,
-TIMES_MEDIAN = 10.0  # and so many times the median
-APART = 0.25  # seconds between two of them at most: calls may be slow and not wait for each other, and some are quick
-LEAST_PERIOD = 1.0  # seconds
-CYCLES = 4  # that have to be seen at least
-WIDTH = (0.1, 0.03)  # seconds, or that share of a period if it is more: within it the stalls of a timer end
-WIDTHS = (0.1, 0.3)  # seconds, for known periods: what only slows calls down ends for none of them at its very end
-CHANCE = 5e-3  # that stalls at random moments would look as regular,
-KNOWN_CHANCE = 2e-3  # and for each known period, of which there are several
-EVERY = 0.75  # of the cycles have a stall where it is taken for a part of each
-MOST = 0.8  # of the stalls have to fit a multiple of a period for that to be the period
-LONGEST = (2, 4, 5, 10, 20, 40)  # stalls that are looked at: those of a timer may be the longest, or one kind of many
+LEAST = 0.02  # a call is part of a stall only if it takes longer than this many seconds
+TIMES_MEDIAN = 10.0  # a stalled call must also take longer than this multiple of the median latency
+APART = 0.25  # maximum seconds between slow calls in one stall; they need not overlap, and fast calls may intervene
+LEAST_PERIOD = 1.0  # shortest period to search for, in seconds
+CYCLES = 4  # minimum number of cycles that the window must cover to detect an unknown period
+WIDTH = (0.1, 0.03)  # tolerance for the end times of periodic stalls: the larger of (seconds, fraction of the period)
+WIDTHS = (0.1, 0.3)  # tolerances for known periods, in seconds; a mere slowdown has a less sharp end than a pause
+CHANCE = 5e-3  # significance level: the probability that random stalls would look this periodic
+KNOWN_CHANCE = 2e-3  # significance level for each known period; lower because several periods are tested
+EVERY = 0.75  # fraction of cycles that must contain a stall for the stall to count as steady
+MOST = 0.8  # fraction of the stalls that must fit a multiple of a period for that multiple to be preferred
+# search the N longest stalls for each N here, because periodic stalls may be the longest or mixed with others
+LONGEST = (2, 4, 5, 10, 20, 40)
 
 
 class Stall(t.NamedTuple):
-    """From when the first call waited until the last one had its answer, in s; ``calls`` are their positions."""
+    """A stall, from the start of its first slow call to the last reply, in seconds. ``calls`` are the call indexes."""
 
     start: float
     end: float
@@ -42,9 +43,9 @@ class Stall(t.NamedTuple):
 
 
 class Cycle(t.NamedTuple):
-    """Stalls that come each ``period`` s and take ``length`` s in the median: in ``seen`` of ``cycles`` cycles.
+    """Stalls that recur every ``period`` seconds, with median ``length``, seen in ``seen`` of ``cycles`` cycles.
 
-    ``first``: when the first of these cycles began to stall, in s, as far as the calls tell.
+    ``first`` is the estimated start of the first of these stalls, in seconds.
     """
 
     period: float
@@ -56,12 +57,12 @@ class Cycle(t.NamedTuple):
 
     @property
     def steady(self) -> bool:
-        """Whether (nearly) every cycle has one. cycle() has ruled out chance, for a known timer by as few as two."""
+        """Whether nearly every cycle has a stall. cycle() has ruled out chance; two stalls can confirm a timer."""
         return self.seen >= EVERY * self.cycles
 
 
 def stalls(starts: Sequence[float], ends: Sequence[float]) -> list[Stall]:
-    """The stalls among calls that waited from ``starts`` to ``ends`` (s), in the order of time."""
+    """Return the stalls in chronological order, given each call's start and end time in seconds."""
     if not starts:
         return []
     waits = [end - start for start, end in zip(starts, ends, strict=True)]
@@ -78,16 +79,16 @@ def stalls(starts: Sequence[float], ends: Sequence[float]) -> list[Stall]:
 
 
 def cycle(found: Sequence[Stall], seconds: float, timers: Sequence[float] = ()) -> Cycle | None:
-    """The cycle that the stalls of a window of so many seconds follow; None where they may as well be chance.
+    """Return the periodic pattern of the stalls in a window of ``seconds``, or None if they could be random.
 
-    ``timers``: the periods (s) of what the server is known to do regularly.
+    ``timers`` are the periods of the server's known timers, in seconds.
     """
     longest = sorted(found, key=lambda stall: stall.start - stall.end)
     best = _Fit(CHANCE, 0.0, [])
     for most in LONGEST:
         ordered = sorted(longest[:most], key=lambda stall: stall.end)
-        fits = [_by_timer(ordered, seconds, timer, width) for timer in timers for width in WIDTHS]
-        fits.append(_most_regular(ordered, seconds))
+        fits = [_fit_known_period(ordered, seconds, timer, width) for timer in timers for width in WIDTHS]
+        fits.append(_fit_unknown_period(ordered, seconds))
         best = min(best, *fits, key=lambda fit: fit.chance)
         if most >= len(longest):
             break
@@ -98,7 +99,7 @@ def cycle(found: Sequence[Stall], seconds: float, timers: Sequence[float] = ()) 
     return Cycle(
         period=period,
         length=statistics.median(stall.end - stall.start for stall in members),
-        # A stall begins before the first call that it meets: the call that it met soonest tells best.
+        # A stall starts before the first call it delays, so the earliest start within the cycle is the best estimate.
         first=first + min((stall.start - first + period / 2) % period - period / 2 for stall in members),
         seen=len(members),
         cycles=max(len(members), round(seconds / period)),
@@ -107,7 +108,7 @@ def cycle(found: Sequence[Stall], seconds: float, timers: Sequence[float] = ()) 
 
 
 class _Fit(t.NamedTuple):
-    """``chance``: how likely stalls at random moments are as regular; ``members``: those that are, in order."""
+    """A candidate period, the stalls that fit it (``members``, in order), and the fit's p-value (``chance``)."""
 
     chance: float
     period: float
@@ -117,20 +118,20 @@ class _Fit(t.NamedTuple):
 NO_FIT = _Fit(1.0, 0.0, [])
 
 
-def _by_timer(ordered: Sequence[Stall], seconds: float, period: float, width: float) -> _Fit:
-    """How well the stalls fit a timer whose period is known: most of its cycles have one, and two at least."""
+def _fit_known_period(ordered: Sequence[Stall], seconds: float, period: float, width: float) -> _Fit:
+    """Fit the stalls to a known timer period. At least two cycles, and at least half of all cycles, need a stall."""
     members = _in_phase(ordered, period, width)
     cycles = max(round(seconds / period), len(members))
     if len(members) < max(2, cycles / 2):
         return NO_FIT
-    # Each of the members could have been the one that says where in the cycle the others have to be.
+    # Correct for multiple comparisons: any of the member stalls could have defined the phase.
     usual = 1 - math.exp(-(len(ordered) - 1) * width / seconds)
-    chance = len(ordered) / len(members) * _at_least(len(members) - 1, cycles - 1, usual)
+    chance = len(ordered) / len(members) * _binomial_tail(len(members) - 1, cycles - 1, usual)
     return _Fit(chance, period, members) if chance < KNOWN_CHANCE else NO_FIT
 
 
-def _most_regular(ordered: Sequence[Stall], seconds: float) -> _Fit:
-    """The period that fits the stalls best, of those that lie between them."""
+def _fit_unknown_period(ordered: Sequence[Stall], seconds: float) -> _Fit:
+    """Return the best-fitting period, trying the intervals between nearby stalls as candidates."""
     periods = {
         round(ordered[after].end - stall.end, 3)
         for index, stall in enumerate(ordered)
@@ -145,8 +146,8 @@ def _most_regular(ordered: Sequence[Stall], seconds: float) -> _Fit:
         if len(members) < CYCLES - 1:
             continue
         usual = 1 - math.exp(-len(ordered) * width / seconds)
-        # The first two say what the period is, the others whether it is one.
-        chance = _at_least(len(members) - 2, cycles - 2, usual) * len(periods)
+        # The first two stalls define the period, so only the others count as evidence for it.
+        chance = _binomial_tail(len(members) - 2, cycles - 2, usual) * len(periods)
         if chance < best.chance:
             span = members[-1].end - members[0].end
             best = _Fit(chance, span / round(span / period), members)
@@ -154,7 +155,7 @@ def _most_regular(ordered: Sequence[Stall], seconds: float) -> _Fit:
 
 
 def _fundamental(period: float, members: list[Stall]) -> tuple[float, list[Stall]]:
-    """Stalls every 20 s also fit every other cycle of 10 s: return the longest multiple that nearly all of them fit."""
+    """Return the longest multiple of ``period`` that fits nearly all stalls. (Stalls every 20 s also fit 10 s.)"""
     numbers = [round((stall.end - members[0].end) / period) for stall in members]
     for multiple in range(numbers[-1] // 2, 1, -1):
         phase = statistics.mode(number % multiple for number in numbers)
@@ -165,7 +166,7 @@ def _fundamental(period: float, members: list[Stall]) -> tuple[float, list[Stall
 
 
 def _in_phase(ordered: Sequence[Stall], period: float, width: float) -> list[Stall]:
-    """The most stalls, one a cycle, that end within so many seconds of the same phase."""
+    """Return the largest set of stalls, one per cycle, that end within ``width`` seconds of the same phase."""
     best: list[Stall] = []
     for first in ordered:
         members: dict[int, Stall] = {}
@@ -178,8 +179,8 @@ def _in_phase(ordered: Sequence[Stall], period: float, width: float) -> list[Sta
     return best
 
 
-def _at_least(count: int, trials: int, probability: float) -> float:
-    """The chance of ``count`` or more successes."""
+def _binomial_tail(count: int, trials: int, probability: float) -> float:
+    """Return the binomial probability of at least ``count`` successes in ``trials`` trials."""
     return math.fsum(
         math.comb(trials, each) * probability**each * (1 - probability) ** (trials - each)
         for each in range(count, trials + 1)

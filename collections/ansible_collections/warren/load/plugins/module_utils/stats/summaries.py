@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Numbers as the results carry them: a value with its unit, its 95 % interval and the number of samples behind it."""
+"""The format of numbers in the results: a value with its unit, 95 % confidence interval and sample count."""
 
 from __future__ import annotations
 
@@ -20,15 +20,17 @@ PERCENTILES = {"p50": 0.50, "p90": 0.90, "p95": 0.95, "p99": 0.99, "p999": 0.999
 
 
 class Number(t.TypedDict):
-    """One number of the results; ``low`` and ``high`` are None where no interval can be given.
+    """One number in the results. ``low`` and ``high`` are None if no confidence interval is available.
 
-    ``effective``, where there: how many independent samples the ``n`` are worth for it. ``largest``, where there: the
-    largest sample, as ``n`` would bound the number and ``effective`` do not.
+    The optional keys are:
 
-    ``at_least``: the number is at least so much, as what was measured had not ended. ``coverage`` says what was seen of
-    what there was; where that is not everything (``complete`` False) an objective can fail by the number, but not pass.
-    ``unjudged`` says why no objective judges the number at all. ``capped`` names the setting that kept a rate from
-    being higher: it can meet a target, but not miss one.
+    - ``effective``: the effective sample size, if smaller than ``n``.
+    - ``largest``: the largest sample, if ``n`` would be enough for an upper bound but ``effective`` is not.
+    - ``at_least``: the value is a lower bound, because the measured activity had not finished.
+    - ``coverage``, ``complete``: how much of the data was observed. An incomplete number can fail an objective, but
+      cannot pass one.
+    - ``unjudged``: the reason why no objective judges the number.
+    - ``capped``: the setting that limited a rate. A capped rate can meet a target, but cannot miss one.
     """
 
     value: float | None
@@ -46,21 +48,21 @@ class Number(t.TypedDict):
 
 
 def _rounded(value: float | None) -> float | None:
-    """Six significant digits: more than any clock here carries."""
+    """Round to six significant digits, which is more precise than any of our clocks."""
     return None if value is None else float(f"{value:.6g}")
 
 
 def number(value: float | None, unit: str, n: int = 1, low: float | None = None, high: float | None = None) -> Number:
-    """A Number; ``value`` None says that nothing was measured."""
+    """Build a Number. A ``value`` of None means that nothing was measured."""
     return {"value": _rounded(value), "unit": unit, "low": _rounded(low), "high": _rounded(high), "n": n}
 
 
 def quantile_number(
     values: Sequence[float], ordered: Sequence[float], q: float, unit: str, regular: Collection[int] = ()
 ) -> Number:
-    """Quantile ``q`` of samples in the order measured, which are ``ordered`` too, with its interval.
+    """Return quantile ``q`` with its confidence interval, as a Number.
 
-    ``regular`` as quantile_interval() takes it.
+    See quantile_interval() for ``values``, ``ordered`` and ``regular``.
     """
     if not ordered:
         return number(None, unit, 0)
@@ -74,7 +76,7 @@ def quantile_number(
 
 
 def mean_number(values: Sequence[float], unit: str) -> Number:
-    """The mean of samples in the order measured, with its interval."""
+    """Return the mean of samples in measurement order, with its confidence interval, as a Number."""
     if not values:
         return number(None, unit, 0)
     mean, low, high = mean_interval(values)
@@ -82,21 +84,22 @@ def mean_number(values: Sequence[float], unit: str) -> Number:
 
 
 def rate_number(moments: Sequence[float], since: float, unit: str) -> Number:
-    """How many things came a second, from the moments (s) at which they did, counted from ``since`` on.
+    """Return the rate of events per second, given the event times ``moments`` and the start time ``since``.
 
-    Its interval is that of the time between two of them. No more digits are told than that carries.
+    The confidence interval comes from the mean gap between events. The result is rounded to match the interval's width.
     """
     ordered = sorted(moments)
     if not ordered or ordered[-1] <= since:
         return number(None, unit, len(ordered))
     rate = len(ordered) / (ordered[-1] - since)
-    gaps = [max(later - before, 0.0) for before, later in pairwise([since, *ordered])]  # rounding can give less
+    # rounding can make a gap negative
+    gaps = [max(later - before, 0.0) for before, later in pairwise([since, *ordered])]
     _gap, shortest, longest = mean_interval(gaps)
     if not shortest or not longest:
         return number(rate, unit, len(ordered))
     low, high = 1 / longest, 1 / shortest
     digits = 1 - math.floor(math.log10(high - low)) if high > low else 6
-    # Each keeps two significant digits, however wide the interval is.
+    # Keep at least two significant digits in the rate and its bounds, however wide the interval is.
     rate, low, high = (round(one, max(digits, 1 - math.floor(math.log10(one)))) for one in (rate, low, high))
     return number(rate, unit, len(ordered), low, high)
 
@@ -104,11 +107,10 @@ def rate_number(moments: Sequence[float], since: float, unit: str) -> Number:
 def summary(
     values: Iterable[float], unit: str, *, mean: bool = True, regular: Collection[int] = ()
 ) -> dict[str, Number]:
-    """The PERCENTILES, ``min``, ``max`` and ``mean`` of samples in the order measured (``mean`` False leaves it out).
+    """Return the PERCENTILES, ``min``, ``max`` and (unless ``mean`` is false) ``mean`` of samples in measurement order.
 
-    ``regular``: the positions of those that waited in a stall which every cycle of a timer has, see stalls.py.
-
-    The minimum and the maximum have no interval: no number of samples bounds them.
+    ``regular`` holds the indexes of samples that were delayed by a periodic stall (see stalls.py). The minimum and
+    maximum have no confidence interval, because no sample size can bound them.
     """
     measured = list(values)
     ordered = sorted(measured)
@@ -121,8 +123,11 @@ def summary(
 
 
 def censored(spread: dict[str, Number], least: float | None) -> dict[str, Number]:
-    """A spread of times of which those from ``least`` on are only known to be at least so long; None: none are."""
-    least = _rounded(least)  # as the values are
+    """Mark a summary() of times as right-censored: times of ``least`` or more are only lower bounds.
+
+    If ``least`` is None, the summary is returned unchanged.
+    """
+    least = _rounded(least)  # round like the values it is compared with
     if least is None:
         return spread
     for name, one in spread.items():

@@ -2,13 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether, and how fast, a series rises: Theil-Sen's slope with Sen's interval, Mann-Kendall's test.
+"""Trend detection in a time series: the Theil-Sen slope with Sen's interval, and the Mann-Kendall test.
 
-Both ask only for the order of values, so that a single outlier or the saw teeth of a garbage collector move them
-little. Both take samples for independent, which the samples of a process's memory are not: memory of one moment is
-nearly that of the moment before. So the variance of Mann-Kendall's S, which Sen's interval comes from too, is taken
-times n over the effective number of samples of what is left when the trend is taken away (Yue and Wang 2004); a series
-that bends or steps has few effective samples, and so gets a wide interval instead of a false alarm.
+Both are rank-based, so a single outlier or a garbage collector's sawtooth barely affects them. Both assume independent
+samples, but consecutive samples of a process's memory are nearly equal. So the variance of Mann-Kendall's S, which also
+gives Sen's interval, is multiplied by n over the effective sample size of the detrended series (Yue and Wang 2004). A
+series with a bend or a step has a small effective size, and so gets a wide interval instead of a false alarm.
 
 Pure functions. Runs on cluster nodes too: standard library only, Python 3.9 and newer.
 """
@@ -24,16 +23,16 @@ from .correlation import effective_size
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
-MOST = 200  # points that a trend is taken of; slopes are taken between every two
+MOST = 200  # maximum points used for a trend, because a slope is computed for every pair
 BLOCKS = 8
-FEWEST = 20  # effective samples; with fewer, no interval is claimed
+FEWEST = 20  # minimum effective sample size for a confidence interval
 
 
 class Trend(t.NamedTuple):
-    """``slope`` in units of the values a unit of time; ``low`` and ``high`` bound it, None where there is too little.
+    """A fitted trend. ``slope`` is in value units per time unit; ``low`` and ``high`` are None with too little data.
 
-    ``tau`` is Kendall's (-1 to 1), ``p`` that of a two-sided test for a trend, ``effective`` the number of independent
-    samples that the series is worth.
+    ``tau`` is Kendall's tau (-1 to 1), ``p`` is the two-sided p-value of the trend test, and ``effective`` is the
+    effective sample size.
     """
 
     slope: float
@@ -46,9 +45,9 @@ class Trend(t.NamedTuple):
 
 
 def trend(times: Sequence[float], values: Sequence[float], confidence: float = 0.95) -> Trend:
-    """The trend of ``values`` measured at rising ``times``; more than MOST points are thinned by medians.
+    """Return the trend of ``values`` measured at ascending ``times``.
 
-    ValueError for less than two points.
+    More than MOST points are downsampled to block medians. Raises ValueError for fewer than two points.
     """
     points = thinned(times, values)
     n = len(points)
@@ -63,8 +62,8 @@ def trend(times: Sequence[float], values: Sequence[float], confidence: float = 0
     slope = statistics.median(slopes)
     score = sum((value > 0) - (value < 0) for value in slopes)
     tau = score / (n * (n - 1) / 2)
-    remains = [value - slope * time for time, value in points]
-    effective = effective_size(remains) if max(remains) - min(remains) > 1e-9 else float(n)
+    residuals = [value - slope * time for time, value in points]
+    effective = effective_size(residuals) if max(residuals) - min(residuals) > 1e-9 else float(n)
     if effective < FEWEST:
         return Trend(slope, None, None, tau, None, n, effective)
     spread = math.sqrt(_variance([value for _time, value in points]) * n / effective)
@@ -78,11 +77,11 @@ def trend(times: Sequence[float], values: Sequence[float], confidence: float = 0
 
 
 def sustained(times: Sequence[float], values: Sequence[float], confidence: float = 0.95) -> Trend:
-    """The trend of that half of the time in which the values rose less: what rises without bound rises in both.
+    """Return the trend of the half of the series that rises more slowly. Unbounded growth shows in both halves.
 
-    A cache that fills, or a heap on its way to the size that its collector allows, rises in one half only. Where a
-    half has too few effective samples for an interval, steps() bounds what it may hide. ``low`` and ``high`` are None
-    where even that is not known: the time is too short, or has a gap. ValueError for less than two points.
+    A cache that fills up, or a heap that grows to its GC target, rises in only one half. If a half has too few
+    effective samples for an interval, steps() supplies the bounds. ``low`` and ``high`` are None if that also fails,
+    because the series is too short or has a gap. Raises ValueError for fewer than two points.
     """
     middle = (times[0] + times[-1]) / 2 if len(times) else 0.0
     split = sum(time < middle for time in times)
@@ -107,10 +106,10 @@ def sustained(times: Sequence[float], values: Sequence[float], confidence: float
 
 
 def steps(times: Sequence[float], values: Sequence[float], blocks: int = BLOCKS) -> list[float]:
-    """How fast the values rose from each of ``blocks`` equal parts of the time to the next, by the parts' medians.
+    """Split the time range into ``blocks`` equal parts, and return the slopes between consecutive parts' medians.
 
-    However long the values' memory, only 1 in 2**7 random walks rises in all of 7 steps, and where parts are
-    independent, only 1 in 8 factorial series without a trend. Empty where a part has no values.
+    However correlated the values are, only 1 in 2**7 random walks rises in all 7 steps. With independent parts and no
+    trend, only 1 in 8! series does. Returns an empty list if a part has no values.
     """
     length = (times[-1] - times[0]) / blocks
     parts: list[list[float]] = [[] for _block in range(blocks)]
@@ -123,7 +122,7 @@ def steps(times: Sequence[float], values: Sequence[float], blocks: int = BLOCKS)
 
 
 def thinned(times: Sequence[float], values: Sequence[float], most: int = MOST) -> list[tuple[float, float]]:
-    """At most ``most`` points: the medians of runs of neighbours of equal length."""
+    """Downsample to at most ``most`` points, by taking the medians of equal-sized blocks of consecutive points."""
     n = len(values)
     if n <= most:
         return list(zip(times, values))
@@ -135,7 +134,7 @@ def thinned(times: Sequence[float], values: Sequence[float], most: int = MOST) -
 
 
 def _variance(values: Sequence[float]) -> float:
-    """The variance of Mann-Kendall's S where there is no trend, with equal values allowed for."""
+    """Return the variance of Mann-Kendall's S in the absence of a trend, corrected for ties."""
     n = len(values)
     counts: dict[float, int] = {}
     for value in values:
