@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Regular expressions as Go has them (github.com/google/re2/wiki/Syntax).
+"""A matcher for regular expressions in Go's syntax (github.com/google/re2/wiki/Syntax).
 
-Profiles bring their own, so a search must end whatever they say: Python's re tries all ways one after another, of which
-`(a+)+$` has 2ⁿ. Here all are followed at once, as in Go. Python's re judges single characters alone. Standard library
-only, Python 3.9 and newer.
+Profiles contain their own expressions, so a search must terminate on any input. Python's re backtracks, which takes 2ⁿ
+steps for `(a+)+$`. Like Go, this module follows all paths at once (an NFA), and uses Python's re only to match single
+characters. Standard library only, Python 3.9 and newer.
 """
 
 from __future__ import annotations
@@ -22,12 +22,14 @@ import warnings
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
-    Test = Callable[[str, str], object]  # of the characters before and after a place, "" at both ends of a text
-    Part = Callable[["_Search", int], int]  # adds its steps before another one, and returns the first of them
+    # tests the characters before and after a position; each is "" at the text's edge
+    Test = Callable[[str, str], object]
+    # compiles a subexpression: adds its NFA steps ahead of a given step, and returns the index of its first step
+    Part = Callable[["_Search", int], int]
 
-LARGEST = 10_000  # steps of an expression
-MOST_LOOKS = 1_000_000  # at steps, for all texts together: about a second
-MOST_TIMES = 1000  # as in Go
+LARGEST = 10_000  # maximum NFA steps in a compiled expression
+MOST_LOOKS = 1_000_000  # maximum NFA step visits over all texts searched: about one second
+MOST_TIMES = 1000  # maximum repeat count in {n,m}, as in Go
 
 _CLASS = (
     r"\\(?P<sign>[pP])(?:\{(?P<name>\^?\w+)\}|(?P<letter>\w))|\\(?P<perl>[dswDSW])|\\x\{(?P<code>[0-9A-Fa-f]{1,8})\}"
@@ -59,9 +61,9 @@ _CLASSES = {
     "s": r"\t\n\f\r ",
     "w": "0-9A-Z_a-z",
 }
-_LAST_LETTER = 0x33480  # all characters beyond are taken for one of a kind
+_LAST_LETTER = 0x33480  # all higher code points are assumed to be in the same Unicode category
 _WORD = re.compile(r"\w", re.ASCII).match
-_PLACES: dict[str, Test] = {
+_ASSERTIONS: dict[str, Test] = {
     "^": lambda before, after: not before,
     r"\A": lambda before, after: not before,
     "m^": lambda before, after: before in ("", "\n"),
@@ -74,7 +76,10 @@ _PLACES: dict[str, Test] = {
 
 
 def matching(text: str, names: Iterable[str]) -> set[str]:
-    """The names in which the expression finds something; re.error if Go has none like it, or if it takes too long."""
+    """Return the names that contain a match of the expression ``text``.
+
+    Raises re.error if the expression is not valid in Go, or if the search takes too long.
+    """
     try:
         search = _Search(_parsed(text))
     except RecursionError:
@@ -83,7 +88,7 @@ def matching(text: str, names: Iterable[str]) -> set[str]:
 
 
 class _Step(t.NamedTuple):
-    """``takes``: whether the character after the place is used up; ``then``: the steps of which one may come next."""
+    """An NFA step. ``takes`` says whether it consumes a character, and ``then`` lists the possible next steps."""
 
     test: Test
     takes: bool
@@ -91,40 +96,40 @@ class _Step(t.NamedTuple):
 
 
 class _State:
-    """Where all ways through a text are after some of it: the ``steps`` that may come next. ``moves``: by character."""
+    """A DFA state: the set of NFA ``steps`` that are active. ``moves`` caches the next state for each character."""
 
     def __init__(self, steps: frozenset[int], before: str) -> None:
         self.steps = steps
         self.before = before
-        self.moves: dict[str, _State | None] = {}  # None: found
+        self.moves: dict[str, _State | None] = {}  # None means that the expression matched
 
 
 class _Search:
-    """An expression as steps; states are made when a text first leads to them."""
+    """A compiled expression: an NFA whose DFA states are built lazily during searches."""
 
     def __init__(self, whole: Part) -> None:
         self._steps: list[_Step] = []
-        self._end = self.add(_anywhere)
+        self._end = self.add(_always)
         self._begin = whole(self, self._end)
         self._states: dict[tuple[frozenset[int], str], _State] = {}
         self._start = _State(frozenset(), "")
-        self._looks = 0
+        self._visits = 0
 
     def add(self, test: Test, *then: int, takes: bool = False) -> int:
-        """A step; its number."""
+        """Add an NFA step and return its index."""
         if len(self._steps) >= LARGEST:
             raise re.error("it is too large")
         self._steps.append(_Step(test, takes, list(then)))
         return len(self._steps) - 1
 
     def loop(self, part: Part, then: int) -> int:
-        """The part, any number of times."""
-        begin = self.add(_anywhere, then)
+        """Add NFA steps that match ``part`` zero or more times, and return the index of the first step."""
+        begin = self.add(_always, then)
         self._steps[begin].then.append(part(self, begin))
         return begin
 
     def finds(self, text: str) -> bool:
-        """Whether a part of the text matches."""
+        """Return whether the expression matches anywhere in ``text``."""
         state = self._start
         for character in (*text, ""):
             if character not in state.moves:
@@ -149,22 +154,22 @@ class _Search:
                         taken.update(step.then)
                     else:
                         waiting += step.then
-        self._looks += len(seen)
-        if self._looks > MOST_LOOKS:
+        self._visits += len(seen)
+        if self._visits > MOST_LOOKS:
             raise re.error("it takes too long")
         key = (frozenset(taken), character if character == "\n" else "a" if _WORD(character) else " ")
         return self._states.setdefault(key, _State(*key))
 
 
-def _anywhere(_before: str, _after: str) -> bool:
+def _always(_before: str, _after: str) -> bool:
     return True
 
 
-# --- parts of an expression
+# --- building the NFA
 
 
-def _one(written: str, ignore_case: bool) -> Part:
-    """A character, or one of a set, as Python writes it."""
+def _single_character(written: str, ignore_case: bool) -> Part:
+    """Return a Part that matches one character or character set, given in Python's regex syntax."""
     match = _character(written, ignore_case)
     return lambda search, then: search.add(lambda _before, after: match(after), then, takes=True)
 
@@ -172,13 +177,13 @@ def _one(written: str, ignore_case: bool) -> Part:
 @functools.lru_cache(maxsize=256)
 def _character(written: str, ignore_case: bool) -> Callable[[str], object]:
     with warnings.catch_warnings():
-        warnings.simplefilter("ignore", FutureWarning)  # of sets such as [a&&b], which may mean more one day
+        warnings.simplefilter("ignore", FutureWarning)  # Python warns that the meaning of sets like [a&&b] may change
         return re.compile(written, re.DOTALL | (re.IGNORECASE if ignore_case else 0)).match
 
 
-def _all(parts: list[Part]) -> Part:
+def _sequence(parts: list[Part]) -> Part:
     def add(search: _Search, then: int) -> int:
-        then = search.add(_anywhere, then)  # so that what is empty counts, too, when it is repeated
+        then = search.add(_always, then)  # so that repeating an empty group also counts towards the size limit
         for part in reversed(parts):
             then = part(search, then)
         return then
@@ -186,16 +191,16 @@ def _all(parts: list[Part]) -> Part:
     return add
 
 
-def _any(alternatives: list[list[Part]]) -> Part:
-    parts = [_all(each) for each in alternatives]
-    return lambda search, then: search.add(_anywhere, *[part(search, then) for part in parts])
+def _alternation(alternatives: list[list[Part]]) -> Part:
+    parts = [_sequence(each) for each in alternatives]
+    return lambda search, then: search.add(_always, *[part(search, then) for part in parts])
 
 
 def _repeated(part: Part, least: int, most: int | None) -> Part:
     def add(search: _Search, then: int) -> int:
         begin = search.loop(part, then) if most is None else then
         for _time in range((most or least) - least):
-            begin = search.add(_anywhere, part(search, begin), then)
+            begin = search.add(_always, part(search, begin), then)
         for _time in range(least):
             begin = part(search, begin)
         return begin
@@ -203,35 +208,35 @@ def _repeated(part: Part, least: int, most: int | None) -> Part:
     return add
 
 
-# --- what is written
+# --- parsing
 
 
 class _Group(t.NamedTuple):
     alternatives: list[list[Part]]
-    flags: frozenset[str]  # that hold once it has ended
+    flags: frozenset[str]  # the flags to restore when the group closes
 
 
 def _parsed(text: str) -> Part:
     groups = [_Group([[]], frozenset())]
     flags: frozenset[str] = frozenset()
     names: set[str] = set()
-    again = False  # whether something repeated came last
+    after_repeat = False  # whether the previous token was a repetition operator
     for token in _TOKEN.finditer(text):
         one, parts = token.group(), groups[-1].alternatives[-1]
-        if token["wrong"] or (token["times"] and (again or not parts)) or token["group"] in names:
+        if token["wrong"] or (token["times"] and (after_repeat or not parts)) or token["group"] in names:
             raise re.error(f"{one} is not valid in Go", text, token.start())
-        again = bool(token["times"])
-        if again:
-            parts.append(_repeated(parts.pop(), *_times(token)))
+        after_repeat = bool(token["times"])
+        if after_repeat:
+            parts.append(_repeated(parts.pop(), *_repeat_bounds(token)))
         elif token["quoted"] is not None:
-            parts += [_one(re.escape(each), "i" in flags) for each in token["quoted"]]
+            parts += [_single_character(re.escape(each), "i" in flags) for each in token["quoted"]]
         elif token["place"]:
-            parts.append(functools.partial(_place, _PLACES["m" * ("m" in flags and one in "^$") + one]))
+            parts.append(functools.partial(_assertion, _ASSERTIONS["m" * ("m" in flags and one in "^$") + one]))
         elif token["scope"] == ")":
-            flags = _changed(flags, token["flags"])
+            flags = _apply_flags(flags, token["flags"])
         elif one[0] == "(":
             groups.append(_Group([[]], flags))
-            flags = _changed(flags, token["flags"] or "")
+            flags = _apply_flags(flags, token["flags"] or "")
             names.update([token["group"]] if token["group"] else [])
         elif one == "|":
             groups[-1].alternatives.append([])
@@ -240,20 +245,20 @@ def _parsed(text: str) -> Part:
                 raise re.error("unmatched closing parenthesis", text, token.start())
             ended = groups.pop()
             flags = ended.flags
-            groups[-1].alternatives[-1].append(_any(ended.alternatives))
+            groups[-1].alternatives[-1].append(_alternation(ended.alternatives))
         else:
-            parts.append(_one(_written(token, "s" in flags), "i" in flags))
+            parts.append(_single_character(_python_syntax(token, "s" in flags), "i" in flags))
     if len(groups) > 1:
         raise re.error("missing closing parenthesis", text, len(text))
-    return _any(groups[0].alternatives)
+    return _alternation(groups[0].alternatives)
 
 
-def _place(test: Test, search: _Search, then: int) -> int:
+def _assertion(test: Test, search: _Search, then: int) -> int:
     return search.add(test, then)
 
 
-def _times(token: re.Match[str]) -> tuple[int, int | None]:
-    """How often, at least and at most; None: without end."""
+def _repeat_bounds(token: re.Match[str]) -> tuple[int, int | None]:
+    """Return the minimum and maximum count of a repetition operator. A maximum of None means unbounded."""
     if not token["least"]:
         return int(token["times"] == "+"), (1 if token["times"] == "?" else None)
     least = int(token["least"][:9])
@@ -263,26 +268,26 @@ def _times(token: re.Match[str]) -> tuple[int, int | None]:
     return least, most
 
 
-def _changed(flags: frozenset[str], change: str) -> frozenset[str]:
-    """U changes how much matches, and not whether something does."""
+def _apply_flags(flags: frozenset[str], change: str) -> frozenset[str]:
+    """Apply a flag change such as `i-s`. The U (ungreedy) flag never affects whether an expression matches."""
     on, _minus, off = change.partition("-")
     return flags.union(on).difference(off)
 
 
-def _written(token: re.Match[str], dot_is_all: bool) -> str:
-    """A character or a set, as Python writes it."""
+def _python_syntax(token: re.Match[str], dot_is_all: bool) -> str:
+    """Translate a character or character set token to Python's regex syntax."""
     one = token.group()
     if token["set"]:
-        return "[" + _IN_SET.sub(_in_set, one[1:])
+        return "[" + _IN_SET.sub(_set_item, one[1:])
     if token["one"]:
-        return f"[{_in_set(token)}]"
+        return f"[{_set_item(token)}]"
     if one == ".":
         return "." if dot_is_all else r"[^\n]"
     return one if len(one) > 1 else re.escape(one)
 
 
-def _in_set(found: re.Match[str]) -> str:
-    """A part of a set, as Python writes it."""
+def _set_item(found: re.Match[str]) -> str:
+    """Translate one item of a character set to Python's regex syntax."""
     parts = found.groupdict()
     if parts.get("posix"):
         return _ranges(parts["posix"])
@@ -301,7 +306,7 @@ def _in_set(found: re.Match[str]) -> str:
 
 @functools.lru_cache(maxsize=64)
 def _ranges(name: str) -> str:
-    """The characters of a class or a category of Unicode, as in a set; with ^ in front all others."""
+    """Return the ranges of a character class or Unicode category, for use inside []. A leading ^ negates ``name``."""
     wanted = name.lstrip("^")
     if name in _CLASSES:
         return _CLASSES[name]

@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Flame graphs: one HTML page that needs nothing else, to look at in any browser.
+"""Renders flame graphs as self-contained HTML pages.
 
-The stacks hang from the top, callers above what they call; the width of a frame is its share, callees beside each other
-by name. A click shows a frame at full width, a search marks frames and says their share. Without scripts the page still
-shows everything; frames too narrow to be seen are left out.
+Callers are drawn above their callees, a frame's width is its share of the total, and siblings are sorted by name.
+Clicking a frame zooms in, and a search highlights frames and shows their share. Without JavaScript the page still shows
+the whole graph. Frames too narrow to see are omitted.
 """
 
 from __future__ import annotations
@@ -28,18 +28,18 @@ if t.TYPE_CHECKING:
 
     from .profile import Profile, Sample, ValueType
 
-    Run = Mapping[tuple[str, ...], float]  # values by stack, the outermost function first
+    Run = Mapping[tuple[str, ...], float]  # one run's values by stack, outermost function first
 
-NARROWEST = 0.001  # of the whole: a pixel of a screen
-SURE = 3.0  # standard deviations of the sampling, from which on a difference is coloured
-ROW = 19  # pixels
-UNREADABLE = 0.015  # of the width: too narrow for a name
+NARROWEST = 0.001  # narrower frames are omitted; a fraction of the total width, about one pixel
+SURE = 3.0  # a difference is coloured if it exceeds this many standard deviations of the sampling error
+ROW = 19  # height of a row of frames, in pixels
+UNREADABLE = 0.015  # frames narrower than this fraction of the total width get no label
 
 
 class Node:
-    """A function below its callers. ``width``: what it is drawn by; ``value``, and ``before``, where two are compared.
+    """A function in the call tree. ``width`` sets its drawn size; a diff compares ``value`` with ``before``.
 
-    ``variance`` is that of the difference by the sampling of the profile.
+    ``variance`` is the sampling variance of that difference.
     """
 
     __slots__ = ("before", "called", "name", "value", "variance", "width")
@@ -51,14 +51,14 @@ class Node:
         self.called: dict[str, Node] = {}
 
     def below(self, name: str) -> Node:
-        """The node of a callee."""
+        """Return the child node for the callee ``name``, creating it if necessary."""
         node = self.called.get(name)
         if node is None:
             node = self.called[name] = Node(name)
         return node
 
     def add(self, sample: Sample, width: int, value: int, before: int, variance: float) -> None:
-        """Along the stack of a sample."""
+        """Add the values to this node and to every node along the sample's stack."""
         for node in (self, *self._path(sample)):
             node.width += width
             node.value += value
@@ -74,10 +74,11 @@ class Node:
 
 
 def flame_graph(profile: Profile, sample_type: str = "", title: str = "", ours: str = "") -> str:
-    """The page of one profile: modules, the standard library and the runtime in three colours.
+    """Return an HTML flame graph of one profile, with colours for modules, the standard library and the runtime.
 
-    Functions whose name begins with ``ours`` have a fourth; its last part is what the page calls them. ProfileError for
-    a type that the profile has not; of a profile without samples the page says so.
+    Functions whose name starts with ``ours`` get a fourth colour, labelled with the last path element of ``ours``.
+    Raises ProfileError if the profile lacks ``sample_type``. For an empty profile, the page says that it has no
+    samples.
     """
     column = profile.column(sample_type)
     root = Node("all")
@@ -87,11 +88,11 @@ def flame_graph(profile: Profile, sample_type: str = "", title: str = "", ours: 
 
 
 def diff_flame_graph(before: Profile, after: Profile, sample_type: str = "", title: str = "") -> str:
-    """The page of what changed from one profile to the other: red is more, blue is less.
+    """Return an HTML flame graph of the change between two profiles: red for an increase, blue for a decrease.
 
-    Frames are as wide as the larger of both. Grey is what did not change by more than 3 standard deviations of the
-    sampling (of heap and CPU profiles; goroutines are counted, not sampled). ProfileError for profiles of two kinds,
-    or heaps of two rates.
+    Each frame is as wide as the larger of its two values. Changes within 3 standard deviations of the sampling error
+    are grey (heap and CPU only; goroutine counts are exact). Raises ProfileError if the profiles are of different
+    kinds, or are heap profiles with different sampling rates.
     """
     column = after.column(sample_type)
     if before.types != after.types:
@@ -115,9 +116,10 @@ def diff_flame_graph(before: Profile, after: Profile, sample_type: str = "", tit
 
 
 def runs_flame_graph(before: Sequence[Run], after: Sequence[Run], kind: ValueType, period: float, title: str) -> str:
-    """The page of what changed between the means of two sets of runs. One sample stands for ``period``.
+    """Return an HTML flame graph of the change between the means of two sets of runs.
 
-    Grey is what is within the spread between the runs, or within the sampling error if that is larger.
+    Each sample represents ``period``. A change is grey if it is within the run-to-run variation, or within the sampling
+    error if that is larger.
     """
     runs = [*before, *after]
     root = Node("all")
@@ -148,7 +150,7 @@ def _page(root: Node, kind: ValueType, title: str, *, compared: bool, ours: str 
     name = html.escape(title or f"Flame graph of {kind.type}")
     if not root.width:
         return _PAGE.format(title=name, style=_STYLE, summary="The profile holds no samples.", frames="", script="")
-    placed = list(_placed(root))
+    placed = list(_layout(root))
     hidden = _count(root) - len(placed)
     summary = f"{kind.type}: {html.escape(kind.text(root.value))}"
     if compared:
@@ -169,8 +171,8 @@ def _page(root: Node, kind: ValueType, title: str, *, compared: bool, ours: str 
     return _PAGE.format(title=name, style=_STYLE, summary=summary, frames=graph, script=_SCRIPT)
 
 
-def _placed(root: Node) -> Iterable[tuple[Node, int, float]]:
-    """The nodes that are wide enough, with their depth and where they begin, 0 to 1."""
+def _layout(root: Node) -> Iterable[tuple[Node, int, float]]:
+    """Yield each node that is wide enough to draw, with its depth and its left edge (0 to 1)."""
     waiting = [(root, 0, 0.0)]
     while waiting:
         node, depth, left = waiting.pop()

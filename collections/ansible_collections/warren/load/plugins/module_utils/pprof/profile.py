@@ -2,11 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A profile of a Go program, and what can be done to it as a whole: pruned, without some of it, less another.
+"""The data model of a Go profile, and operations on whole profiles: pruning, filtering and subtracting.
 
-The meaning is that of `go tool pprof` (github.com/google/pprof: profile/prune.go, filter.go, merge.go, index.go), so
-that its figures and ours are the same to the byte. Pure functions; profiles are never changed. Standard library only,
-Python 3.9 and newer.
+The semantics follow `go tool pprof` (github.com/google/pprof: profile/prune.go, filter.go, merge.go, index.go), so our
+figures match pprof's exactly. Pure functions; profiles are immutable. Standard library only, Python 3.9 and newer.
 """
 
 from __future__ import annotations
@@ -21,8 +20,8 @@ from . import expressions
 if t.TYPE_CHECKING:
     from collections.abc import Iterable
 
-Label = tuple[str, t.Union[str, int], str]  # key, value, unit ("" for texts)
-# A MB is 1024 KB here too, as in all of this collection.
+Label = tuple[str, t.Union[str, int], str]  # key, value, unit ("" for a string value)
+# Display units, largest first. 1 MB is 1024 KB, as everywhere in this collection.
 _LARGER = {
     "bytes": (("GB", 1 << 30), ("MB", 1 << 20), ("KB", 1 << 10)),
     "nanoseconds": (("s", 10**9), ("ms", 10**6), ("us", 10**3)),
@@ -32,17 +31,17 @@ UNKNOWN = "<unknown>"
 
 
 class ProfileError(ValueError):
-    """One sentence: what is wrong with a profile, or with what was asked of it, and what to do."""
+    """A profile is invalid or does not support the request. The message states the problem and the remedy."""
 
 
 class ValueType(t.NamedTuple):
-    """What a number of a sample is: ``type`` as in inuse_space, ``unit`` as in bytes, count or nanoseconds."""
+    """Describes one value of a sample: ``type`` such as inuse_space, and ``unit`` such as bytes or nanoseconds."""
 
     type: str
     unit: str
 
     def text(self, value: float) -> str:
-        """A value as a person reads it: 3.2 MB, 41 ms, 17."""
+        """Format a value of this type for display: 3.2 MB, 41 ms, 17."""
         sign, size = ("-" if value < 0 else ""), abs(value)
         for unit, least in _LARGER.get(self.unit, ()):
             if size >= least:
@@ -51,7 +50,7 @@ class ValueType(t.NamedTuple):
 
 
 class Frame(t.NamedTuple):
-    """A call on the stack. ``start`` is the line in which the function begins, 0 where unknown."""
+    """A stack frame. ``start`` is the line where the function begins, or 0 if unknown."""
 
     function: str
     file: str
@@ -60,10 +59,10 @@ class Frame(t.NamedTuple):
 
 
 class Location(t.NamedTuple):
-    """A place in the program. ``frames``: the innermost first; the others had what lies before them inlined.
+    """A code address. ``frames`` is innermost first, and each frame was inlined into the next.
 
-    ``address`` is counted from the start of the ``mapping`` (size, offset, build id or file), so that it is the same
-    in every process that runs the program. ``file`` is the path of the program or library.
+    ``address`` is relative to the start of the ``mapping`` (size, offset, build id or file), so it is the same in every
+    process that runs the program. ``file`` is the path of the program or library.
     """
 
     address: int
@@ -73,7 +72,7 @@ class Location(t.NamedTuple):
 
 
 class Sample(t.NamedTuple):
-    """``stack``: the innermost location first. ``values``: one for each of the profile's types. ``labels`` by key."""
+    """A profile sample: its ``stack`` (innermost first), one value per sample type, and ``labels`` sorted by key."""
 
     stack: tuple[Location, ...]
     values: tuple[int, ...]
@@ -83,9 +82,10 @@ class Sample(t.NamedTuple):
 class Profile(t.NamedTuple):
     """A decoded profile.
 
-    ``default``: the type that is meant if none is named; ``period``: of ``period_type``, one sample is taken (heap:
-    bytes allocated, cpu: nanoseconds), 0 where unknown; ``time`` of capture and ``duration`` in ns, 0 where unknown;
-    ``totals``: for each type, what shares are of: the sum over all samples, kept as it was when samples are left out.
+    ``default`` is the sample type to use if none is named. ``period`` is the sampling interval in units of
+    ``period_type`` (heap: bytes allocated, CPU: nanoseconds). ``time`` is the capture time and ``duration`` its length,
+    both in ns. These three are 0 if unknown. ``totals`` has the sum of each type over all samples. Percentages are
+    relative to these totals, which do not change when samples are filtered out.
     """
 
     types: tuple[ValueType, ...]
@@ -100,9 +100,9 @@ class Profile(t.NamedTuple):
     totals: tuple[int, ...]
 
     def column(self, name: str = "") -> int:
-        """Which value of a sample ``name`` is, as `-sample_index` has it; ProfileError if there is none of this name.
+        """Return the index of the sample type ``name``, like pprof's `-sample_index`. Raises ProfileError if unknown.
 
-        Without a name it is the profile's default, and the last one where it names none; a number counts from 0.
+        An empty name selects the profile's default type, or else its last type. A number is a zero-based index.
         """
         if not name:
             names = [each.type for each in self.types]
@@ -119,7 +119,7 @@ class Profile(t.NamedTuple):
 
 
 def totals(samples: Iterable[Sample], types: int) -> tuple[int, ...]:
-    """The sums of the samples' absolute values; of the base alone, where a base is marked."""
+    """Return the sum of absolute sample values for each type. If samples are marked as diff base, sum only those."""
     sums, base = [0] * types, [0] * types
     for sample in samples:
         marked = DIFF_BASE in sample.labels
@@ -131,15 +131,15 @@ def totals(samples: Iterable[Sample], types: int) -> tuple[int, ...]:
 
 
 def nameless(file: str) -> str:
-    """What is shown in place of a function that has no name: its program, where that is known."""
+    """Return the placeholder for a function without a name: its binary's file name in brackets, or <unknown>."""
     return f"[{file.rpartition('/')[2]}]" if file else UNKNOWN
 
 
 def pruned(profile: Profile) -> Profile:
-    """Without the frames that the profile itself calls uninteresting, nor what they call.
+    """Return the profile without the frames that its own ``drop`` expression matches, and without their callees.
 
-    A frame that ``drop`` matches goes with all that it calls, unless ``keep`` matches it too, and unless nothing else
-    lies above it. As in pprof, all stay where one of them is no regular expression, and a difference is made before.
+    A frame stays if ``keep`` also matches it, or if it has no caller that stays. As in pprof, nothing is pruned if
+    either expression is invalid, and a base profile must be subtracted before pruning.
     """
     if not profile.drop:
         return profile
@@ -153,7 +153,7 @@ def pruned(profile: Profile) -> Profile:
     verdicts: dict[Location, tuple[Location | None, bool]] = {}
 
     def verdict(location: Location) -> tuple[Location | None, bool]:
-        """What is left of a location, and whether the stack ends here."""
+        """Return the part of a location that survives pruning, and whether the stack is cut here."""
         for index in range(len(location.frames) - 1, -1, -1):
             function = location.frames[index].function
             if function != nameless(location.file) and names[function] in unwanted:
@@ -179,9 +179,9 @@ def pruned(profile: Profile) -> Profile:
 
 
 def without(profile: Profile, ignore: str) -> Profile:
-    """Only the samples of which no frame's function or file matches ``ignore``, as `-ignore` has it.
+    """Drop the samples in which any function or file name matches ``ignore``, like pprof's `-ignore`.
 
-    Shares stay those of the whole. ProfileError if it is no regular expression.
+    Percentages stay relative to the unfiltered total. Raises ProfileError for an invalid expression.
     """
     names = {
         each: {each.file, *(name for frame in each.frames for name in (frame.function, frame.file))}
@@ -193,12 +193,13 @@ def without(profile: Profile, ignore: str) -> Profile:
 
 
 def difference(profile: Profile, base: Profile, of_base: bool = False) -> Profile:
-    """``profile`` less ``base``, as `-base` has it: shares are of the difference; ``of_base``, as `-diff_base`: of it.
+    """Subtract ``base`` from ``profile``, like pprof's `-base`, or like `-diff_base` if ``of_base`` is true.
 
-    Types of values that only one of them has are left out. ProfileError for profiles of different kinds.
+    Percentages are relative to the difference, or to the base with ``of_base``. Sample types that only one profile has
+    are dropped. Raises ProfileError for profiles of different kinds.
     """
     common = [kind for kind in profile.types if kind in base.types]
-    profile, base = (_of_types(each, common) for each in (profile, base))
+    profile, base = (_select_types(each, common) for each in (profile, base))
     if not common or profile.period_type != base.period_type:
         raise ProfileError(
             f"A profile of {_kinds(base)} cannot be the base for a profile of {_kinds(profile)}: give two of the same "
@@ -222,8 +223,8 @@ def difference(profile: Profile, base: Profile, of_base: bool = False) -> Profil
     )
 
 
-def _of_types(profile: Profile, types: list[ValueType]) -> Profile:
-    """With these values alone, in this order; their first is the default where that is left out."""
+def _select_types(profile: Profile, types: list[ValueType]) -> Profile:
+    """Keep only the sample ``types``, in that order. If the default type is dropped, the first becomes the default."""
     if not types or profile.types == tuple(types):
         return profile
     columns = [profile.types.index(kind) for kind in types]
@@ -237,7 +238,7 @@ def _kinds(profile: Profile) -> str:
 
 
 def matching(text: str, names: Iterable[str]) -> set[str]:
-    """The names that match what a person or a profile gave, as Go understands it; ProfileError if it cannot be used."""
+    """Return the names that match the Go regular expression ``text``. Raises ProfileError if it is unusable."""
     try:
         return expressions.matching(text, names)
     except re.error as error:
@@ -249,7 +250,7 @@ def _locations(profile: Profile) -> set[Location]:
 
 
 def _without_arguments(function: str) -> str:
-    """The name of a function in C++ without what it takes, as pprof looks at it."""
+    """Strip the argument list from a C++ function name, as pprof does before matching."""
     name = function.removeprefix(".")
     for found in re.finditer(r"\(anonymous namespace\)|operator\(\)|\(", name):
         if found.group() == "(":

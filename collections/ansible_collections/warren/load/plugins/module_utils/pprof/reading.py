@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Reads profiles as Go programs write them: gzip around the message of github.com/google/pprof's profile.proto.
+"""Parses profiles as Go programs write them: a gzipped profile.proto message (github.com/google/pprof).
 
-Without generated code: every message but the profile and its samples consists of numbers alone, and these are read in
-one go. Standard library only, Python 3.9 and newer.
+No generated code is needed: all messages except Profile and Sample contain only numbers, which are decoded in bulk.
+Standard library only, Python 3.9 and newer.
 """
 
 from __future__ import annotations
@@ -18,13 +18,13 @@ from pathlib import Path
 from .. import untrusted
 from .profile import Frame, Label, Location, Profile, ProfileError, Sample, ValueType, nameless, totals
 
-LARGEST = untrusted.PROFILE  # deprecated
+LARGEST = untrusted.PROFILE  # deprecated alias
 
 GZIP = b"\x1f\x8b"
-LAYERS = 3  # of gzip: what served the profile packs it, and what stands in front of that may do it again
-# How the texts begin that Go's listener gives for ?debug=1 and ?debug=2.
+LAYERS = 3  # maximum nested gzip layers: the server compresses a profile, and a proxy may compress it again
+# The first bytes of the text formats that Go's pprof endpoint returns for ?debug=1 and ?debug=2.
 TEXTS = re.compile(rb"(goroutine|heap|threadcreate|allocs) profile: |--- (contention|mutex|heap)|goroutine \d+ \[")
-# What else people have: how it begins, and what to do with it.
+# Other file formats that users may pass by mistake: their magic bytes, and the advice to give.
 OTHERS = (
     (b"\x28\xb5\x2f\xfd", "packed with zstd, which pprof does not read: unpack it first, with zstd -d"),
     (b"\xfd7zXZ\0", "packed with xz, which pprof does not read: unpack it first, with xz -d"),
@@ -35,24 +35,24 @@ OTHERS = (
 TRACE = re.compile(rb"go \d+\.\d+ trace\0")
 TEMPLATE = re.compile(r"[<>\[\]]|::")
 NO_MAPPING: tuple[int, t.Any, str] = (0, None, "")
-_tuple = tuple.__new__  # makes a named tuple in a third of the time
+_tuple = tuple.__new__  # builds a named tuple three times as fast as its constructor
 VARINT, FIXED64, BYTES, FIXED32 = 0, 1, 2, 5
 
 
-class _Broken(Exception):
-    """What is wrong with the bytes."""
+class _Malformed(Exception):
+    """The profile's bytes are malformed."""
 
 
-class _Short(_Broken):
-    """The bytes end too early."""
+class _Truncated(_Malformed):
+    """The profile is truncated."""
 
 
-class _Several(_Broken):
-    """One profile follows another."""
+class _Concatenated(_Malformed):
+    """The data holds several concatenated profiles."""
 
 
 def read(path: Path) -> Profile:
-    """The profile in a file; ProfileError says in a sentence why it cannot be read."""
+    """Read the profile in a file. Raises ProfileError with the reason if it cannot be read."""
     try:
         data = untrusted.read_file(path, untrusted.PROFILE, "it is not a Go profile")
     except OSError as error:
@@ -63,9 +63,9 @@ def read(path: Path) -> Profile:
 
 
 def parse(data: bytes, name: str = "the profile") -> Profile:
-    """The profile in the bytes of a file, gzipped or not, with all that it holds: see pruned().
+    """Parse a profile, gzipped or not, without pruning any frames (see pruned()).
 
-    ProfileError, which calls it ``name``, for whatever is no whole profile.
+    Raises ProfileError unless ``data`` is one complete profile. The message refers to the profile as ``name``.
     """
     for _layer in range(LAYERS):
         if data[:2] == GZIP:
@@ -73,12 +73,12 @@ def parse(data: bytes, name: str = "the profile") -> Profile:
     if not data:
         raise ProfileError(f"{name} is empty: capture it again.")
     try:
-        return _profile(data)
-    except _Several as error:
+        return _decode_profile(data)
+    except _Concatenated as error:
         raise ProfileError(f"{name} holds several profiles, one after another: put each in its own file.") from error
-    except (_Broken, OverflowError) as error:
-        _refuse_others(data, name)
-        if isinstance(error, _Short):
+    except (_Malformed, OverflowError) as error:
+        _reject_other_formats(data, name)
+        if isinstance(error, _Truncated):
             raise ProfileError(f"{name} is cut short: capture it again.") from error
         raise ProfileError(f"{name} is corrupt, or not a Go profile ({error}): capture it again.") from error
 
@@ -95,8 +95,8 @@ def _unpacked(data: bytes, name: str) -> bytes:
         raise ProfileError(f"{name} is corrupt (its compressed data is damaged): capture it again.") from error
 
 
-def _refuse_others(data: bytes, name: str) -> None:
-    """ProfileError for another format, and for what a listener, or something in front of it, says instead."""
+def _reject_other_formats(data: bytes, name: str) -> None:
+    """Raise a specific ProfileError if ``data`` is another known format, or a text or HTML response from a server."""
     for beginning, sentence in OTHERS:
         if data.startswith(beginning):
             raise ProfileError(f"{name} is {sentence}.")
@@ -113,7 +113,7 @@ def _refuse_others(data: bytes, name: str) -> None:
 
 
 def _varints(data: bytes) -> list[int]:
-    """All numbers in bytes that hold nothing else."""
+    """Decode bytes that consist only of protobuf varints."""
     if data.isascii():
         return list(data)
     numbers: list[int] = []
@@ -132,20 +132,20 @@ def _varints(data: bytes) -> list[int]:
             value |= more - 128 << shift
             shift += 7
             if shift > 63:
-                raise _Broken("number of more than 64 bits")
+                raise _Malformed("number of more than 64 bits")
         else:
-            raise _Short
+            raise _Truncated
     return numbers
 
 
 def _fields(data: bytes, most: int = untrusted.PROFILE_FIELDS) -> list[tuple[int, int, t.Any]]:
-    """The fields of a message: number, kind, and the number or the bytes in it."""
+    """Decode a protobuf message into ``(field number, wire type, integer or bytes)`` tuples."""
     fields: list[tuple[int, int, t.Any]] = []
     at, end = 0, len(data)
     try:
         while at < end:
             if len(fields) > most:
-                raise _Broken(f"more than {most} parts")
+                raise _Malformed(f"more than {most} parts")
             tag = data[at]
             at += 1
             if tag > 127:
@@ -164,16 +164,16 @@ def _fields(data: bytes, most: int = untrusted.PROFILE_FIELDS) -> list[tuple[int
             elif kind in (FIXED64, FIXED32):
                 at += 8 if kind == FIXED64 else 4
             else:
-                raise _Broken(f"field of kind {kind}")
+                raise _Malformed(f"field of kind {kind}")
     except IndexError as error:
-        raise _Short from error
+        raise _Truncated from error
     if at > end:
-        raise _Short
+        raise _Truncated
     return fields
 
 
 def _numbers(data: bytes) -> dict[int, int]:
-    """A message that holds only numbers, by the fields' numbers."""
+    """Decode a protobuf message whose fields are all varints into ``{field number: value}``."""
     plain = _varints(data)
     tags = plain[::2]
     for tag in tags:
@@ -189,16 +189,16 @@ def _signed(value: int) -> int:
     return value - (1 << 64) if value >> 63 else value
 
 
-def _profile(data: bytes) -> Profile:
-    """_Broken if a reference leads nowhere, or a sample has not one value for each type."""
+def _decode_profile(data: bytes) -> Profile:
+    """Decode a Profile message. Raises _Malformed for a dangling reference or a wrong number of sample values."""
     texts: list[str] = []
     raw_types, raw_samples, raw_mappings, raw_locations, raw_functions = [], [], [], [], []
     single: dict[int, int] = {}
     period: dict[int, int] = {}
     for number, kind, value in _fields(data):
         if kind == VARINT:
-            if number == 9 and single.get(number):  # the time
-                raise _Several
+            if number == 9 and single.get(number):  # a second time_nanos field means that a second profile follows
+                raise _Concatenated
             single[number] = value
         elif number == 2:
             raw_samples.append(value)
@@ -216,9 +216,9 @@ def _profile(data: bytes) -> Profile:
             period = _numbers(value)
 
     if not texts or texts[0]:
-        raise _Broken("no string table")
+        raise _Malformed("no string table")
     if not raw_types:
-        raise _Broken("no sample types")
+        raise _Malformed("no sample types")
     try:
         types = tuple(ValueType(texts[raw.get(1, 0)], texts[raw.get(2, 0)]) for raw in raw_types)
         locations = _locations(raw_locations, raw_functions, raw_mappings, texts)
@@ -236,7 +236,7 @@ def _profile(data: bytes) -> Profile:
             totals=totals(samples, len(types)),
         )
     except (IndexError, KeyError) as error:
-        raise _Broken(f"a dangling reference: {error}") from error
+        raise _Malformed(f"a dangling reference: {error}") from error
 
 
 def _locations(
@@ -246,13 +246,13 @@ def _locations(
     texts: list[str],
 ) -> dict[int, Location]:
     functions = {
-        raw[1]: (_shown(texts[raw.get(2, 0)], texts[raw.get(3, 0)]), texts[raw.get(4, 0)], raw.get(5, 0))
+        raw[1]: (_display_name(texts[raw.get(2, 0)], texts[raw.get(3, 0)]), texts[raw.get(4, 0)], raw.get(5, 0))
         for raw in raw_functions
     }
     mappings = {raw[1]: _mapping(raw, texts) for raw in raw_mappings}
     locations: dict[int, Location] = {}
     for raw in raw_locations:
-        identity, mapping, address, lines = _parts(raw)
+        identity, mapping, address, lines = _decode_location(raw)
         begin, key, file = mappings.get(mapping, NO_MAPPING)
         frames = []
         for number, line in lines or ((0, 0),):
@@ -261,14 +261,14 @@ def _locations(
         locations[identity] = _tuple(Location, (address - begin, key, file, tuple(frames)))
     read = len(functions) + len(mappings) + len(locations)
     if read < len(raw_functions) + len(raw_mappings) + len(raw_locations):
-        raise _Broken("two entries with the same id")
+        raise _Malformed("two entries with the same id")
     return locations
 
 
-def _parts(raw: bytes) -> tuple[int, int, int, list[tuple[int, int]]]:
-    """Of a location: its number, its mapping's, its address, and of each line the function's number and the line's."""
+def _decode_location(raw: bytes) -> tuple[int, int, int, list[tuple[int, int]]]:
+    """Decode a Location message into its id, mapping id, address, and a ``(function id, line)`` pair per frame."""
     plain = _varints(raw)
-    # As Go writes it, it is: 1 id, 2 mapping, 3 address, and for each line: 4 length: 1 function, 2 line.
+    # Fast path for Go's field order: 1 id, 2 mapping, 3 address, then for each line: 4 {1 function, 2 line}.
     found = []
     if plain[:6:2] == [8, 16, 24]:
         at, begin = len(plain), len(raw)
@@ -290,21 +290,21 @@ def _parts(raw: bytes) -> tuple[int, int, int, list[tuple[int, int]]]:
     return single[1], single.get(2, 0), single.get(3, 0), found
 
 
-def _shown(name: str, system_name: str) -> str:
-    """The name that pprof shows: it takes some of Go's generic functions for C++ and leaves their arguments out.
+def _display_name(name: str, system_name: str) -> str:
+    """Return the function name as pprof displays it. pprof mistakes some Go generics for C++ and strips arguments.
 
-    (internal/symbolizer/symbolizer.go: demangleSingleFunction)
+    See demangleSingleFunction in pprof's internal/symbolizer/symbolizer.go.
     """
     if name and name != system_name:
         return name
     name = system_name
     if TEMPLATE.search(name) and ".<" not in name and "])." not in name:
         for opening, closing in ("()", "<>"):
-            name = _without(name, opening, closing)
+            name = _strip_brackets(name, opening, closing)
     return name
 
 
-def _without(name: str, opening: str, closing: str) -> str:
+def _strip_brackets(name: str, opening: str, closing: str) -> str:
     at = begin = depth = 0
     while at < len(name):
         if name[at] == opening:
@@ -322,7 +322,7 @@ def _without(name: str, opening: str, closing: str) -> str:
 
 
 def _mapping(raw: dict[int, int], texts: list[str]) -> tuple[int, tuple[int, int, str], str]:
-    """Where it begins, what it is in every process that runs the program (merge.go's mappingKey), and its file."""
+    """Return a mapping's start address, its process-independent key (merge.go's mappingKey), and its file."""
     begin, file, build = raw.get(2, 0), texts[raw.get(5, 0)], texts[raw.get(6, 0)]
     size = -(-(raw.get(3, 0) - begin) // 0x1000) * 0x1000
     return begin, (size, raw.get(4, 0), build or file), file
@@ -334,7 +334,7 @@ def _samples(
     place = locations.__getitem__
     label_sets: dict[bytes, tuple[Label, ...]] = {b"": ()}
     for raw in raw_samples:
-        # As Go writes it, where both are short: 1 length locations, 2 length values, and the labels.
+        # Fast path for Go's layout with one-byte lengths: field 1 (locations), field 2 (values), then labels.
         size = len(raw)
         middle = raw[1] + 2 if size > 1 and raw[0] == 10 else size
         if middle < 130 and middle + 1 < size and raw[middle] == 18 and raw[middle + 1] < 128:
@@ -343,7 +343,7 @@ def _samples(
         else:
             stack, values, rest = _repeated(raw, 1), _repeated(raw, 2), raw
         if len(values) != types:
-            raise _Broken(f"{len(values)} values in a sample, {types} types")
+            raise _Malformed(f"{len(values)} values in a sample, {types} types")
         if max(values) >> 63:
             values = [_signed(value) for value in values]
         labels = label_sets.get(rest)
@@ -353,7 +353,7 @@ def _samples(
 
 
 def _repeated(raw: bytes, wanted: int) -> list[int]:
-    """The numbers of a field that is repeated, packed or one by one."""
+    """Return the values of the repeated integer field number ``wanted``, whether packed or not."""
     found: list[int] = []
     for number, kind, value in _fields(raw):
         if number == wanted:

@@ -2,12 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What profiles show, in sentences: only what their samples are enough for.
+"""Describes profiles in sentences, stating only what the samples support statistically.
 
-Time and memory that a library or Go's runtime takes is put down to the function of the program that asked for it: the
-innermost on the stack that is the program's own, which the expression ``ours`` tells ("" takes every module's for it).
-So the shares of all functions make up the whole. ``known``: pairs of an expression, and the reason to give where it
-matches one of the functions of a sentence. Pure functions.
+Time and memory used in a library or in Go's runtime is attributed to the program's own function that caused it: the
+innermost function on the stack that matches the regular expression ``ours`` ("" matches any module's function). The
+shares of all functions therefore add up to the total. ``known`` holds (regular expression, explanation) pairs; an
+explanation is attached to a sentence if its expression matches one of the sentence's functions. Pure functions.
 """
 
 from __future__ import annotations
@@ -31,19 +31,19 @@ if t.TYPE_CHECKING:
     from .profile import Frame, Profile, Sample
     from .sampling import Estimate, Growth
 
-LEAST = 0.05  # of the whole: less is not worth a sentence
-HELD = 4 << 20  # bytes of the heap in one function: less is not worth one either
-BUSY = 0.02  # of a core: what a process that uses less does with it is not worth one
-FINE = 4096  # bytes to one noted object, which is enough for a leak of 100 kB
-MAINLY = 0.6  # of what a function holds
-MOST = 5  # sentences of one kind
-MOVED = 0.5  # of what a function holds more: so much less in another may be the same objects
-NAMED = 3  # processes that are named; of more only the number is
+LEAST = 0.05  # minimum share of the total for a function to be reported
+HELD = 4 << 20  # minimum heap bytes for a function to be reported
+BUSY = 0.02  # minimum CPU use, as a fraction of a core, for a process to be reported
+FINE = 4096  # a heap sampling rate (bytes per sample) fine enough to detect a 100 kB leak
+MAINLY = 0.6  # a callee is named if it accounts for this fraction of its caller's CPU samples
+MOST = 5  # maximum sentences of each kind
+MOVED = 0.5  # growth may be moved memory if another function shrank by this fraction of the growth
+NAMED = 3  # maximum processes to list by name; more are only counted
 Known = t.Sequence[tuple[str, str]]
 
 
 class Remark(t.NamedTuple):
-    """``sentence``: what was seen; ``because``: what is known of the reason (or empty)."""
+    """An observation about a profile. ``sentence`` says what was seen, and ``because`` the known cause, if any."""
 
     id: str
     sentence: str
@@ -51,9 +51,9 @@ class Remark(t.NamedTuple):
 
 
 def place(stack: Sequence[Frame], ours: str = "") -> str:
-    """The innermost function that ``ours`` matches; where none does, of any module; else the outermost of Go's.
+    """Return the function to attribute a stack to: the innermost one that matches ``ours``.
 
-    The last is the collector of garbage, for one.
+    Fall back to the innermost function of any module, then to the outermost frame, such as Go's garbage collector.
     """
     for wanted in (ours, ""):
         for frame in stack:
@@ -63,7 +63,7 @@ def place(stack: Sequence[Frame], ours: str = "") -> str:
 
 
 def places(ours: str = "") -> Callable[[Sample], Iterable[str]]:
-    """The same of a sample, as sampling's functions ask for it."""
+    """Return a ``places`` callback for the sampling module, which attributes each sample with place()."""
 
     def of(sample: Sample) -> Iterable[str]:
         return (place(frames(sample), ours),)
@@ -72,7 +72,7 @@ def places(ours: str = "") -> Callable[[Sample], Iterable[str]]:
 
 
 class Part(t.NamedTuple):
-    """What a function has of one process's whole: the share, with its interval (0 to 1)."""
+    """A function's share of one process's total, with its confidence interval (0 to 1)."""
 
     process: str
     share: float
@@ -81,9 +81,9 @@ class Part(t.NamedTuple):
 
 
 def of_cpu(profiles: Mapping[str, Profile], *, ours: str = "", known: Known = ()) -> Iterator[Remark]:
-    """Which functions hold the CPU of processes (by name): those whose share is LEAST for certain.
+    """Yield remarks on the functions whose share of a process's CPU is confidently at least LEAST.
 
-    Of a process that is all but idle (BUSY) nothing is said.
+    ``profiles`` is keyed by process name. Nearly idle processes (below BUSY) are skipped.
     """
     parts: dict[str, list[Part]] = {}
     counts: dict[str, int] = {}
@@ -99,9 +99,9 @@ def of_cpu(profiles: Mapping[str, Profile], *, ours: str = "", known: Known = ()
                 parts.setdefault(where, []).append(Part(process, count / total, low, high))
                 counts[where] = counts.get(where, 0) + count
     for where, found in sorted(parts.items(), key=lambda item: (-max(part.share for part in item[1]), item[0]))[:MOST]:
-        sentence = f"{shortened(where)} holds {_of_whom(found, 'CPU')}"
+        sentence = f"{shortened(where)} holds {_format_shares(found, 'CPU')}"
         helper, part = max(helpers.get(where, {"": 0}).items(), key=lambda item: item[1])
-        # A method of the same name that it hands its work to says nothing.
+        # Skip a callee with the same method name: it is only a delegate, so naming it adds nothing.
         if part >= MAINLY * counts[where] and helper.rpartition(".")[2] != where.rpartition(".")[2]:
             sentence += f", most of it in {shortened(helper)}"
         yield Remark("profile-cpu", sentence + ".", _reason(known, where, helper))
@@ -113,7 +113,7 @@ def _busy(profile: Profile) -> bool:
 
 
 def _by_place(profile: Profile, ours: str, helpers: dict[str, dict[str, int]]) -> dict[str, int]:
-    """How many samples each function holds; what it called for them is added to ``helpers``."""
+    """Return the sample count attributed to each function, and add the counts of its direct callees to ``helpers``."""
     column = profile.column("samples")
     counts: dict[str, int] = {}
     for sample in profile.samples:
@@ -128,8 +128,11 @@ def _by_place(profile: Profile, ours: str, helpers: dict[str, dict[str, int]]) -
     return counts
 
 
-def _of_whom(found: list[Part], what: str) -> str:
-    """``26 % of the CPU of manager-2 (19 to 35 %) and 12 % of manager-1 (8 to 17 %)``; of many, the most."""
+def _format_shares(found: list[Part], what: str) -> str:
+    """Format a function's share per process: ``26 % of the CPU of manager-2 (19 to 35 %) and 12 % of ...``.
+
+    With more than NAMED processes, give only the highest share.
+    """
     ordered = sorted(found, key=lambda part: -part.share)
     if len(ordered) > NAMED:
         most = ordered[0]
@@ -146,7 +149,7 @@ def _of_whom(found: list[Part], what: str) -> str:
 
 
 def of_heap(profiles: Mapping[str, Profile], *, ours: str = "", known: Known = ()) -> Iterator[Remark]:
-    """What holds the memory in use of processes (by name): functions that hold LEAST of it, and HELD, for certain."""
+    """Yield remarks on the functions that confidently hold at least LEAST of a process's heap, and HELD bytes."""
     parts: dict[str, list[tuple[str, Estimate, float]]] = {}
     for process, profile in profiles.items():
         found = live(profile, places=places(ours))
@@ -181,10 +184,10 @@ def of_growth(
     ours: str = "",
     known: Known = (),
 ) -> Iterator[Remark]:
-    """Where the heap grew by more than chance; if nowhere, what would have been seen.
+    """Yield remarks on significant heap growth, or on the smallest detectable leak if nothing grew.
 
-    ``captures``: at the same load; ``services``: churned from the first to the last. Where none were, growth is told
-    for an hour, if it is known how many ``hours`` lie between them.
+    ``captures`` were taken at the same load, and ``services`` were churned between the first and the last. Without
+    churn, growth is given per hour if the elapsed ``hours`` are known.
     """
     kind = captures[-1].types[captures[-1].column("inuse_space")]
     found = leaks(captures, places=places(ours))
@@ -196,14 +199,14 @@ def of_growth(
             of = f"for each of {many(services, 'service')}" if services else "an hour"
             sentence += f", {kind.text(share_of.value)} ({_range(share_of, kind.text)}) {of}"
         sentence += ", and was still growing at the end" if len(captures) > 2 else ""
-        sentence += _moved(captures, each, ours, kind) + "."
+        sentence += _moved_caveat(captures, each, ours, kind) + "."
         yield Remark("profile-growth", sentence, _reason(known, each.place))
     if not found:
         yield nothing_grew({process: captures}, ours=ours)
 
 
-def _moved(captures: Sequence[Profile], grown: Growth, ours: str, kind: ValueType) -> str:
-    """What may be the other side of growth: a constant cache that another function fills now grew in no sum."""
+def _moved_caveat(captures: Sequence[Profile], grown: Growth, ours: str, kind: ValueType) -> str:
+    """Return a caveat if another function shrank enough that the grown memory may only have moved; else ""."""
     least = min(growth(captures[0], captures[-1], places=places(ours), alarm=0), key=lambda each: each.value)
     if least.high >= 0 or -least.value < MOVED * grown.value:
         return ""
@@ -214,9 +217,9 @@ def _moved(captures: Sequence[Profile], grown: Growth, ours: str, kind: ValueTyp
 
 
 def nothing_grew(processes: Mapping[str, Sequence[Profile]], *, ours: str = "", finer: str = "") -> Remark:
-    """The sentence on processes (by name) in none of which anything grew: how large a leak would have been seen.
+    """Return the remark for processes whose heaps did not grow, with the smallest leak that was detectable.
 
-    ``finer``: what to set, so that it would have been a smaller one.
+    ``finer`` names the setting that would make smaller leaks detectable.
     """
     least, period = 0.0, 0
     for captures in processes.values():
@@ -238,7 +241,7 @@ def nothing_grew(processes: Mapping[str, Sequence[Profile]], *, ours: str = "", 
 
 
 class Stack(t.NamedTuple):
-    """Goroutines that wait in a function: how many there were at each capture, and what they were begun as."""
+    """Goroutines waiting in the function ``place``, with their entry function and their count at each capture."""
 
     place: str
     begun: str
@@ -246,22 +249,25 @@ class Stack(t.NamedTuple):
 
     @property
     def more(self) -> int:
-        """Than at the first capture."""
+        """The increase in goroutines from the first capture to the last."""
         return self.counts[-1] - self.counts[0]
 
     def per(self, services: int) -> tuple[float, float | None, float | None]:
-        """``(value, low, high)`` for each of so many services, churned evenly: a slope, which takes three captures."""
+        """Return the goroutine growth per churned service as ``(slope, low, high)``.
+
+        Assumes that the ``services`` were churned evenly. The bounds need at least three captures.
+        """
         places = [services * at / (len(self.counts) - 1) for at in range(len(self.counts))]
         return slope(places, self.counts)
 
     def leaks(self, services: int) -> bool:
-        """Whether there is one more for each of the services, or more after each of three rounds or more."""
+        """Return whether the count grew by one per churned service, or grew in every one of three or more rounds."""
         steady = all(old < new for old, new in zip(self.counts, self.counts[1:]))
         return services > 0 and (self.more >= services or (steady and len(self.counts) > 3))
 
 
 def stacks(captures: Sequence[Profile], ours: str = "") -> list[Stack]:
-    """Where there are more goroutines than before, the most first. They are counted: no chance is in that."""
+    """Return the stacks whose goroutine count grew, largest increase first. The counts are exact, not sampled."""
     counts: dict[tuple[str, str], list[int]] = {}
     for at, profile in enumerate(captures):
         for group in by_stack(profile):
@@ -281,10 +287,10 @@ def of_goroutines(
     ours: str = "",
     known: Known = (),
 ) -> Iterator[Remark]:
-    """Where there are at least so many goroutines more than before, or one more for each of ``services``."""
+    """Yield remarks on stacks that gained at least ``least`` goroutines, or that leak as ``services`` are churned."""
     whose = f" of {process}" if process else ""
-    told = (each for each in stacks(captures, ours) if each.more >= least or each.leaks(services))
-    for each in itertools.islice(told, MOST):
+    reported = (each for each in stacks(captures, ours) if each.more >= least or each.leaks(services))
+    for each in itertools.islice(reported, MOST):
         begun = f"; started as {shortened(each.begun)}" if each.begun != each.place else ""
         more = f"{many(each.more, 'goroutine')}{whose} more than before {'is' if each.more == 1 else 'are'}"
         sentence = f"{more} in {shortened(each.place)} ({each.counts[-1]} now, {each.counts[0]} before{begun})"
@@ -296,7 +302,7 @@ def of_goroutines(
 
 
 def share(count: float, total: float, confidence: float = 0.95) -> tuple[float, float]:
-    """The interval of a share of independent samples (Wilson 1927); 0 to 1 of none."""
+    """Return the Wilson (1927) confidence interval of the proportion ``count / total``; (0, 1) without samples."""
     if total <= 0:
         return 0.0, 1.0
     z = statistics.NormalDist().inv_cdf((1 + confidence) / 2)
@@ -307,7 +313,7 @@ def share(count: float, total: float, confidence: float = 0.95) -> tuple[float, 
 
 
 def listed(texts: Sequence[str]) -> str:
-    """``a, b and c``."""
+    """Join texts into an English list: ``a, b and c``."""
     return " and ".join([", ".join(texts[:-1]), texts[-1]]) if len(texts) > 1 else "".join(texts)
 
 

@@ -2,35 +2,36 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How sure a heap profile is: error bars of its figures, and which growth is more than the chance of its sampling.
+"""Sampling error of heap profiles: confidence intervals for their figures, and significance tests for growth.
 
-Go notes one allocation in ``period`` bytes (runtime.MemProfileRate, 512 KiB unless set): an object of ``size`` bytes
-is noted with the probability p = 1 - exp(-size / period), and each that was noted stands for 1 / p objects in the
-profile. So behind every figure there is a count of noted objects, and a figure is as sure as its count. The counts are
-worked out again from the values and from the size of the objects, which stands in the label ``bytes``
+Go samples one allocation per ``period`` bytes (runtime.MemProfileRate, 512 KiB by default). An object of ``size`` bytes
+is sampled with probability p = 1 - exp(-size / period), and each sampled object represents 1 / p objects in the
+profile. A figure's precision therefore depends on the number of sampled objects behind it, which the code calls
+``noted``. These counts are recovered from the values and from the object size in the label ``bytes``
 (runtime/pprof/protomem.go: scaleHeapSample).
 
-A figure: the count is binomial. Its interval is that of Fay and Feuer (1997) for weighted Poisson sums, with the
-variance times 1 - p; it is the exact one of Garwood where all objects are small, is never below the bytes of the
-objects that were noted, and of what was not noted at all it says "up to 3.7 periods".
+Single figures: the count is binomial. The interval is that of Fay and Feuer (1997) for weighted Poisson sums, with the
+variance multiplied by 1 - p. It equals Garwood's exact interval if all objects are small, and is never below the bytes
+of the sampled objects. If no object was sampled, the upper bound is 3.7 periods.
 
-A difference: an object that lives in both captures was noted in both or in neither, so a cache that nobody touches has
-no error at all. Only what was born or died in between counts: at most as many noted objects died as were freed since,
-and as lived before; the rest follows. Would a heap of constant size show such growth? In it each of these births and
-deaths could as well have been the other, so that growth is a sum of random signs, whose chance Chernoff's inequality
-bounds. Of large objects nearly all are noted, so that the deaths which nobody noted are few: there the chance is that
-of so many births and deaths as there can have been at most (but for 1 in a million), again by Chernoff's inequality.
-Bounds lie above the chance, never below.
+Differences: an object that is live in both captures was sampled in both or in neither, so an untouched cache adds no
+error. Only objects allocated (born) or freed (died) in between count. The sampled deaths are bounded by the number of
+frees and by the number of objects that were live before, and the births follow from the deaths. In a heap of constant
+size, each birth could equally have been a death, so growth is a sum of random signs, whose probability is bounded by
+Chernoff's inequality. Large objects are nearly always sampled, so few deaths go unobserved. For them, the Chernoff
+bound uses the largest plausible number of births and deaths (exceeded with probability 1 in a million). All bounds are
+conservative.
 
-Many places: with a hundred functions, one in a hundred grows "significantly" for each per cent of chance. The chance
-that any place of a constant heap is called growing is held to ``ALARM`` by the correction of Tarone (1990), which does
-not count places of which too few objects changed to ever be called growing.
+Multiple testing: among a hundred functions, about one would grow "significantly" at the 1 % level by chance. Tarone's
+correction (1990) limits the probability of any false alarm in a constant heap to ``ALARM``. It ignores places where too
+few objects changed to ever reach significance.
 
-What that can see: of a leak of small objects alone in its place at least log2(places / ALARM) objects must be noted.
-At 512 KiB a leak of 100 kB is seen by none: 0.2 objects of it are noted. For 95 of 100 it takes some 10 MB there, or a
-period of 4 KiB (GODEBUG=memprofilerate=4096 in the environment of the program) for 100 kB; see smallest().
+Sensitivity: to detect a leak of small objects in an otherwise quiet place, at least log2(places / ALARM) objects must
+be sampled. At 512 KiB, a 100 kB leak is undetectable, because only 0.2 of its objects are sampled on average. Detection
+in 95 of 100 runs needs a leak of about 10 MB or, for 100 kB, a period of 4 KiB (GODEBUG=memprofilerate=4096 in the
+program's environment). See smallest().
 
-Standard library only, Python 3.9 and newer. Nothing here is random.
+Standard library only, Python 3.9 and newer. All results are deterministic.
 """
 
 from __future__ import annotations
@@ -47,18 +48,18 @@ if t.TYPE_CHECKING:
 
     from .profile import Profile, Sample
 
-    Places = Callable[[Sample], Iterable[t.Any]]  # what a sample counts for: functions, packages, lines, ...
+    Places = Callable[[Sample], Iterable[t.Any]]  # maps a sample to the keys it counts towards: functions, lines, ...
 
-ALARM = 0.01  # the chance that a heap of constant size is said to grow, in whatever place
-STILL = 0.05  # the chance that a place which stopped growing in the first half of the captures is said to grow still
-LARGE = 0.75  # objects are large if more than this part of them is noted
+ALARM = 0.01  # false alarm rate: the probability of reporting growth anywhere in a heap of constant size
+STILL = 0.05  # significance level for the test that a place is still growing in the second half of the captures
+LARGE = 0.75  # objects count as large if their probability of being sampled exceeds this
 RARE = 1e-6
-SMALLEST_OBJECT = 8  # bytes, of Go's allocator
+SMALLEST_OBJECT = 8  # the smallest size class of Go's allocator, in bytes
 HEAP = ("alloc_objects", "alloc_space", "inuse_objects", "inuse_space")
 
 
 class Estimate(t.NamedTuple):
-    """A figure of a heap profile: ``low`` to ``high`` holds the true one; ``noted``: objects that it rests on."""
+    """A heap profile figure with its confidence interval. ``noted`` is the number of sampled objects behind it."""
 
     value: float
     low: float
@@ -67,13 +68,13 @@ class Estimate(t.NamedTuple):
 
 
 class Growth(t.NamedTuple):
-    """How much more lives in a place, in bytes (objects, if that was asked).
+    """The growth of live memory in one place, in bytes (or in objects, depending on the sample type).
 
-    ``born`` and ``died``: the noted objects; ``chance``: at most that of a heap of constant size to show this much in
-    this place; ``significant``: whether this is to be called growth, after all places were looked at.
+    ``born`` and ``died`` count the sampled objects allocated and freed. ``chance`` is an upper bound on the probability
+    that a constant heap shows this much growth here. ``significant`` includes the correction for multiple testing.
     """
 
-    place: t.Any  # as the function that names places does
+    place: t.Any  # a key from the `places` callback, such as a function name
     value: float
     low: float
     high: float
@@ -83,37 +84,43 @@ class Growth(t.NamedTuple):
     significant: bool
 
     def per(self, units: float) -> Growth:
-        """The same for each of so many churned services; ZeroDivisionError for none."""
+        """Return the growth divided by ``units``, such as churned services. Raises ZeroDivisionError for 0."""
         return self._replace(value=self.value / units, low=self.low / units, high=self.high / units)
 
 
-class _Class(t.NamedTuple):
-    """Objects of one size that were allocated by one stack: noted ones born and died, what one of them stands for."""
+class _SizeClass(t.NamedTuple):
+    """Objects of one size allocated by one stack.
+
+    ``born`` and ``died`` count the sampled objects allocated and freed. Each sampled object represents ``weight``.
+    """
 
     weight: float
     probability: float
     born: float
     died: float
-    seen: float  # of the weight, what is certain: the object itself
+    seen: float  # the part of `weight` that is certain: the sampled object itself
 
 
 def flat(sample: Sample) -> Iterable[str]:
-    """The place of a sample: the function that allocated."""
+    """Attribute a sample to the function that allocated. This is the default ``places`` callback."""
     return (next((frame.function for location in sample.stack for frame in location.frames), "<unknown>"),)
 
 
 class Change(t.NamedTuple):
-    """What there was and is of the objects of one size from one stack, and the variance of the difference."""
+    """The values before and after for objects of one size from one stack, and the variance of their difference."""
 
     sample: Sample
     before: int
     after: int
     variance: float
-    objects: _Class
+    objects: _SizeClass
 
 
 def changes(before: Profile, after: Profile, sample_type: str = "inuse_space") -> Iterator[Change]:
-    """Of each stack and size, in the order of the profiles. ProfileError if these are not two heaps of one rate."""
+    """Yield the Change for each stack and object size, in profile order.
+
+    Raises ProfileError unless both are heap profiles with the same sampling rate.
+    """
     period = _period(before)
     if _period(after) != period:
         raise ProfileError(
@@ -121,7 +128,7 @@ def changes(before: Profile, after: Profile, sample_type: str = "inuse_space") -
         )
     column = after.column(sample_type)
     allocated, in_use = (1, 3) if sample_type.endswith("_space") else (0, 2)
-    # Go hides the runtime's innermost frames, so that several of its stacks may look the same here.
+    # Go hides the runtime's innermost frames, so several samples may have the same stack. Add them up.
     both: dict[tuple[t.Any, ...], tuple[Sample, tuple[list[int], list[int]]]] = {}
     for side, profile in enumerate((before, after)):
         for sample in profile.samples:
@@ -129,12 +136,12 @@ def changes(before: Profile, after: Profile, sample_type: str = "inuse_space") -
             for index, value in enumerate(sample.values):
                 sides[side][index] += value
     for sample, (old, new) in both.values():
-        one = _class(sample, period, sample_type)
-        born = _count(new[allocated], one) - _count(old[allocated], one)
+        one = _size_class(sample, period, sample_type)
+        born = _sampled_count(new[allocated], one) - _sampled_count(old[allocated], one)
         if column == allocated:
             one = one._replace(born=max(born, 0.0), died=max(-born, 0.0))
         else:
-            lived, lives = _count(old[in_use], one), _count(new[in_use], one)
+            lived, lives = _sampled_count(old[in_use], one), _sampled_count(new[in_use], one)
             freed = born - (lives - lived)
             died = max(0.0, lived - lives, min(lived, freed) if freed >= 0 else lived)
             one = one._replace(born=died + lives - lived, died=died)
@@ -143,34 +150,36 @@ def changes(before: Profile, after: Profile, sample_type: str = "inuse_space") -
 
 
 def estimate(value: float, count: float, confidence: float = 0.95, step: float = 0.0, seen: float = 0.0) -> Estimate:
-    """The interval of a figure that rests on ``count`` noted objects; ``count`` may be effective, and so a fraction.
+    """Return the confidence interval of a figure based on ``count`` sampled objects (an effective count is allowed).
 
-    ``step``: what one object more would stand for, value / count if 0; ``seen``: what is there for certain.
+    ``step`` is the weight of one more sampled object, by default value / count. ``seen`` is a certain lower bound.
     """
     tail = (1 - confidence) / 2
     step = step or (value / count if count else 0.0)
-    low = max(seen, value / count * _gamma(tail, count) if count else 0.0)
+    low = max(seen, value / count * _gamma_quantile(tail, count) if count else 0.0)
     variance = value * value / count if count else 0.0
     if not step and not variance:
         return Estimate(value, low, value, count)
     above, spread = value + step, variance + step * step
-    return Estimate(value, min(low, value), above and spread / above * _gamma(1 - tail, above * above / spread), count)
+    return Estimate(
+        value, min(low, value), above and spread / above * _gamma_quantile(1 - tail, above * above / spread), count
+    )
 
 
 def live(profile: Profile, sample_type: str = "inuse_space", places: Places = flat) -> dict[t.Any, Estimate]:
-    """The figures of a heap profile with their 95 % intervals, by place. ProfileError if it is none of a heap."""
+    """Return a heap profile's figures by place, with 95 % intervals. Raises ProfileError for other profile kinds."""
     period, column = _period(profile), profile.column(sample_type)
-    classes: dict[t.Any, list[_Class]] = {}
+    classes: dict[t.Any, list[_SizeClass]] = {}
     values: dict[t.Any, int] = {}
     for sample in profile.samples:
         if sample.values[column]:
-            one = _class(sample, period, sample_type)
-            count = _count(sample.values[column], one)
+            one = _size_class(sample, period, sample_type)
+            count = _sampled_count(sample.values[column], one)
             for place in places(sample):
                 values[place] = values.get(place, 0) + sample.values[column]
                 classes.setdefault(place, []).append(one._replace(born=count))
     return {
-        place: _born(values[place], found, period, sample_type)
+        place: _estimate_sum(values[place], found, period, sample_type)
         for place, found in sorted(classes.items(), key=lambda item: -values[item[0]])
     }
 
@@ -182,13 +191,13 @@ def growth(
     places: Places = flat,
     alarm: float = ALARM,
 ) -> list[Growth]:
-    """What lives in each place now and did not before, the most first; ProfileError if these are not two heaps.
+    """Return the growth of live memory in each place, largest first. Raises ProfileError unless both are heaps.
 
-    ``value`` is that of `go tool pprof -base`. Both are of one process: after a restart nothing is left of before.
-    With ``alarm`` 0 no place is tested, which takes most of the time, and none is significant.
+    ``value`` matches `go tool pprof -base`. Both profiles must come from the same process, without a restart. An
+    ``alarm`` of 0 skips the significance tests, which take most of the time, and marks nothing as significant.
     """
     period = _period(before)
-    classes: dict[t.Any, list[_Class]] = {}
+    classes: dict[t.Any, list[_SizeClass]] = {}
     values: dict[t.Any, int] = {}
     for change in changes(before, after, sample_type):
         for place in places(change.sample):
@@ -196,13 +205,13 @@ def growth(
             classes.setdefault(place, []).append(change.objects)
     found = [_growth(place, values[place], classes[place], period, sample_type) for place in classes]
     if alarm:
-        found = _tested(found, classes, alarm)
+        found = _with_significance(found, classes, alarm)
     return sorted(found, key=lambda each: (-each.value, str(each.place)))
 
 
-def _tested(found: list[Growth], classes: dict[t.Any, list[_Class]], alarm: float) -> list[Growth]:
+def _with_significance(found: list[Growth], classes: dict[t.Any, list[_SizeClass]], alarm: float) -> list[Growth]:
     found = [each._replace(chance=_chance(classes[each.place])) for each in found]
-    limit = _corrected(
+    limit = _tarone_level(
         [_chance([one._replace(born=one.born + one.died, died=0) for one in classes[g.place]]) for g in found], alarm
     )
     return [each._replace(significant=each.value > 0 and each.chance <= limit) for each in found]
@@ -214,10 +223,10 @@ def leaks(
     places: Places = flat,
     alarm: float = ALARM,
 ) -> list[Growth]:
-    """Where more lives at the end than at the beginning, and the second half of the captures grew too.
+    """Return the places that grew significantly overall, and also grew in the second half of the captures.
 
-    The second condition tells a leak from a cache that fills once; it needs three captures at equal distances. Values
-    are those of the whole time. ProfileError for less than two captures.
+    The second condition distinguishes a leak from a cache that fills once, and needs three evenly spaced captures.
+    Values cover the whole period. Raises ProfileError for fewer than two captures.
     """
     if len(captures) < 2:
         raise ProfileError("Measuring growth needs at least two heap profiles.")
@@ -230,25 +239,25 @@ def leaks(
 
 
 def smallest(period: float, places: int = 20, alarm: float = ALARM, power: float = 0.95) -> float:
-    """Bytes of small objects that must leak to be found by leaks() in ``power`` of the cases, by any of ``places``.
+    """Return the smallest leak of small objects, in bytes, that leaks() detects with probability ``power``.
 
-    ``places``: those where enough objects change to be tested (a busy manager has some 20). It holds for a place that
-    replaces nothing else: where that replaces 4 MB, such a leak is found in a third of the cases at most.
+    ``places`` is the number of places where enough objects change to be tested (about 20 in a busy manager). The result
+    assumes that the leaking place has no other turnover. With 4 MB of turnover, the detection rate is at most a third.
     """
-    return period * _needed(places, alarm, power)
+    return period * _samples_needed(places, alarm, power)
 
 
-def _needed(places: int, alarm: float, power: float) -> float:
-    """How many objects of a leak must be noted on average."""
+def _samples_needed(places: int, alarm: float, power: float) -> float:
+    """Return the expected number of sampled objects that a leak needs to be detected with probability ``power``."""
     first = math.ceil(math.log2(places / alarm))
     half = math.ceil(-math.log2(STILL))
-    # Each condition may fail in half of the cases left over.
+    # Split the allowed miss rate (1 - power) equally between the two conditions of leaks().
     enough = (1 + power) / 2
-    return max(_gamma(enough, first), 2 * _gamma(enough, half))
+    return max(_gamma_quantile(enough, first), 2 * _gamma_quantile(enough, half))
 
 
 class DeltaError(ProfileError):
-    """A heap that is a difference already: what was born and what died in it can no longer be told apart."""
+    """The heap profile is already a difference, so allocations and frees can no longer be separated."""
 
 
 def _period(profile: Profile) -> int:
@@ -264,34 +273,34 @@ def _period(profile: Profile) -> int:
     return max(1, profile.period)
 
 
-def _class(sample: Sample, period: int, sample_type: str) -> _Class:
+def _size_class(sample: Sample, period: int, sample_type: str) -> _SizeClass:
     size = next((value for key, value, _unit in sample.labels if key == "bytes" and isinstance(value, int)), 0)
     if size <= 0:
         objects, space = max((sample.values[2:4], sample.values[0:2]), key=lambda pair: pair[0])
         size = max(1, space // objects) if objects else 1
     probability = 1.0 if period == 1 else -math.expm1(-size / period)
     unit = size if sample_type.endswith("_space") else 1
-    return _Class(unit / probability, probability, 0.0, 0.0, float(unit))
+    return _SizeClass(unit / probability, probability, 0.0, 0.0, float(unit))
 
 
-def _count(value: int, one: _Class) -> float:
-    """Noted objects behind a value; Go rounds values down, so to the nearest count."""
+def _sampled_count(value: int, one: _SizeClass) -> float:
+    """Return the number of sampled objects behind a value, rounded to nearest because Go truncates the values."""
     return float(round(value / one.weight))
 
 
-def _growth(place: t.Any, value: int, classes: list[_Class], period: int, sample_type: str) -> Growth:
-    """The interval is that of a difference of two sums whose own intervals are known (MOVER, Zou and Donner 2008)."""
-    born = _born(sum(one.weight * one.born for one in classes), classes, period, sample_type)
+def _growth(place: t.Any, value: int, classes: list[_SizeClass], period: int, sample_type: str) -> Growth:
+    """Return one place's Growth, combining the intervals of allocations and frees (MOVER, Zou and Donner 2008)."""
+    born = _estimate_sum(sum(one.weight * one.born for one in classes), classes, period, sample_type)
     reverse = [one._replace(born=one.died) for one in classes]
-    died = _born(sum(one.weight * one.died for one in classes), reverse, period, sample_type)
+    died = _estimate_sum(sum(one.weight * one.died for one in classes), reverse, period, sample_type)
     low = value - math.hypot(born.value - born.low, died.high - died.value)
     high = value + math.hypot(born.high - born.value, died.value - died.low)
     counts = (sum(one.born for one in classes), sum(one.died for one in classes))
     return Growth(place, value, low, high, *counts, 1.0, False)
 
 
-def _born(value: float, classes: list[_Class], period: int, sample_type: str) -> Estimate:
-    """The interval of a sum over classes of objects."""
+def _estimate_sum(value: float, classes: list[_SizeClass], period: int, sample_type: str) -> Estimate:
+    """Return the Estimate for ``value``, a sum over the ``born`` objects of several size classes."""
     counts = sum(one.born for one in classes)
     variance = sum(one.weight**2 * one.born * (1 - one.probability) for one in classes)
     seen = min(value, sum(one.seen * one.born for one in classes))
@@ -304,8 +313,8 @@ def _born(value: float, classes: list[_Class], period: int, sample_type: str) ->
     return estimate(value, effective, step=step, seen=value if not variance else seen)._replace(noted=counts)
 
 
-def _chance(classes: list[_Class]) -> float:
-    """At most the chance that a place of constant size grows by this much or more."""
+def _chance(classes: list[_SizeClass]) -> float:
+    """Return an upper bound on the probability that a place of constant size shows at least this much growth."""
     changed = [one for one in classes if one.born + one.died]
     grown = sum(one.weight * (one.born - one.died) for one in changed)
     if grown <= 0:
@@ -315,7 +324,7 @@ def _chance(classes: list[_Class]) -> float:
     pairs = {one: _most_pairs(one) for one in changed if one.probability > LARGE}
 
     def exponent(scale: float) -> float:
-        """Of Chernoff's bound: any scale gives a valid one."""
+        """Return the exponent of the Chernoff bound. Every ``scale`` gives a valid bound."""
         total = -scale * grown
         for one in changed:
             reach = scale * one.weight
@@ -327,13 +336,13 @@ def _chance(classes: list[_Class]) -> float:
         return total
 
     heaviest = max(one.weight for one in changed)
-    best = _lowest(exponent, [1.3**power / heaviest for power in range(-40, 25)])
-    nearest = _lowest(exponent, [best * 1.3 ** (step / 8) for step in range(-8, 9)])
+    best = _argmin(exponent, [1.3**power / heaviest for power in range(-40, 25)])
+    nearest = _argmin(exponent, [best * 1.3 ** (step / 8) for step in range(-8, 9)])
     return min(1.0, math.exp(min(0.0, exponent(nearest))) + (RARE if pairs else 0.0))
 
 
-def _lowest(function: Callable[[float], float], places: list[float]) -> float:
-    """Where a convex function is lowest."""
+def _argmin(function: Callable[[float], float], places: list[float]) -> float:
+    """Return the point in the sorted list ``places`` at which a convex function is lowest."""
     low, high = 0, len(places) - 1
     while low < high:
         middle = (low + high) // 2
@@ -344,8 +353,8 @@ def _lowest(function: Callable[[float], float], places: list[float]) -> float:
     return places[low]
 
 
-def _most_pairs(one: _Class) -> float:
-    """How many objects can have been born, and as many died, with so many of them noted; more in 1 of a million."""
+def _most_pairs(one: _SizeClass) -> float:
+    """Return an upper bound on the allocate/free pairs behind the sampled counts, wrong with probability RARE."""
     noted = one.born + one.died
     mean = noted * (1 - one.probability) / one.probability**2
     missed = math.ceil(mean + 5 * math.sqrt(mean) + 5)
@@ -358,8 +367,11 @@ def _most_pairs(one: _Class) -> float:
     return max(one.born, one.died, (noted + missed) / 2)
 
 
-def _corrected(best: list[float], alarm: float) -> float:
-    """The chance at which one of many places is called growing (Tarone 1990); ``best``: the least each could reach."""
+def _tarone_level(best: list[float], alarm: float) -> float:
+    """Return the per-place significance level after Tarone's (1990) correction for multiple testing.
+
+    ``best`` holds the smallest p-value that each place could reach.
+    """
     for count in range(1, len(best) + 1):
         if sum(each <= alarm / count for each in best) <= count:
             return alarm / count
@@ -367,23 +379,23 @@ def _corrected(best: list[float], alarm: float) -> float:
 
 
 @functools.lru_cache(maxsize=4096)
-def _gamma(probability: float, shape: float) -> float:
-    """The quantile of the gamma distribution of a shape (its scale is 1), to a thousandth."""
+def _gamma_quantile(probability: float, shape: float) -> float:
+    """Return a quantile of the gamma distribution with the given shape and scale 1, accurate to about 0.1 %."""
     if shape <= 0:
         return 0.0
     z = statistics.NormalDist().inv_cdf(probability)
-    guess = shape * max(1e-9, 1 - 1 / (9 * shape) + z / (3 * math.sqrt(shape))) ** 3  # Wilson and Hilferty
+    guess = shape * max(1e-9, 1 - 1 / (9 * shape) + z / (3 * math.sqrt(shape))) ** 3  # Wilson-Hilferty approximation
     if shape > 50:
         return guess
     low, high = 0.0, shape + 10 * math.sqrt(shape) + 20
     for _round in range(40):
         middle = (low + high) / 2
-        low, high = (middle, high) if _below(middle, shape) < probability else (low, middle)
+        low, high = (middle, high) if _gamma_cdf(middle, shape) < probability else (low, middle)
     return (low + high) / 2
 
 
-def _below(x: float, shape: float) -> float:
-    """The gamma distribution's function, by its series."""
+def _gamma_cdf(x: float, shape: float) -> float:
+    """Return the gamma distribution's CDF at ``x``, computed by series expansion."""
     term = total = 1 / shape
     divisor = shape
     while term > total * 1e-12:

@@ -1,15 +1,15 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a profile says: by function, by line, by package, by caller, by stack; as `go tool pprof` defines them.
+"""Views of a profile by function, line, package, caller and stack, as `go tool pprof` defines them.
 
-*Flat* is what a function took itself, *cum* what it and all that it called took; a function that is on a stack more
-than once counts once. Functions that were inlined count as functions. A goroutine's *flat* is always the runtime's
-parking place, so goroutines are grouped by their whole stack. (github.com/google/pprof: internal/graph/graph.go and
+*Flat* is a function's own cost, and *cum* includes its callees. A function that appears several times on a stack counts
+once. Inlined functions count as functions. A goroutine's *flat* function is always the runtime's parking function, so
+goroutines are grouped by their whole stack. (github.com/google/pprof: internal/graph/graph.go and
 internal/report/report.go, source.go, package.go.)
 
-Every view takes the name of a sample type, as `-sample_index` does ("" is the profile's default). Values are in that
-type's unit, whole numbers. Rows come largest first. ProfileError for a type that the profile has not.
+Every view takes the name of a sample type, like `-sample_index` ("" is the profile's default), and raises ProfileError
+if the profile lacks that type. Values are integers in the type's unit. Rows are sorted largest first.
 """
 
 from __future__ import annotations
@@ -24,16 +24,16 @@ if t.TYPE_CHECKING:
 
     from .profile import Frame, Label, Location, Profile, Sample
 
-# pprof takes letters alone for the last part, and so gives functions of a/go-metrics and a/yaml%2ev3 no package.
+# Extracts a function's package. Unlike pprof's letters-only pattern, it also handles a/go-metrics and a/yaml%2ev3.
 PACKAGE = re.compile(r"((?:.*/)?[^/.:]+)(?:\.|::)[^/]*")
 
-HOST_AND_PATH = re.compile(r"^(?:[\w.-]+/)+(?=[^./]+\.)")  # as pprof leaves it out of its graphs
+HOST_AND_PATH = re.compile(r"^(?:[\w.-]+/)+(?=[^./]+\.)")  # the import path prefix that pprof omits in its graphs
 
 Key = t.TypeVar("Key", bound="Hashable")
 
 
 class Row(t.NamedTuple):
-    """What a function or a package took. ``inlined``: "", "inline", or "partial-inline" where only some calls were."""
+    """The cost of a function or package. ``inlined`` is "", "inline", or "partial-inline" if only some calls were."""
 
     name: str
     flat: int
@@ -42,7 +42,7 @@ class Row(t.NamedTuple):
 
 
 class Line(t.NamedTuple):
-    """What a line of a source file took."""
+    """The flat and cumulative cost of one source line."""
 
     line: int
     flat: int
@@ -50,7 +50,7 @@ class Line(t.NamedTuple):
 
 
 class Routine(t.NamedTuple):
-    """The lines of one function in one file; ``cum`` is their sum, in which recursion counts more than once."""
+    """The per-line costs of one function in one file. ``cum`` is their sum, so recursive calls count repeatedly."""
 
     name: str
     file: str
@@ -60,7 +60,7 @@ class Routine(t.NamedTuple):
 
 
 class Edge(t.NamedTuple):
-    """What of a function was taken on behalf of a caller, or in what it called."""
+    """A call graph edge: the name of a caller or callee, and the cost that passes through that call."""
 
     name: str
     value: int
@@ -68,7 +68,7 @@ class Edge(t.NamedTuple):
 
 
 class Neighbours(t.NamedTuple):
-    """A function, who called it, and what it called."""
+    """A function's row, with its callers and callees."""
 
     row: Row
     callers: tuple[Edge, ...]
@@ -76,7 +76,7 @@ class Neighbours(t.NamedTuple):
 
 
 class Group(t.NamedTuple):
-    """Samples with the same stack and labels. ``stack``: the innermost frame first."""
+    """The total of all samples with the same stack and labels. ``stack`` is innermost frame first."""
 
     value: int
     stack: tuple[Frame, ...]
@@ -84,14 +84,14 @@ class Group(t.NamedTuple):
 
 
 class _Graph(t.Generic[Key]):
-    """Flat, cum and calls by any key of a frame (graph.go's newGraph)."""
+    """A call graph with flat, cumulative and edge costs, keyed by any frame attribute (like graph.go's newGraph)."""
 
     def __init__(self, profile: Profile, index: int, keys: Callable[[Location], list[Key]]) -> None:
         self.flat: dict[Key, int] = {}
         self.cum: dict[Key, int] = {}
         self.calls: dict[tuple[Key, Key], int] = {}
-        self.called_as: dict[tuple[Key, Key], bool] = {}  # True: inlined every time
-        # Of each location, outermost first: the key, and whether it was inlined.
+        self.called_as: dict[tuple[Key, Key], bool] = {}  # True if the call was inlined in every sample
+        # Cache of each location's (key, inlined) pairs, outermost first.
         known: dict[int, list[tuple[Key, bool]]] = {}
         for sample in profile.samples:
             value = sample.values[index]
@@ -121,48 +121,48 @@ class _Graph(t.Generic[Key]):
                 self.flat[parent] = self.flat.get(parent, 0) + value
 
     def present(self) -> list[Key]:
-        """Of which there is anything to say."""
+        """Return the keys with a non-zero flat or cumulative cost."""
         return [key for key, cum in self.cum.items() if cum or self.flat.get(key)]
 
 
 def functions(location: Location) -> list[str]:
-    """The functions of a location, the innermost first."""
+    """Return the function names of a location's frames, innermost first."""
     return [frame.function for frame in location.frames]
 
 
 def packages(location: Location) -> list[str]:
-    """Their packages."""
+    """Return the package names of a location's frames, innermost first."""
     return [package(function) for function in functions(location)]
 
 
 def lines(location: Location) -> list[tuple[str, str, int]]:
-    """Their names, files and lines."""
+    """Return ``(function, file, line)`` for each of a location's frames, innermost first."""
     return [(frame.function, frame.file, frame.line) for frame in location.frames]
 
 
 def innermost(keys: Callable[[Location], list[Key]]) -> Callable[[Sample], Iterable[Key]]:
-    """Of a sample the key that its value is flat of."""
+    """Return a callback that maps a sample to the key of its innermost frame, for flat values."""
     return lambda sample: keys(sample.stack[0])[:1] if sample.stack else []
 
 
 def anywhere(keys: Callable[[Location], list[Key]]) -> Callable[[Sample], Iterable[Key]]:
-    """Of a sample the keys that its value is cum of."""
+    """Return a callback that maps a sample to the keys of all its frames, for cumulative values."""
     return lambda sample: {key for location in sample.stack for key in keys(location)}
 
 
 def calls(sample: Sample) -> Iterable[tuple[str, str]]:
-    """Callers and callees on the stack of a sample."""
+    """Return the distinct ``(caller, callee)`` pairs on a sample's stack, excluding direct recursion."""
     path = [function for location in sample.stack for function in functions(location)]
     return {(caller, callee) for callee, caller in zip(path, path[1:]) if caller != callee}
 
 
 def whole(sample: Sample) -> Iterable[tuple[tuple[Frame, ...], tuple[Label, ...]]]:
-    """The stack of a sample, and its labels."""
+    """Return a sample's whole stack and its labels as a single grouping key."""
     return [(frames(sample), sample.labels)]
 
 
 def top(profile: Profile, sample_type: str = "", by_cum: bool = False) -> list[Row]:
-    """All functions (`-top`, or `-top -cum`), none left out."""
+    """Return a row for every function, like pprof's `-top` or `-top -cum`, but without omitting small ones."""
     graph = _Graph(profile, profile.column(sample_type), functions)
     ways: dict[str, set[bool]] = {}
     for (_caller, callee), inlined in graph.called_as.items():
@@ -178,21 +178,21 @@ def top(profile: Profile, sample_type: str = "", by_cum: bool = False) -> list[R
 
 
 def by_package(profile: Profile, sample_type: str = "", by_cum: bool = False) -> list[Row]:
-    """All packages; what belongs to none stands under its function's name."""
+    """Return a row for every package. A function without a package is listed under its own name."""
     graph = _Graph(profile, profile.column(sample_type), packages)
     return _sorted((Row(key, graph.flat.get(key, 0), graph.cum[key]) for key in graph.present()), by_cum)
 
 
 def package(function: str) -> str:
-    """The package of a function, itself where it names none: example.org/store.(*Store).Get → example.org/store."""
-    # The type of a generic function stands in brackets, with a path of its own.
+    """Return a function's package, or its own name if it has none: example.org/db.(*DB).Get → example.org/db."""
+    # Ignore a generic function's type arguments in brackets, which may contain other package paths.
     found = PACKAGE.fullmatch(function.partition("[")[0])
-    # The linker writes a dot in the last part of a path as %2e.
+    # The Go linker escapes a dot in the last element of an import path as %2e.
     return found.group(1).replace("%2e", ".") if found else function
 
 
 def origin(function: str) -> str:
-    """What a function belongs to: ``own`` of the program's modules, the standard ``library``, or Go's ``runtime``."""
+    """Classify a function as ``own`` (the program's modules), ``library`` (the standard library) or ``runtime``."""
     home = package(function)
     if "." not in function or home == "runtime" or home.startswith(("runtime/", "internal/")):
         return "runtime"
@@ -200,12 +200,12 @@ def origin(function: str) -> str:
 
 
 def shortened(function: str) -> str:
-    """Without the path of its package: example.org/store.(*Store).Get → store.(*Store).Get."""
+    """Strip the import path from a function name: example.org/store.(*Store).Get → store.(*Store).Get."""
     return HOST_AND_PATH.sub("", function)
 
 
 def peek(profile: Profile, function: str, sample_type: str = "") -> list[Neighbours]:
-    """The functions that a regular expression matches, with their callers and callees (`-peek`)."""
+    """Return the functions that match the regular expression ``function``, with callers and callees (`-peek`)."""
     graph = _Graph(profile, profile.column(sample_type), functions)
     rows = top(profile, sample_type)
     wanted = matching(function, [row.name for row in rows])
@@ -223,7 +223,7 @@ def peek(profile: Profile, function: str, sample_type: str = "") -> list[Neighbo
 
 
 def by_line(profile: Profile, function: str, sample_type: str = "") -> list[Routine]:
-    """The lines of all functions that a regular expression matches (`-list`), by name and file."""
+    """Return the per-line costs of the functions that match a regular expression (`-list`), sorted by name and file."""
     graph = _Graph(profile, profile.column(sample_type), lines)
     wanted = matching(function, {name for name, _file, _line in graph.present()})
     routines: dict[tuple[str, str], dict[int, tuple[int, int]]] = {}
@@ -246,7 +246,7 @@ def by_line(profile: Profile, function: str, sample_type: str = "") -> list[Rout
 
 
 def by_stack(profile: Profile, sample_type: str = "") -> list[Group]:
-    """The samples with the same stack and labels together: of a goroutine profile, how many wait in the same place."""
+    """Group samples by stack and labels. For a goroutine profile, this counts goroutines waiting in the same place."""
     index = profile.column(sample_type)
     groups: dict[tuple[tuple[Frame, ...], tuple[Label, ...]], int] = {}
     for sample in profile.samples:
@@ -257,7 +257,7 @@ def by_stack(profile: Profile, sample_type: str = "") -> list[Group]:
 
 
 def frames(sample: Sample) -> tuple[Frame, ...]:
-    """All calls on a sample's stack, the innermost first."""
+    """Return all frames on a sample's stack, innermost first."""
     return tuple(frame for location in sample.stack for frame in location.frames)
 
 

@@ -282,5 +282,5 @@ def test_a_sample_without_the_size_of_its_objects_still_counts():
 
 
 def test_quantiles_of_small_and_large_shapes_meet():
-    below, above = sampling._gamma(0.975, 49.999), sampling._gamma(0.975, 50.001)
+    below, above = sampling._gamma_quantile(0.975, 49.999), sampling._gamma_quantile(0.975, 50.001)
     assert above == pytest.approx(below, rel=1e-3)
