@@ -18,8 +18,11 @@ if t.TYPE_CHECKING:
 
 @contextmanager
 def replacing(path: str | Path, mode: int = 0o666) -> Iterator[t.BinaryIO]:
-    """A new file that replaces ``path`` if the block succeeds, and is removed if not. The umask applies to ``mode``."""
-    # Not tempfile, whose imports would add to the sampler's memory.
+    """Yield a new file that replaces ``path`` if the block succeeds, and is deleted if the block fails.
+
+    The umask applies to ``mode``.
+    """
+    # Avoid the tempfile module: its imports would increase the sampler's memory use.
     part = f"{path}.{int.from_bytes(os.urandom(6), 'big')}"
     handle = os.open(part, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode)
     try:
@@ -32,7 +35,7 @@ def replacing(path: str | Path, mode: int = 0o666) -> Iterator[t.BinaryIO]:
 
 
 def write_whole(path: Path, content: bytes) -> None:
-    """Write a file (mode 0644) as a whole or not at all, into a folder that is there. Raises OSError."""
+    """Write a file atomically, with mode 0644. The folder must exist. Raises OSError."""
     with replacing(path, 0o600) as file:
         file.write(content)
         os.fchmod(file.fileno(), 0o644)
@@ -40,7 +43,7 @@ def write_whole(path: Path, content: bytes) -> None:
 
 @contextmanager
 def locked(path: str | Path) -> Iterator[None]:
-    """Hold an exclusive lock, which the kernel releases if the process dies."""
+    """Hold an exclusive lock on ``path``. The kernel releases the lock if the process dies."""
     with open(os.open(path, os.O_WRONLY | os.O_CREAT, 0o600), "wb") as file:
         fcntl.flock(file, fcntl.LOCK_EX)
         yield

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What to say where a generator lacks a library."""
+"""The error message for a Python library that is missing on a load generator."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import sys
 
 
 def lacking(library: str) -> str:
-    """One sentence, with the remedy, for a library (by its name on PyPI) that this Python cannot import."""
+    """Return the error message, with the remedy, for a missing library. ``library`` is the PyPI name."""
     return (
         f"The generator {platform.node()} lacks the library {library} (its Python is {sys.executable}): install it "
         f"with the role warren.load.generator, or with {sys.executable} -m pip install {library}."

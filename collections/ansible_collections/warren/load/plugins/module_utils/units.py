@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Units of measured values, and how one turns into another."""
+"""Units of measurement: conversion, formatting and parsing."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import math
 import re
 from collections.abc import Sequence
 
-# unit -> (dimension, factor to the dimension's base). A MB is 1024 KB, as in `ps` and in Warren's own load test.
+# unit -> (dimension, factor to the dimension's base unit). 1 MB is 1024 KB, as in `ps` and Warren's own load test.
 _UNITS: dict[str, tuple[str, float]] = {
     "us": ("time", 1e-6),
     "ms": ("time", 1e-3),
@@ -43,16 +43,16 @@ _UNITS: dict[str, tuple[str, float]] = {
 }
 
 UNITS: tuple[str, ...] = tuple(_UNITS)
-_COUNTED = {unit for unit, (what, _factor) in _UNITS.items() if what == "count"}
+_COUNT_UNITS = {unit for unit, (what, _factor) in _UNITS.items() if what == "count"}
 
 
 def dimension(unit: str) -> str:
-    """What a unit measures (time, memory, rate, growth, share, count). KeyError for an unknown one."""
+    """Return a unit's dimension: time, memory, rate, growth, share or count. Raises KeyError for an unknown unit."""
     return _UNITS[unit][0]
 
 
 def convert(value: float, unit: str, wanted: str) -> float | None:
-    """``value`` in ``wanted``, or None where the two measure different things or one is unknown."""
+    """Convert ``value`` from ``unit`` to ``wanted``. Return None if the dimensions differ or a unit is unknown."""
     if unit == wanted:
         return value
     if unit not in _UNITS or wanted not in _UNITS or dimension(unit) != dimension(wanted):
@@ -61,7 +61,7 @@ def convert(value: float, unit: str, wanted: str) -> float | None:
 
 
 def number(value: float) -> str:
-    """A number as a person reads it: three significant digits, no needless zeros, an exponent if absurdly large."""
+    """Format a number for display: three significant digits, no trailing zeros, and an exponent if very large."""
     if not math.isfinite(value):
         return "?"
     if abs(value) >= 1e10:
@@ -75,7 +75,7 @@ def number(value: float) -> str:
 
 
 def quantity(value: float, unit: str) -> str:
-    """A number with its unit: ``184 MB``, ``12.4/s``, ``3.1 ms``, ``1 node``, ``0``."""
+    """Format a number with its unit: ``184 MB``, ``12.4/s``, ``3.1 ms``, ``1 node``, ``0``."""
     text = number(value)
     if unit in ("1", ""):
         return text
@@ -83,36 +83,36 @@ def quantity(value: float, unit: str) -> str:
         return text + unit[1:]
     if unit == "%":
         return text + " %"
-    return f"{text} {singular(unit) if value == 1 and unit in _COUNTED else unit}"
+    return f"{text} {singular(unit) if value == 1 and unit in _COUNT_UNITS else unit}"
 
 
 def _magnitude(value: float) -> int:
-    """The decimal exponent of a number that is not zero: 2 for 184, 0 for 3.1, -2 for 0.05."""
+    """Return the decimal exponent of a non-zero number: 2 for 184, 0 for 3.1, -2 for 0.05."""
     return int(f"{abs(value):e}".split("e")[1])
 
 
 def singular(things: str) -> str:
-    """``call`` of ``calls``, ``process`` of ``processes``."""
+    """Return the singular of a plural noun: ``call`` for ``calls``, ``process`` for ``processes``."""
     return things.removesuffix("es" if things.endswith("sses") else "s")
 
 
 def some(names: Sequence[str], most: int = 5, separator: str = ", ") -> str:
-    """``a, b and 3 more``: the first ``most`` names, and how many are left out."""
+    """Join the first ``most`` names and count the rest: ``a, b and 3 more``."""
     return separator.join(names[:most]) + (f" and {len(names) - most} more" if len(names) > most else "")
 
 
 def all_of(names: Sequence[str]) -> str:
-    """``a, b and c``."""
+    """Join names into an English list: ``a, b and c``."""
     return names[0] if len(names) == 1 else f"{', '.join(names[:-1])} and {names[-1]}"
 
 
 def many(count: int, thing: str, things: str = "") -> str:
-    """``1 service``, ``2 services``; ``things`` is the plural where it has more than an s."""
+    """Format a count with its noun: ``1 service``, ``2 services``. Pass ``things`` for an irregular plural."""
     return f"{count} {thing if count == 1 else things or f'{thing}s'}"
 
 
 def clock(seconds: float) -> str:
-    """A length of time: ``4:05`` of minutes and seconds, ``1:04:05`` with hours."""
+    """Format a duration as ``4:05`` (minutes and seconds) or ``1:04:05`` (with hours)."""
     whole = int(seconds)
     hours, minutes = divmod(whole // 60, 60)
     return f"{hours}:{minutes:02d}:{whole % 60:02d}" if hours else f"{minutes}:{whole % 60:02d}"
@@ -126,13 +126,13 @@ _TIME_UNITS = (
     ("ms", 0.001),
 )
 _DURATION = re.compile("".join(rf"(?:(\d+(?:\.\d+)?|\.\d+) *{unit} *)?" for unit, _seconds in _TIME_UNITS))
-_CLOCK = re.compile(r"(?:(\d+):)?(\d+):([0-5]\d)")  # YAML reads 1:30 in a file as 90 as well
+_CLOCK = re.compile(r"(?:(\d+):)?(\d+):([0-5]\d)")  # 1:30 is 90 seconds, which matches how YAML parses 1:30
 
 
 def duration_seconds(text: str, bare: float = 1) -> float:
-    """Seconds from text such as 90, 15m, 1h30m, 1.5h, 500ms or 1:30. NaN if it is not a duration.
+    """Parse a duration such as 90, 15m, 1h30m, 1.5h, 500ms or 1:30 into seconds. Return NaN if it is invalid.
 
-    A number without a unit counts in units of ``bare`` seconds.
+    A number without a unit is multiplied by ``bare`` seconds.
     """
     text = text.strip().lower()
     unsigned = text[1:] if text[:1] in ("+", "-") else text

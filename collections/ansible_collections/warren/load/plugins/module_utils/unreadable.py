@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Records that a parser could not read. Each is a gap in the evidence, unlike a record that is of no interest.
+"""Counts records that a parser could not read. Unlike an irrelevant record, each one is a gap in the evidence.
 
-A parser reports them, a Tally counts them, and its rows go to ``unreadable`` in the measurements, where findings.py
-names them. A number that depends on them is marked as incomplete, so it can fail but not pass.
+Parsers report these records to a Tally, whose rows are stored under ``unreadable`` in the measurements and reported as
+findings. A value that depends on unreadable records is marked as incomplete, so it can fail but not pass.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -17,7 +17,7 @@ from typing import Any
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
 
-LONGEST = 240  # characters of an example
+LONGEST = 240  # maximum length of an example record, in characters
 
 
 class Tally:
@@ -27,7 +27,7 @@ class Tally:
         self._rows: dict[tuple[str, str], dict[str, Any]] = {}
 
     def add(self, source: str, record: str, process: str = "", count: int = 1) -> None:
-        """Count a record of ``source``, such as ``ctr events``. Without ``process`` it concerns the whole host."""
+        """Count an unreadable record from ``source``, such as ``ctr events``. An empty ``process`` means the host."""
         if (source, process) not in self._rows:
             example = masked(untrusted.line(" ".join(record.split())))
             example = example if len(example) <= LONGEST else example[: LONGEST - 1] + "…"
@@ -35,9 +35,9 @@ class Tally:
         self._rows[source, process]["count"] += count
 
     def of(self, source: str) -> Callable[[str], None]:
-        """A callback for the parser of one source."""
+        """Return a callback that a parser calls with each unreadable record from ``source``."""
         return lambda record: self.add(source, record)
 
     def rows(self) -> list[dict[str, Any]]:
-        """``{source, process, count, example}`` for each source that had unreadable records."""
+        """Return ``{source, process, count, example}`` for each source that had unreadable records."""
         return list(self._rows.values())

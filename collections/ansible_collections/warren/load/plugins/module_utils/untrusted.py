@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What servers, hosts and files send: text without control characters, and no more bytes than there is room for.
+"""Safe handling of input from servers, hosts and files: strips control characters and enforces size limits.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes too.
 """
@@ -17,14 +17,14 @@ from typing import IO, Any
 from urllib.parse import urlsplit
 
 MEGABYTE = 1 << 20
-REPLY = 64 * MEGABYTE  # bytes of one gRPC reply: Warren has no paging, and 100 000 container records have 25 to 60 MB
-DOCUMENT = 16 * MEGABYTE  # bytes of a file of JSON, YAML or XML: results.json has 1 MB at most
-PROFILE = 64 * MEGABYTE  # bytes of a profile, unpacked: one of a large program has 10 MB
-PROFILE_FIELDS = 500_000  # samples, places, functions and texts of a profile
-DEPTH = 60  # levels of a JSON document, or of what a module returned
+REPLY = 64 * MEGABYTE  # maximum gRPC reply size; Warren has no paging, and 100 000 container records take 25 to 60 MB
+DOCUMENT = 16 * MEGABYTE  # maximum size of a JSON, YAML or XML file; results.json is at most 1 MB
+PROFILE = 64 * MEGABYTE  # maximum size of an uncompressed profile; a large program's profile is about 10 MB
+PROFILE_FIELDS = 500_000  # maximum number of samples, locations, functions and strings in a profile
+DEPTH = 60  # maximum nesting depth of a JSON document or a module result
 
-# Sequences of terminals (colours, titles, moving the cursor), and whatever else could move what is shown: C0 and C1,
-# the separators of lines, characters that turn the direction of text, invisible tags, and lone surrogates.
+# Terminal escape sequences (colours, titles, cursor movement) and other characters that can distort output: C0 and C1
+# controls, line separators, text direction marks, invisible tags, and lone surrogates.
 _SEQUENCES = (
     r"(?:\x1b\[|\x9b)[0-?]*[ -/]*[@-~]|(?:\x1b\]|\x9d)[^\x07\x1b\x9c\x9d\n]*(?:\x07|\x1b\\|\x9c)|\x1b[ -/]*[0-~]"
 )
@@ -35,25 +35,25 @@ _FORMATS = (
 
 
 class TooLarge(ValueError):
-    """More than there is room for; str() is one sentence with the limit and the remedy."""
+    """The input exceeds a size or nesting limit. The message states the limit and the remedy."""
 
 
 def line(text: str) -> str:
-    """A text of others as it may be shown, in one line."""
+    """Return untrusted text as a single line without control characters, safe to display."""
     if text.isprintable():
         return text
     return re.sub(rf"[\x00-\x1f{_FORMATS}]", "", re.sub(_BREAKS, " ", re.sub(_SEQUENCES, "", text)))
 
 
 def lines(text: str) -> str:
-    """The same with its line breaks and tabs: for logs, and for sentences of our own that quote others."""
+    """Strip control characters but keep line breaks and tabs. Use for logs and messages that quote untrusted text."""
     if text.isprintable():
         return text
     return re.sub(rf"[\x00-\x08\x0b-\x1f{_FORMATS}]", "", re.sub(_SEQUENCES, "", text))
 
 
 def clean(value: Any, text: Any = line, depth: int = DEPTH) -> Any:
-    """A copy of plain data in which line(), or lines(), went over every text, those of keys included."""
+    """Return a copy of JSON-like data with the sanitiser ``text`` (line or lines) applied to every string and key."""
     if isinstance(value, str):
         return text(value)
     if not isinstance(value, (dict, list, tuple)):
@@ -66,12 +66,12 @@ def clean(value: Any, text: Any = line, depth: int = DEPTH) -> Any:
 
 
 def megabytes(size: int) -> str:
-    """A limit as it is said: `16 MB`."""
+    """Format a size in bytes as whole megabytes: `16 MB`."""
     return f"{size // MEGABYTE} MB"
 
 
 def read(stream: IO[bytes], what: str, limit: int = DOCUMENT, remedy: str = "check its content") -> bytes:
-    """All that a stream holds. TooLarge, which names ``what`` and the ``remedy``, after ``limit`` bytes; OSError."""
+    """Read a stream to its end. Raises OSError, or TooLarge (naming ``what`` and ``remedy``) beyond ``limit`` bytes."""
     parts = []
     left = limit + 1
     while left and (part := stream.read(min(left, MEGABYTE))):
@@ -83,13 +83,13 @@ def read(stream: IO[bytes], what: str, limit: int = DOCUMENT, remedy: str = "che
 
 
 def read_file(path: Any, limit: int = DOCUMENT, remedy: str = "name another file") -> bytes:
-    """read() of a file."""
+    """Read a whole file. Raises OSError, or TooLarge if the file exceeds ``limit`` bytes."""
     with open(path, "rb") as stream:
         return read(stream, str(path), limit, remedy)
 
 
 def load_json(content: bytes | str, what: str = "the document") -> Any:
-    """What JSON says. ValueError also where it is nested so deeply that no parser takes it."""
+    """Parse JSON. Raises ValueError if the document is invalid or nested too deeply for the parser."""
     try:
         return json.loads(content)
     except RecursionError:
@@ -97,7 +97,7 @@ def load_json(content: bytes | str, what: str = "the document") -> Any:
 
 
 def unpack(content: bytes, what: str, limit: int, remedy: str = "check where it came from") -> bytes:
-    """What gzip packed, member after member. TooLarge; zlib.error or EOFError for what is damaged."""
+    """Decompress all members of gzip data. Raises TooLarge beyond ``limit``, and zlib.error or EOFError if corrupt."""
     with gzip.GzipFile(fileobj=io.BytesIO(content)) as stream:
         try:
             unpacked = stream.read(limit + 1)
@@ -109,7 +109,7 @@ def unpack(content: bytes, what: str, limit: int, remedy: str = "check where it 
 
 
 def varint(data: bytes, at: int) -> tuple[int, int]:
-    """The protobuf number at ``at``, and the offset after it. Raises IndexError, OverflowError."""
+    """Return the protobuf varint at offset ``at``, and the offset after it. Raises IndexError or OverflowError."""
     value = shift = 0
     while data[at] > 127:
         value |= (data[at] & 127) << shift
@@ -121,12 +121,12 @@ def varint(data: bytes, at: int) -> tuple[int, int]:
 
 
 def profile_limit(packed: int) -> int:
-    """Bytes that a gzipped profile of ``packed`` bytes may unpack to: real ones pack to a tenth."""
+    """Return the uncompressed size limit for a gzipped profile of ``packed`` bytes. Real profiles compress 10:1."""
     return min(PROFILE, MEGABYTE + 100 * packed)
 
 
 def address(url: str) -> str:
-    """A URL as it may be named: without user, password, query and fragment, which is where secrets stand."""
+    """Return a URL that is safe to display: without user, password, query and fragment, which may hold secrets."""
     try:
         parts = urlsplit(url)
         host = parts.netloc.rpartition("@")[2]
