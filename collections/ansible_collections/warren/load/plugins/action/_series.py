@@ -45,8 +45,6 @@ class ActionModule(ControllerAction):
     sentences = (ResultsError, ScenarioError)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
-        if supervisor.MISSING:
-            raise ResultsError(supervisor.MISSING)
         kind, typed = options["kind"], dict(load_extra_vars(self._loader))
         if kind == "ab" and (
             wrong := min(typed.keys() & {"warren_load_binary", "warren_load_binary_sha256"}, default="")

@@ -14,7 +14,7 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Private to the playbooks C(ab) and C(repeat).
-  - Starts each run through ansible-runner, with the inventory and variables of the current command line.
+  - Starts each run as a new ansible-playbook, with the inventory and variables of the current command line.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller

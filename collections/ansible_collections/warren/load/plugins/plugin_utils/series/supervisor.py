@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A program that runs one playbook through ansible-runner, and cleans up if it does not end by itself.
+"""A program that runs one playbook, and cleans up if the playbook is interrupted.
 
 PRIVATE to the collection. It reads a job as one line of JSON, and copies the playbook's output to the job's log and to
-its own. When its input closes, the controller is gone, however it died: the playbook is killed, and cleanup.yml runs.
-It imports nothing of the collection.
+stdout. EOF on stdin means that the controller has died: the playbook is then killed, and cleanup.yml runs.
+It imports nothing from the collection.
 """
 
 from __future__ import annotations
@@ -16,26 +16,20 @@ import json
 import os
 import re
 import select
-import shlex
+import signal
+import subprocess
 import sys
-import tempfile
 import typing as t
 
-try:
-    import ansible_runner
-except ImportError:
-    MISSING = "This playbook needs ansible-runner on the controller: pip install ansible-runner."
-else:
-    MISSING = ""
-
 CLEANUP = "warren.load.cleanup"
-_ENDED_BY_ITSELF = (0, 2)  # exit codes of a load test that got to its own cleanup
+_ENDED_BY_ITSELF = (0, 2)  # exit codes of a load test that reached its own cleanup
+_POLL_SECONDS = 0.2
 _PLAN = re.compile(r"Plan of run ([\w-]+)")
 
 
 def main() -> int:
     job = json.loads(sys.stdin.readline())
-    run_id = ""  # known from the plan on, and nothing is created before that
+    run_id = ""  # read from the plan; the run creates nothing before it prints the plan
     with open(job["log"], "a", encoding="utf-8", buffering=1) as log:
 
         def relay(line: str) -> None:
@@ -55,26 +49,31 @@ def main() -> int:
 def _play(playbook: str, job: dict[str, t.Any], relay: t.Callable[[str], None], cancel: t.Callable[[], bool]) -> int:
     # With confirm, cleanup.yml would also end somebody else's run in progress.
     arguments = [*job["arguments"], *(["-ewarren_load_confirm=false"] if playbook == CLEANUP else [])]
-
-    def on_event(event: dict[str, t.Any]) -> bool:
-        for line in event.get("stdout", "").splitlines():
-            relay(line)
-        return False  # keep no file of it
-
-    with tempfile.TemporaryDirectory(prefix="warren-load-runner-") as private:
-        config = ansible_runner.RunnerConfig(
-            private_data_dir=private,
-            project_dir=os.getcwd(),
-            binary=sys.executable,
-            cmdline=shlex.join(["-P", "-m", "ansible", "playbook", *arguments, playbook]),
-            settings={"pexpect_timeout": 0.5},
-            quiet=True,
-        )
-        config.prepare()
-        # ansible-runner's own variables would turn off host key checks, and replace the callback that masks secrets.
-        config.env = {**os.environ, "NO_COLOR": "1", "ANSIBLE_FORCE_COLOR": "0", "TERM": "dumb"}
-        _status, code = ansible_runner.Runner(config, event_handler=on_event, cancel_callback=cancel).run()
-    return 1 if code is None else int(code)
+    # Not ansible-runner: it always writes the environment and the arguments to a file, secrets included.
+    with subprocess.Popen(
+        [sys.executable, "-P", "-u", "-m", "ansible", "playbook", *arguments, playbook],
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        env={**os.environ, "NO_COLOR": "1", "ANSIBLE_FORCE_COLOR": "0", "TERM": "dumb"},
+        start_new_session=True,
+    ) as process:
+        output, partial = t.cast("t.IO[bytes]", process.stdout).fileno(), b""
+        while True:
+            # Do not wait for EOF: a background process, such as an SSH master, can keep the pipe open.
+            exited = process.poll() is not None
+            if not exited and cancel():
+                with contextlib.suppress(ProcessLookupError, PermissionError):  # macOS: EPERM if it has just exited
+                    os.killpg(process.pid, signal.SIGKILL)
+            if select.select([output], [], [], 0 if exited else _POLL_SECONDS)[0] and (chunk := os.read(output, 65536)):
+                *lines, partial = (partial + chunk).split(b"\n")
+                for line in lines:
+                    relay(line.decode("utf-8", "replace"))
+            elif exited:
+                break
+        if partial:
+            relay(partial.decode("utf-8", "replace"))
+    return process.returncode if process.returncode >= 0 else 128 - process.returncode
 
 
 if __name__ == "__main__":

@@ -1,0 +1,41 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The process that supervises each run of a series."""
+
+from ansible_collections.warren.load.plugins.plugin_utils.series import launch
+
+PLAYBOOK = """
+- hosts: localhost
+  gather_facts: false
+  tasks:
+    - ansible.builtin.debug:
+        msg: "received {{ lookup('env', 'HCLOUD_TOKEN') | length }} and {{ api_password | length }} characters"
+    - ansible.builtin.pause: {seconds: 1}
+    - ansible.builtin.fail: {msg: the last line}
+"""
+
+
+def test_a_run_receives_secrets_and_no_file_holds_them(tmp_path, monkeypatch):
+    temporary, log = tmp_path / "tmp", tmp_path / "run.log"
+    temporary.mkdir()
+    monkeypatch.setenv("TMPDIR", str(temporary))
+    monkeypatch.setenv("HCLOUD_TOKEN", "s3cret-of-the-cloud")
+    monkeypatch.setenv("ANSIBLE_STDOUT_CALLBACK", "default")
+    (tmp_path / "play.yml").write_text(PLAYBOOK)
+    lines, leaks = [], set()
+
+    def heard(line):
+        lines.append(line)
+        if "received" in line:  # the run is in progress
+            leaks.update(path.name for path in tmp_path.rglob("*") if path.is_file() and b"s3cret" in path.read_bytes())
+
+    arguments = ["--inventory=localhost,", "--connection=local", "--extra-vars=api_password=s3cret-typed"]
+    job = {"playbook": str(tmp_path / "play.yml"), "arguments": arguments, "log": str(log)}
+    assert launch.run(job | {"own_cluster": False, "collections": []}, heard) == 2
+    assert leaks == set()
+    for output in ("\n".join(lines), log.read_text()):
+        assert "received 19 and 12 characters" in output
+        assert "the last line" in output
+        assert "failed=1" in output
