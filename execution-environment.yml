@@ -2,7 +2,7 @@
 # An image with everything that the playbooks and the cloud inventories need:
 #
 #   ansible-builder build -t warren-load
-#   ansible-navigator run playbooks/load-small.yml -m stdout --eei warren-load
+#   ansible-navigator run playbooks/load-small.yml -m stdout --eei warren-load --pull-policy missing
 #
 # The collection brings its own Python requirements (its meta/execution-environment.yml).
 version: 3

@@ -1,6 +1,6 @@
 ---
-# Builds Warren's main branch every night and load-tests it at scale small, in network namespaces of one Linux runner. Copy this file into
-# .github/workflows of the repository with the playbooks.
+# Load-tests Warren every night, in network namespaces of one Linux runner.
+# Copy this file into .github/workflows, complete the job `build`, and replace OWNER/REPOSITORY and COMMIT with those of warren.load.
 name: Load test on Linux
 on:
   schedule: [{cron: "17 2 * * *"}]
@@ -9,54 +9,32 @@ permissions:
   contents: read
 concurrency:
   group: load-test-linux
-env:
-  INVENTORY: inventories/netns
-  MANAGERS: "1"
-  WORKERS: "2"
 jobs:
+  build:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - name: Your build
+        run: echo "Replace this step with steps that write Warren for linux/amd64 to bin/warren." && exit 1
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
+        with: {name: warren, path: bin/warren, if-no-files-found: error}
+
   load-test:
+    needs: build
     runs-on: ubuntu-24.04
     timeout-minutes: 45
+    outputs:
+      verdict: ${{ steps.load-test.outputs.verdict }}
     steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
-        with: {persist-credentials: false}
-      - name: Check out Warren
-        uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
-        with: {repository: cuemby/warren, path: warren, persist-credentials: false}
-      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e  # v7.0.0
-        with: {go-version-file: warren/go.mod, cache-dependency-path: warren/go.sum}
-      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
-        with: {python-version: "3.12"}
-      - name: Build Warren
-        run: go build -C warren -o "$GITHUB_WORKSPACE/warren-linux" ./cmd/warren
-      - name: Set up Ansible
-        run: make setup
-      - name: Create hosts
-        run: sudo .venv/bin/ansible-playbook -i "$INVENTORY" playbooks/hosts-up.yml -e managers="$MANAGERS" -e workers="$WORKERS"
-      - name: Start Warren
-        run: sudo .venv/bin/ansible-playbook -i "$INVENTORY" playbooks/cluster-up.yml -e warren_load_binary="$GITHUB_WORKSPACE/warren-linux"
-      - name: Load test
-        run: >-
-          sudo .venv/bin/ansible-playbook -i "$INVENTORY" playbooks/load-small.yml -e warren_load_binary="$GITHUB_WORKSPACE/warren-linux"
-          -e profile=true
-      - name: Remove hosts
-        if: always()
-        run: sudo .venv/bin/ansible-playbook -i "$INVENTORY" playbooks/hosts-down.yml -e confirm=yes
-      - name: Own the results
-        if: always()
-        run: sudo chown -R "$(id -u)" results
-      - name: Show the report
-        if: always()
-        run: cat results/latest/report.md >> "$GITHUB_STEP_SUMMARY"
-      - name: Keep the results
-        if: always()
-        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
-        with: {name: load-test-linux, path: results/}
-      - name: Keep the profiles
-        if: always()
-        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
-        with: {name: load-test-linux-profiles, path: results/2*/profiles/}
-      - name: Keep the JUnit report
-        if: always()
-        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
-        with: {name: load-test-linux-junit, path: results/junit.xml}
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
+        with: {name: warren, path: bin}
+      - id: load-test
+        uses: OWNER/REPOSITORY/.github/actions/load-test@COMMIT
+        with:
+          binary: bin/warren
+          playbook: load-small
+          inventory: netns
+          settings: |
+            managers=1
+            workers=2
+            profile=true

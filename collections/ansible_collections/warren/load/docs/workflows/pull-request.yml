@@ -1,6 +1,6 @@
 ---
-# Compares each pull request with its base, and fails if it is slower. Copy this file into .github/workflows of Warren's repository, and set the
-# repository variable WARREN_LOAD_REPOSITORY to the OWNER/NAME of this one.
+# Compares each pull request with its base, and fails if it is slower. It uses no variable or secret, so it also works for forks.
+# Copy this file into .github/workflows, complete the job `build`, and replace OWNER/REPOSITORY and COMMIT with those of warren.load.
 name: Compare with the base
 on:
   pull_request:
@@ -11,40 +11,35 @@ concurrency:
   group: compare-${{ github.event.pull_request.number }}
   cancel-in-progress: true
 jobs:
+  build:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    strategy:
+      matrix:
+        include:
+          - {side: base, commit: "${{ github.event.pull_request.base.sha }}"}
+          - {side: new, commit: "${{ github.sha }}"}  # the pull request, merged into its base
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
+        with: {ref: "${{ matrix.commit }}", persist-credentials: false}
+      - name: Your build
+        run: echo "Replace this step with steps that write Warren for linux/amd64 to bin/warren." && exit 1
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
+        with: {name: "warren-${{ matrix.side }}", path: bin/warren, if-no-files-found: error}
+
   compare:
+    needs: build
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
-      - name: Check out warren.load
-        uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
-        with: {repository: "${{ vars.WARREN_LOAD_REPOSITORY }}", persist-credentials: false}
-      - name: Check out the base
-        uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
-        with: {ref: "${{ github.event.pull_request.base.sha }}", path: base, persist-credentials: false}
-      - name: Check out the pull request, merged into its base
-        uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
-        with: {path: new, persist-credentials: false}
-      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e  # v7.0.0
-        with: {go-version-file: new/go.mod, cache-dependency-path: new/go.sum}
-      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
-        with: {python-version: "3.12"}
-      - name: Build both
-        run: |
-          go build -C base -o "$RUNNER_TEMP/warren-base" ./cmd/warren
-          go build -C new -o "$RUNNER_TEMP/warren-new" ./cmd/warren
-      - name: Set up Ansible
-        run: make setup
-      - name: Compare
-        run: >-
-          sudo .venv/bin/ansible-playbook playbooks/ab.yml -e profile=true -e threshold=5
-          -e base_binary="$RUNNER_TEMP/warren-base" -e new_binary="$RUNNER_TEMP/warren-new"
-      - name: Own the results
-        if: always()
-        run: sudo chown -R "$(id -u)" results
-      - name: Show the report
-        if: always()
-        run: cat results/latest-ab/report.md >> "$GITHUB_STEP_SUMMARY"
-      - name: Keep the results
-        if: always()
-        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
-        with: {name: comparison, path: results/ab-*/}
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
+        with: {name: warren-base, path: base}
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
+        with: {name: warren-new, path: new}
+      - uses: OWNER/REPOSITORY/.github/actions/load-test@COMMIT
+        with:
+          base-binary: base/warren
+          binary: new/warren
+          settings: |
+            threshold=5
+            profile=true

@@ -6,7 +6,9 @@
 
 from __future__ import annotations
 
+import os
 import re
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -15,27 +17,72 @@ from typing import Any
 import pytest
 import yaml
 
+from ansible_collections.warren.load.tests.support.github_job import ACTION
+
 COLLECTION = Path(__file__).resolve().parents[2]
 ROOT = COLLECTION.parents[3]
 WORKFLOWS = sorted((COLLECTION / "docs/workflows").glob("*.yml"))
-LOAD_TESTS = [path for path in WORKFLOWS if path.name not in ("release.yml", "pull-request.yml")]
+LOAD_TESTS = [path for path in WORKFLOWS if path.name != "release.yml"]
+USES = f"OWNER/REPOSITORY/{ACTION}@COMMIT"
 
 
 def read(path: Path) -> Any:
     return yaml.safe_load(path.read_text(encoding="utf-8"))
 
 
-def test_the_workflows_are_well_formed() -> None:
-    command = [sys.executable, "-m", "check_jsonschema", "--builtin-schema", "vendor.github-workflows"]
-    done = subprocess.run([*command, *map(str, WORKFLOWS)], capture_output=True, text=True, check=False)
+@pytest.mark.parametrize(("schema", "files"), [("workflows", WORKFLOWS), ("actions", [ROOT / ACTION / "action.yml"])])
+def test_the_workflows_and_the_action_match_their_schemas(schema: str, files: list[Path]) -> None:
+    command = [sys.executable, "-m", "check_jsonschema", "--builtin-schema", f"vendor.github-{schema}"]
+    done = subprocess.run([*command, *map(str, files)], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout
 
 
-@pytest.mark.parametrize("workflow", WORKFLOWS, ids=lambda path: path.name)
-def test_a_workflow_trusts_nobody_with_more_than_it_must(workflow: Path) -> None:
-    """Actions are pinned by commit, with their version beside it; rights are named; no text becomes a script."""
-    used = re.findall(r"\buses: (.*)", workflow.read_text(encoding="utf-8"))
+def actionlint(folder: Path, workflows: dict[str, str]) -> subprocess.CompletedProcess[str]:
+    """Lints the workflows in a repository that holds the action: actionlint checks only a local action's interface."""
+    program = os.environ.get("ACTIONLINT") or shutil.which("actionlint")
+    if not program:
+        pytest.skip("actionlint is not on PATH, and ACTIONLINT is not set")
+    shutil.copytree(ROOT / ACTION, folder / ACTION)
+    (folder / ".git").mkdir()
+    (folder / ".github/workflows").mkdir()
+    for name, text in workflows.items():
+        (folder / ".github/workflows" / name).write_text(text.replace(USES, f"./{ACTION}"), encoding="utf-8")
+    return subprocess.run([program, "-no-color"], cwd=folder, capture_output=True, text=True, check=False)
+
+
+def test_actionlint_accepts_the_examples(tmp_path: Path) -> None:
+    workflows = {path.name: path.read_text(encoding="utf-8") for path in WORKFLOWS}
+    blocks = re.findall(r"```yaml\n(.*?)```", (COLLECTION / "docs/ci.md").read_text(encoding="utf-8"), re.DOTALL)
+    job = {"runs-on": "ubuntu-24.04", "steps": yaml.safe_load("".join(blocks))}
+    workflows["docs.yml"] = yaml.safe_dump({"on": "push", "jobs": {"docs": job}})
+    done = actionlint(tmp_path, workflows)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_actionlint_knows_the_inputs_and_outputs_of_the_action(tmp_path: Path) -> None:
+    text = (COLLECTION / "docs/workflows/linux-netns.yml").read_text(encoding="utf-8")
+    done = actionlint(tmp_path, {"typos.yml": text.replace("binary:", "program:").replace(".verdict", ".result")})
+    assert 'input "program" is not defined' in done.stdout
+    assert 'property "result" is not defined' in done.stdout
+
+
+def test_the_docs_list_the_inputs_and_outputs_of_the_action() -> None:
+    action = read(ROOT / ACTION / "action.yml")
+    section = (COLLECTION / "docs/ci.md").read_text(encoding="utf-8").partition("## Example workflows")[0]
+    names = re.findall(r"`([\w-]+)`", " ".join(re.findall(r"^\|(.*?)\|", section, re.MULTILINE)))
+    assert names == [*action["inputs"], *action["outputs"]]
+
+
+@pytest.mark.parametrize("path", [*WORKFLOWS, ROOT / ACTION / "action.yml"], ids=lambda path: path.name)
+def test_actions_are_pinned_and_no_variable_or_secret_is_needed(path: Path) -> None:
+    text = path.read_text(encoding="utf-8")
+    used = set(re.findall(r"\buses: (.*)", text)) - {USES}
     assert [one for one in used if not re.fullmatch(r"[\w./-]+@[0-9a-f]{40}  # v\d+\.\d+\.\d+", one)] == []
+    assert re.findall(r"\b(?:vars|secrets)\.\w+", text) == []
+
+
+@pytest.mark.parametrize("workflow", WORKFLOWS, ids=lambda path: path.name)
+def test_a_workflow_has_minimal_permissions_and_no_expression_in_a_script(workflow: Path) -> None:
     content = read(workflow)
     assert content["permissions"] in ({}, {"contents": "read"})
     for step in (step for job in content["jobs"].values() for step in job["steps"]):
@@ -45,29 +92,25 @@ def test_a_workflow_trusts_nobody_with_more_than_it_must(workflow: Path) -> None
 
 
 @pytest.mark.parametrize("workflow", LOAD_TESTS, ids=lambda path: path.name)
-def test_a_workflow_names_what_there_is_and_always_cleans_up(workflow: Path) -> None:
-    text = workflow.read_text(encoding="utf-8")
-    named = set(re.findall(r"\b(?:playbooks|inventories|collections/ansible_collections)/[\w./-]+\w", text))
-    assert "playbooks/load-small.yml" in named
-    assert [name for name in named if not (ROOT / name).exists()] == []
+def test_a_workflow_gives_the_action_the_binaries_of_an_earlier_job(workflow: Path) -> None:
+    build, test = read(workflow)["jobs"].values()
+    upload = build["steps"][-1]["with"]
+    sides = [entry["side"] for entry in build["strategy"]["matrix"]["include"]] if "strategy" in build else [""]
+    downloads = [step["with"] for step in test["steps"] if "download-artifact" in step.get("uses", "")]
+    assert test["needs"] == "build"
+    assert [one["name"] for one in downloads] == [upload["name"].replace("${{ matrix.side }}", side) for side in sides]
 
-    steps = read(workflow)["jobs"]["load-test"]["steps"]
-    order = [step.get("name", step.get("uses")) for step in steps]
-    assert [name for name in ("Create hosts", "Start Warren", "Load test", "Remove hosts") if name not in order] == []
-    always = [step for step in steps if step.get("if") == "always()"]
-    assert any("hosts-down.yml -e confirm=yes" in step.get("run", "") for step in always)
-    kept = [step["with"]["path"] for step in always if "upload-artifact" in step.get("uses", "")]
-    assert {"results/", "results/2*/profiles/", "results/junit.xml"} <= set(kept)
-    assert any("load-small.yml" in step.get("run", "") and "-e profile=true" in step["run"] for step in steps)
+    (inputs,) = (step["with"] for step in test["steps"] if step.get("uses") == USES)
+    binaries = [inputs[name] for name in ("base-binary", "binary") if name in inputs]
+    assert binaries == [f"{one['path']}/{Path(upload['path']).name}" for one in downloads]
+    assert (ROOT / f"playbooks/{inputs.get('playbook', 'ab')}.yml").is_file()
+    assert (ROOT / "inventories" / inputs.get("inventory", "sandbox")).is_dir()
 
 
-def test_the_pull_request_workflow_compares_what_it_built() -> None:
-    steps = read(COLLECTION / "docs/workflows/pull-request.yml")["jobs"]["compare"]["steps"]
-    script = "\n".join(step.get("run", "") for step in steps)
-    built = re.findall(r'go build -C (\w+) -o ("[^"]+")', script)
-    assert built == re.findall(r'-e (\w+)_binary=("[^"]+")', script)
-    assert [side for side, _path in built] == ["base", "new"]
-    assert (ROOT / re.search(r"playbooks/\S+", script)[0]).is_file()
+def test_navigator_is_told_to_use_the_image_that_was_just_built() -> None:
+    for path in (COLLECTION / "docs/ci.md", ROOT / "execution-environment.yml"):
+        (command,) = re.findall(r"ansible-navigator run .*", path.read_text(encoding="utf-8"))
+        assert "--pull-policy missing" in command
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,67 @@
+---
+name: Warren load test
+description: Load-tests a Warren binary, or compares it with a base binary. Writes the job summary and uploads the results.
+inputs:
+  binary:
+    description: Path of the Warren binary to test, or `simulator`. It need not be executable.
+  base-binary:
+    description: Path of a second binary. If set, the action compares the two, and fails if `binary` is slower.
+  playbook:
+    description: The load test, such as `load-medium`, or the path of your own. By default `load-small`, or a shorter load in a comparison.
+  inventory:
+    description: "`sandbox`, `netns`, `lima`, or the path of an inventory. The action creates and removes the hosts of `netns` and `lima`."
+    default: sandbox
+  settings:
+    description: One `name=value` or `@file.yml` on each line, as for `ansible-playbook -e`, but without quotes.
+outputs:
+  verdict:
+    description: The verdict of the load test or comparison. It is `error` if the run was refused or interrupted.
+    value: ${{ steps.finish.outputs.verdict || 'error' }}
+  results:
+    description: Path of the folder with the reports.
+    value: ${{ steps.finish.outputs.results }}
+  junit:
+    description: Path of the JUnit report.
+    value: ${{ steps.finish.outputs.junit }}
+  artifact:
+    description: Name of the artifact that holds the results. It differs for each use of the action.
+    value: ${{ steps.finish.outputs.artifact }}
+runs:
+  using: composite
+  steps:
+    - name: Set up Python
+      id: python
+      uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
+      with: {python-version: "3.12", update-environment: false}
+    - name: Run the load test
+      id: run
+      shell: bash
+      # With exec, the script receives the signals that cancel a job.
+      run: exec "$ACTION_PYTHON" "$GITHUB_ACTION_PATH/steps.py" run
+      env:
+        ACTION_PYTHON: ${{ steps.python.outputs.python-path }}
+        INPUT_BINARY: ${{ inputs.binary }}
+        INPUT_BASE_BINARY: ${{ inputs.base-binary }}
+        INPUT_PLAYBOOK: ${{ inputs.playbook }}
+        INPUT_INVENTORY: ${{ inputs.inventory }}
+        INPUT_SETTINGS: ${{ inputs.settings }}
+    - name: Clean up and report
+      id: finish
+      if: always() && steps.run.outputs.folder
+      shell: bash
+      run: exec "$ACTION_PYTHON" "$GITHUB_ACTION_PATH/steps.py" finish
+      env:
+        ACTION_PYTHON: ${{ steps.python.outputs.python-path }}
+        ACTION_FOLDER: ${{ steps.run.outputs.folder }}
+        INPUT_BINARY: ${{ inputs.binary }}
+        INPUT_BASE_BINARY: ${{ inputs.base-binary }}
+        INPUT_PLAYBOOK: ${{ inputs.playbook }}
+        INPUT_INVENTORY: ${{ inputs.inventory }}
+        INPUT_SETTINGS: ${{ inputs.settings }}
+    - name: Upload the results
+      if: always() && steps.finish.outputs.results
+      uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
+      with:
+        name: ${{ steps.finish.outputs.artifact }}
+        path: ${{ steps.finish.outputs.results }}
+        if-no-files-found: error

@@ -1,0 +1,111 @@
+"""Installs Ansible for the action and runs its commands, with sudo where needed."""
+
+from __future__ import annotations
+
+import collections
+import contextlib
+import hashlib
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+
+from inputs import ROOT, ActionError
+
+QUOTED_LINES = 20
+# The job's own Python and Ansible settings must not replace those of the checkout.
+IGNORED = ("ANSIBLE_INVENTORY", "ANSIBLE_COLLECTIONS_PATH", "PYTHONPATH", "PYTHONHOME", "PYTHONDONTWRITEBYTECODE")
+KEPT_BY_SUDO = re.compile(r"(ANSIBLE|WARREN|PYTHON)\w*|\w+_(proxy|PROXY)|CI|LC_ALL|SSL_CERT_\w+|RUNNER_TRACKING_ID")
+
+
+def can_sudo() -> bool:
+    return bool(shutil.which("sudo")) and not subprocess.call(["sudo", "-n", "true"], stderr=subprocess.DEVNULL)
+
+
+@contextlib.contextmanager
+def group(title: str) -> Iterator[None]:
+    """A collapsed section of the job's log."""
+    print(f"::group::{title}", flush=True)
+    try:
+        yield
+    finally:
+        print("::endgroup::", flush=True)
+
+
+class Ansible:
+    """The virtual environment of this checkout. All uses of the action in a job share it."""
+
+    def __init__(self, sudo: bool) -> None:
+        self.sudo = sudo
+        checkout = hashlib.sha256(os.fsencode(ROOT)).hexdigest()[:8]
+        self.venv = Path(os.environ["RUNNER_TEMP"], f"warren-load-venv-{checkout}")
+        self.environment = {name: value for name, value in os.environ.items() if name not in IGNORED} | {
+            "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
+            "LC_ALL": "en_US.UTF-8" if sys.platform == "darwin" else "C.UTF-8",
+            "PYTHONUNBUFFERED": "1",
+        }
+        if sudo:  # keeps root's files out of the checkout, which the runner must be able to delete
+            self.environment["PYTHONPYCACHEPREFIX"] = str(self.venv / "pycache")
+
+    def install(self) -> None:
+        if (self.venv / "ready").exists():
+            return
+        packages = [f"{self.venv}/bin/python", f"{ROOT}/scripts/packages.py", "-r", f"{ROOT}/requirements.txt"]
+        with group("Install Ansible"):
+            if error := self._run([sys.executable, "-m", "venv", str(self.venv)]) or self._run(packages):
+                raise ActionError(f"Ansible could not be installed:\n{error}")
+        (self.venv / "ready").touch()
+
+    def play(self, arguments: list[str]) -> str:
+        """Runs a playbook. Returns the end of its output if it fails."""
+        return self._run([*self._command("playbook"), *arguments])
+
+    def has_managers(self, inventory_option: str) -> bool:
+        command = [*self._command("inventory"), inventory_option, "--list"]
+        done = subprocess.run(command, env=self.environment, stdin=subprocess.DEVNULL, capture_output=True, check=False)
+        if done.returncode:
+            raise ActionError(f"The inventory cannot be read:\n{done.stderr.decode(errors='replace').strip()}")
+        return bool(json.loads(done.stdout).get("managers", {}).get("hosts"))
+
+    def take_back(self, folder: Path) -> None:
+        """Gives the files that root wrote to the runner's user."""
+        if self.sudo:
+            owner = f"{os.getuid()}:{os.getgid()}"
+            paths = [path for path in (folder, self.venv) if path.exists()]
+            subprocess.run(["sudo", "-n", "chown", "-RhP", owner, *paths], check=False)
+
+    def _command(self, tool: str) -> list[str]:
+        kept = ",".join(filter(KEPT_BY_SUDO.fullmatch, self.environment))
+        sudo = ["sudo", "-n", "-H", f"--preserve-env={kept}"] if self.sudo else []
+        return [*sudo, f"{self.venv}/bin/ansible-{tool}"]
+
+    def _run(self, command: list[str]) -> str:
+        with subprocess.Popen(
+            command,
+            env=self.environment,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            encoding="utf-8",
+            errors="replace",
+            start_new_session=True,  # sudo does not relay signals from its own process group
+        ) as process:
+            assert process.stdout
+            tail: collections.deque[str] = collections.deque(maxlen=QUOTED_LINES)
+            recap = False
+            try:
+                for line in process.stdout:
+                    print(line, end="", flush=True)
+                    recap = recap or line.startswith("PLAY RECAP")
+                    if line.strip() and not recap:
+                        tail.append(re.sub(r"\x1b\[[\d;]*m", "", line.rstrip())[:1000])
+            except KeyboardInterrupt:
+                process.send_signal(signal.SIGTERM)
+                process.wait()
+                raise
+        return ("\n".join(tail) or f"The command exited with {process.returncode}.") if process.returncode else ""

@@ -1,0 +1,104 @@
+"""The shell steps of action.yml. `finish` follows `run` even if the job is cancelled.
+
+These scripts use only the standard library, so that they can also report a failed installation.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import os
+import secrets
+import signal
+import sys
+from pathlib import Path
+
+import outcome
+from commands import Ansible, can_sudo, group
+from inputs import PROVIDERS, ActionError, Inputs
+
+
+@dataclasses.dataclass
+class State:
+    """What `run` leaves for `finish`."""
+
+    sudo: bool = False
+    created_hosts: bool = False
+    running: bool = False
+    error: str = "The step was cancelled, or timed out, before the run had a verdict."
+
+    def save(self, folder: Path) -> None:
+        (folder / "state.new").write_text(json.dumps(dataclasses.asdict(self)), encoding="utf-8")
+        (folder / "state.new").replace(folder / "state.json")
+
+
+def run(inputs: Inputs) -> int:
+    # Artifact names must be unique among all jobs of a workflow run.
+    folder = Path(os.environ["RUNNER_TEMP"], f"warren-{inputs.name}-{secrets.token_hex(4)}")
+    folder.mkdir()
+    state = State()
+    state.save(folder)
+    set_outputs(folder=str(folder))
+    try:
+        arguments = inputs.load_test(folder / "results")
+        # Without sudo the playbook still runs: it knows whether this Warren needs root, and says so.
+        state.sudo = inputs.needs_root and os.geteuid() != 0 and can_sudo()
+        state.save(folder)
+        ansible = Ansible(state.sudo)
+        ansible.install()
+        if inputs.inventory in PROVIDERS and not ansible.has_managers(inputs.inventory_option()):
+            state.created_hosts = True
+            state.save(folder)
+            with group("Create the hosts"):
+                if error := ansible.play(inputs.helper("hosts-up")):
+                    raise ActionError(error)
+        state.running = True
+        state.save(folder)
+        state.error = ansible.play(arguments)
+        state.running = False
+    except ActionError as refusal:
+        state.error = str(refusal)
+        print(state.error)
+    state.save(folder)
+    return 0
+
+
+def finish(inputs: Inputs) -> int:
+    folder = Path(os.environ["ACTION_FOLDER"])
+    state = State(**json.loads((folder / "state.json").read_bytes()))
+    ansible = Ansible(state.sudo)
+    cleanup_error = ""
+    if state.created_hosts:
+        with group("Remove the hosts"):
+            cleanup_error = ansible.play(inputs.helper("hosts-down", warren_load_confirm="true"))
+    elif state.running:
+        with group("Clean up after the interrupted run"):
+            cleanup_error = ansible.play(inputs.helper("cleanup"))
+    ansible.take_back(folder)
+
+    result = outcome.collect(folder / "results", inputs.name, state.error)
+    if cleanup_error:
+        outcome.add_error(result.folder, "The cleanup failed", cleanup_error)
+    report = (result.folder / "report.md").read_text(encoding="utf-8")
+    with open(os.environ["GITHUB_STEP_SUMMARY"], "a", encoding="utf-8") as summary:
+        summary.write(f"{report.rstrip()}\n\nThe results are in the artifact `{folder.name}`.\n")
+    junit = result.folder / "junit.xml"
+    set_outputs(verdict=result.verdict, results=str(result.folder), junit=str(junit), artifact=folder.name)
+    if result.green and not cleanup_error:
+        return 0
+    problem = "The cleanup failed" if result.green else f"The verdict is {result.verdict}"
+    print(f"::error title=Warren load test::{problem}: see the job summary.")
+    return 1
+
+
+def set_outputs(**outputs: str) -> None:
+    with open(os.environ["GITHUB_OUTPUT"], "a", encoding="utf-8") as file:
+        file.writelines(f"{name}={value}\n" for name, value in outputs.items())
+
+
+if __name__ == "__main__":
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    try:
+        sys.exit({"run": run, "finish": finish}[sys.argv[1]](Inputs.read(os.environ)))
+    except KeyboardInterrupt:
+        sys.exit(130)

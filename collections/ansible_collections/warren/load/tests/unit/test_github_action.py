@@ -1,0 +1,141 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The composite action, in the cases that need no playbook."""
+
+import hashlib
+import json
+import shlex
+import sys
+import xml.etree.ElementTree as ET
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.warren.load.tests.support.documented import REPOSITORY
+from ansible_collections.warren.load.tests.support.github_job import Job
+
+# Records each call. Tests tell it what to do through FAKE, a JSON object with an entry for each playbook.
+FAKE_ANSIBLE = """
+import json, os, pathlib, sys
+playbook = pathlib.Path(sys.argv[1]).stem if sys.argv[0].endswith("playbook") else "inventory"
+variables = {}
+for argument in sys.argv:
+    if argument.startswith("--extra-vars={"):
+        variables |= json.loads(argument.partition("=")[2])
+with open("calls", "a") as calls:
+    print(json.dumps([playbook, variables]), file=calls)
+todo = json.loads(os.environ["FAKE"]).get(playbook, {})
+if "judgement" in todo:
+    run = pathlib.Path(variables["warren_load_results_dir"], "run")
+    run.mkdir(parents=True)
+    run.with_name("latest").symlink_to("run")
+    (run / "results.json").write_text(json.dumps(todo))
+    (run / "report.md").write_text("the report")
+    (run / "junit.xml").write_text("<testsuites/>")
+print(todo.get("output", "{}"))
+sys.exit(todo.get("code", 0))
+"""
+PASS = {"judgement": {"verdict": "pass", "green": True}}
+
+
+@pytest.fixture
+def job(tmp_path):
+    return Job(tmp_path)
+
+
+def use_with_fake(job, inputs, **playbooks):
+    """Returns the result, and the variables of each playbook that ran."""
+    venv = job.temp / f"warren-load-venv-{hashlib.sha256(bytes(REPOSITORY)).hexdigest()[:8]}"
+    (venv / "bin").mkdir(parents=True)
+    (venv / "ready").touch()
+    for name in ("ansible-playbook", "ansible-inventory"):
+        (venv / name).write_text(FAKE_ANSIBLE)
+        (venv / "bin" / name).write_text(f'#!/bin/sh\nexec {shlex.join([sys.executable, str(venv / name)])} "$@"\n')
+        (venv / "bin" / name).chmod(0o755)
+    job.environment["FAKE"] = json.dumps({name.replace("_", "-"): todo for name, todo in playbooks.items()})
+    use = job.use({"binary": "simulator", "inventory": "lima"} | inputs)
+    return use, dict(map(json.loads, (job.workspace / "calls").read_text().splitlines()))
+
+
+def assert_error(job, use, reason):
+    assert (use.success, use.outputs["verdict"]) == (False, "error")
+    assert reason in use.summary
+    assert reason in ET.parse(use.outputs["junit"]).find(".//error").get("message")
+    assert {"junit.xml", "report.md"} <= job.artifacts[use.outputs["artifact"]].keys()
+    assert "Traceback" not in use.log
+
+
+@pytest.mark.parametrize(
+    ("inputs", "reason"),
+    [
+        ({"binary": ""}, "The input binary is empty"),
+        ({"binary": "", "base-binary": "simulator", "inventory": "."}, "The input binary is empty"),
+        ({"binary": "."}, "The input binary is '.', which is not a file"),
+        ({"binary": "it's $HOME <b> ```"}, 'The input binary is "it\'s $HOME <b> ```", which is not a file'),
+        ({"base-binary": "old/warren-{arch}"}, "The input base-binary is 'old/warren-{arch}', which is not a file"),
+        ({"playbook": "hosts-down"}, "The input playbook is 'hosts-down': give the path of a load test, or one of"),
+        ({"playbook": 'a/b:"c'}, "load-medium"),
+        ({"inventory": "nets"}, "The input inventory is 'nets'"),
+        ({"settings": "services=5\n-e replicas=2"}, "Line 2 of the input settings is invalid"),
+        ({"settings": "services: 5"}, "Line 1 of the input settings is invalid"),
+        ({"settings": "warren_load_results_dir=out"}, "use the output results instead"),
+    ],
+)
+def test_bad_input_is_reported_before_anything_is_installed(job, inputs, reason):
+    assert_error(job, job.use({"binary": "simulator"} | inputs), reason)
+    assert list(job.temp.glob("*venv*")) == []
+
+
+def test_a_failed_installation_is_reported(job):
+    job.environment |= {"PIP_NO_INDEX": "1", "PIP_FIND_LINKS": str(job.workspace)}
+    assert_error(job, job.use({"binary": "simulator"}), "Ansible could not be installed")
+
+
+@pytest.mark.parametrize(("verdict", "green"), [("pass", True), ("inconclusive", True), ("not judged", False)])
+def test_hosts_are_created_and_removed_whatever_the_verdict(job, verdict, green):
+    binary = job.workspace / "my bin/warren-arm64"
+    binary.parent.mkdir()
+    binary.touch(0o644)
+    inputs = {"binary": "my bin/warren-{arch}", "settings": "# size\nworkers=1\n\nhold = 1h 30m\n"}
+    run = {"judgement": {"verdict": verdict, "green": green}, "code": 0 if green else 2}
+    use, calls = use_with_fake(job, inputs, load_small=run)
+    assert (use.success, use.outputs["verdict"]) == (green, verdict)
+    assert use.summary.startswith("the report")
+    assert list(calls) == ["inventory", "hosts-up", "load-small", "hosts-down"]
+    assert calls["hosts-up"]["workers"] == "1"
+    assert calls["load-small"] == {
+        "hold": "1h 30m",
+        "warren_load_binary": "my bin/warren-{arch}",
+        "warren_load_results_dir": str(Path(use.outputs["results"]).parent),
+    }
+    assert binary.stat().st_mode & 0o100
+
+
+def test_existing_hosts_are_kept(job):
+    hosts = {"output": json.dumps({"managers": {"hosts": ["warren-manager-1"]}})}
+    use, calls = use_with_fake(job, {}, inventory=hosts, load_small=PASS)
+    assert use.success
+    assert list(calls) == ["inventory", "load-small"]
+
+
+def test_partly_created_hosts_are_removed(job):
+    use, calls = use_with_fake(job, {}, hosts_up={"code": 2, "output": "no memory\nPLAY RECAP\nok=1"})
+    assert_error(job, use, "no memory")
+    assert "ok=1" not in use.summary
+    assert list(calls) == ["inventory", "hosts-up", "hosts-down"]
+
+
+def test_a_failed_cleanup_fails_the_step_and_keeps_the_verdict(job):
+    use, _calls = use_with_fake(job, {}, load_small=PASS, hosts_down={"code": 2, "output": "a VM is left"})
+    assert (use.success, use.outputs["verdict"]) == (False, "pass")
+    assert "a VM is left" in use.summary
+    assert "the report" in use.summary
+
+
+@pytest.mark.parametrize(
+    ("run", "reason"), [({}, "ended without a verdict"), (PASS | {"code": 2, "output": "a late error"}, "a late error")]
+)
+def test_a_pass_needs_both_results_and_exit_code_0(job, run, reason):
+    assert_error(job, use_with_fake(job, {}, load_small=run)[0], reason)
