@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import json
 import os
+import re
 import secrets
 import signal
 import sys
@@ -15,7 +16,7 @@ from pathlib import Path
 
 import outcome
 from commands import Ansible, can_sudo, group
-from inputs import PROVIDERS, ActionError, Inputs
+from inputs import PROVIDERS, ROOT, ActionError, Inputs
 
 
 @dataclasses.dataclass
@@ -79,7 +80,7 @@ def finish(inputs: Inputs) -> int:
     result = outcome.collect(folder / "results", inputs.name, state.error)
     if cleanup_error:
         outcome.add_error(result.folder, "The cleanup failed", cleanup_error)
-    report = (result.folder / "report.md").read_text(encoding="utf-8")
+    report = without_runner_paths((result.folder / "report.md").read_text(encoding="utf-8"))
     with open(os.environ["GITHUB_STEP_SUMMARY"], "a", encoding="utf-8") as summary:
         summary.write(f"{report.rstrip()}\n\nThe results are in the artifact `{folder.name}`.\n")
     junit = result.folder / "junit.xml"
@@ -89,6 +90,12 @@ def finish(inputs: Inputs) -> int:
     problem = "The cleanup failed" if result.green else f"The verdict is {result.verdict}"
     print(f"::error title=Warren load test::{problem}: see the job summary.")
     return 1
+
+
+def without_runner_paths(report: str) -> str:
+    """Makes the command that repeats the run work in the reader's own checkout."""
+    results_option = r""" -e (warren_load_results_dir=\S+|'\{"warren_load_results_dir": ".*?"\}')"""
+    return re.sub(results_option, "", report).replace(f"{ROOT}/", "")
 
 
 def set_outputs(**outputs: str) -> None:

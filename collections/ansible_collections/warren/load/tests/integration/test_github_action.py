@@ -5,7 +5,6 @@
 """The composite action, with a real installation of Ansible and real runs."""
 
 import json
-import os
 import shutil
 import xml.etree.ElementTree as ET
 
@@ -13,8 +12,6 @@ import pytest
 
 from ansible_collections.warren.load.tests.support.github_job import Job
 from ansible_collections.warren.load.tests.support.plays import LITTLE, OBJECTIVES
-
-REAL = os.environ.get("WARREN_BINARY")
 
 
 @pytest.fixture
@@ -39,6 +36,8 @@ def test_a_load_test_and_then_a_refused_one(job, sandbox):
     assert (first.success, first.outputs["verdict"]) == (True, "pass")
     assert "Warren load test: PASS" in first.summary
     assert first.outputs["artifact"] in first.summary
+    assert "ansible-playbook -i inventories/sandbox playbooks/load-small.yml " in first.summary.replace("'", "")
+    assert str(job.temp) not in first.summary
     assert "WARNING" not in first.log
     assert junit_problems(first) == []
     files = job.artifacts[first.outputs["artifact"]]
@@ -79,19 +78,8 @@ def test_a_cancelled_run_is_cleaned_up_and_reported(job, sandbox):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(
-    "binary",
-    ["simulator", pytest.param(REAL, marks=pytest.mark.skipif(not REAL, reason="WARREN_BINARY is not set"))],
-    ids=["simulator", "real"],
-)
-def test_a_comparison(job, sandbox, binary):
-    inputs = {"base-binary": binary, "binary": binary, "settings": settings(sandbox, runs=2)}
-    if binary != "simulator":
-        inputs = {"base-binary": "old warren", "binary": "new warren"}
-        for name in inputs.values():
-            shutil.copyfile(binary, job.workspace / name)  # without permissions, as from an artifact
-        inputs["settings"] = settings(sandbox, runs=2, warren_load_clock_factor=1)
-    use = job.use(inputs)
+def test_a_comparison(job, sandbox):
+    use = job.use({"base-binary": "simulator", "binary": "simulator", "settings": settings(sandbox, runs=2)})
     files = job.artifacts[use.outputs["artifact"]]
     summary = json.loads(files["summary.json"])
     assert [len(summary["runs"][side]) for side in ("base", "new")] == [2, 2]

@@ -37,6 +37,11 @@ if "judgement" in todo:
 print(todo.get("output", "{}"))
 sys.exit(todo.get("code", 0))
 """
+FAKE_SUDO = """#!/bin/sh
+while [ "${1#-}" != "$1" ]; do shift; done
+echo "${1##*/}" >>as-root
+exec "$@"
+"""
 PASS = {"judgement": {"verdict": "pass", "green": True}}
 
 
@@ -139,3 +144,24 @@ def test_a_failed_cleanup_fails_the_step_and_keeps_the_verdict(job):
 )
 def test_a_pass_needs_both_results_and_exit_code_0(job, run, reason):
     assert_error(job, use_with_fake(job, {}, load_small=run)[0], reason)
+
+
+@pytest.mark.parametrize(
+    ("inputs", "as_root"),
+    [
+        ({"inventory": "sandbox", "binary": "warren"}, ["ansible-playbook", "chown"]),
+        ({"inventory": "netns"}, ["ansible-inventory", *["ansible-playbook"] * 3, "chown"]),
+        ({"inventory": "sandbox"}, []),
+        ({"inventory": "lima", "binary": "warren"}, []),  # Lima refuses to run as root
+    ],
+)
+def test_sudo_is_used_only_where_root_is_needed(job, tmp_path, inputs, as_root):
+    # Python imports sitecustomize at startup, so the action sees an ordinary user even if root runs the tests.
+    (tmp_path / "sitecustomize.py").write_text("import os; os.geteuid = lambda: 1001")
+    (tmp_path / "sudo").write_text(FAKE_SUDO)
+    (tmp_path / "sudo").chmod(0o755)
+    job.environment |= {"PATH": f"{tmp_path}:{job.environment['PATH']}", "PYTHONPATH": str(tmp_path)}
+    (job.workspace / "warren").touch()
+    (job.workspace / "as-root").touch()
+    assert use_with_fake(job, inputs, load_small=PASS)[0].success
+    assert [name for name in (job.workspace / "as-root").read_text().split() if name != "true"] == as_root
