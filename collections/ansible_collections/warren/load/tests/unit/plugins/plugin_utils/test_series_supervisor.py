@@ -4,7 +4,13 @@
 
 """The process that supervises each run of a series."""
 
-from ansible_collections.warren.load.plugins.plugin_utils.series import launch
+import json
+import os
+import signal
+import subprocess
+import sys
+
+from ansible_collections.warren.load.plugins.plugin_utils.series import launch, supervisor
 
 PLAYBOOK = """
 - hosts: localhost
@@ -39,3 +45,20 @@ def test_a_run_receives_secrets_and_no_file_holds_them(tmp_path, monkeypatch):
         assert "received 19 and 12 characters" in output
         assert "the last line" in output
         assert "failed=1" in output
+
+
+def test_a_run_is_killed_when_the_controller_closes_stdin(tmp_path):
+    (tmp_path / "play.yml").write_text("- {hosts: localhost, gather_facts: false, tasks: [pause: {seconds: 10}]}")
+    arguments = ["--inventory=localhost,", "--connection=local"]
+    job = {"playbook": str(tmp_path / "play.yml"), "arguments": arguments, "log": str(tmp_path / "run.log")}
+    with subprocess.Popen(
+        [sys.executable, "-P", supervisor.__file__],
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        env=os.environ | {"ANSIBLE_STDOUT_CALLBACK": "default"},
+        text=True,
+    ) as process:
+        print(json.dumps(job | {"own_cluster": False}), file=process.stdin, flush=True)
+        assert any("PLAY [localhost]" in line for line in process.stdout)
+        process.stdin.close()
+        assert process.wait(120) == 128 + signal.SIGKILL
