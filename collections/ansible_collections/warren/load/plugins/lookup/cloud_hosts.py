@@ -50,6 +50,9 @@ options:
   _network:
     description: Private to the collection. The address range of the hosts.
     type: str
+  _login:
+    description: Private to the collection. A failed login to explain in the key C(sentence).
+    type: dict
   _removal:
     description: Private to the collection. The results of the removal tasks.
     type: dict
@@ -112,6 +115,9 @@ class LookupModule(LookupBase):
         refused = self.get_option("refused")
         if refused is not None:
             facts["sentence"] = failures.refusal(cloud_hosts.CLOUDS[facts["provider"]], facts, refused, there)
+        login = self.get_option("_login")
+        if login is not None:
+            facts["sentence"] = failures.login_failure(facts, login)
         removal = self.get_option("_removal")
         if removal is not None:
             facts["_removal"] = failures.removal_report(facts, there, removal)

@@ -14,6 +14,8 @@ description:
     has its own file of keys.
   - A host's first key is accepted and stored below C(warren_load_state_dir). Later connections fail if the host
     presents a different key.
+  - The arguments also select the private key that is next to C(warren_load_ssh_public_key), and the private keys for
+    which the playbook C(hosts_up) created the inventory's hosts.
   - Creates the folder of the key file, because ssh cannot pin keys if the folder is missing.
 options:
   _terms:
@@ -44,7 +46,12 @@ from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import host_facts
-from ansible_collections.warren.load.plugins.plugin_utils.hosts.host_keys import known_hosts_file, ssh_arguments
+from ansible_collections.warren.load.plugins.plugin_utils.hosts.host_keys import (
+    known_hosts_file,
+    login_keys,
+    logins_file,
+    ssh_arguments,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.settings import former_state
 from ansible_collections.warren.load.plugins.plugin_utils.settings.folders import controller_state_dir
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
@@ -68,5 +75,7 @@ class LookupModule(LookupBase):
                 f"SSH host keys cannot be stored in {os.path.dirname(path)} ({error.strerror}): set "
                 "warren_load_state_dir to a writable folder."
             ) from error
-        found = {"file": path, "arguments": ssh_arguments(path, str(public.given("host_id") or ""))}
+        keys = login_keys(path, public.get("ssh_public_key"))
+        arguments = ssh_arguments(path, str(public.given("host_id") or ""), keys)
+        found = {"file": path, "arguments": arguments, "_logins": logins_file(path)}
         return [found[term] for term in terms or ["arguments"]]

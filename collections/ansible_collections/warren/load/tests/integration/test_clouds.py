@@ -6,7 +6,14 @@
 from __future__ import annotations
 
 import base64
+import getpass
 import json
+import os
+import re
+import shutil
+import socket
+import subprocess
+import sys
 import threading
 import time
 from collections import Counter
@@ -18,10 +25,11 @@ import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.aws import user_data
 from ansible_collections.warren.load.tests.support.aws_api import Aws, aws
-from ansible_collections.warren.load.tests.support.clouds import Cloud, aws_environment, moto, needs
+from ansible_collections.warren.load.tests.support.clouds import Cloud, aws_environment, free_port, moto, needs
 from ansible_collections.warren.load.tests.support.google_api import google, google_environment
 from ansible_collections.warren.load.tests.support.hetzner_api import TOKEN, Hetzner, hetzner
 from ansible_collections.warren.load.tests.support.loopback_http import serving
+from ansible_collections.warren.load.tests.support.ssh_hosts import SSHD, make_key, sshd_command
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -150,7 +158,7 @@ def test_aws_with_104_hosts(aws_cloud: tuple[Cloud, Aws]) -> None:
     account.vcpus = 208
     account.drained = {"RunInstances": 20, "TerminateInstances": 20}
     assert cloud.follow("aws", "hosts-up", "workers=100", **older).returncode == 0
-    assert account.launches == [3, 1, 20, 20, 20, 20, 20]
+    assert account.launches == [1, 2, 1, 20, 20, 20, 20, 20]
     found = cloud.hosts()
     assert [len(found[group]["hosts"]) for group in ("managers", "workers", "generators")] == [3, 100, 1]
 
@@ -439,6 +447,68 @@ def test_hetzner_without_credentials(hetzner_cloud: tuple[Cloud, Hetzner], token
     assert refused.returncode == 2
     assert sentence in refused.output
     assert "Traceback" not in refused.output
+
+
+@pytest.fixture
+def sshd_port(tmp_path: Path) -> Iterator[int]:
+    """The port of an sshd on loopback that accepts the keys in the file `authorized`."""
+    if os.geteuid() == 0:
+        Path("/run/sshd").mkdir(exist_ok=True)  # sshd needs it when run as root
+    port = free_port()
+    command = sshd_command(f"127.0.0.1:{port}", make_key(tmp_path / "host-key"), tmp_path / "authorized")
+    with subprocess.Popen([*command, "-D"], stderr=subprocess.DEVNULL) as server:
+        try:
+            deadline = time.monotonic() + 20
+            while True:
+                with socket.socket() as probe:
+                    if probe.connect_ex(("127.0.0.1", port)) == 0:
+                        break
+                assert time.monotonic() < deadline, "sshd does not listen"
+                time.sleep(0.05)
+            yield port
+        finally:
+            server.terminate()
+
+
+@pytest.mark.long
+@pytest.mark.skipif(SSHD is None or not shutil.which("ssh"), reason="sshd or ssh not installed")
+@pytest.mark.parametrize("provider", [pytest.param("aws", marks=on_aws), pytest.param("hetzner", marks=on_hetzner)])
+def test_only_one_host_is_created_until_the_login_works(
+    provider: str, sshd_port: int, tmp_path: Path, request: pytest.FixtureRequest
+) -> None:
+    cloud, api = request.getfixturevalue(f"{provider}_cloud")
+
+    def billed() -> int:
+        return len(api.instances() if provider == "aws" else api.there["servers"])
+
+    python = {"ansible_python_interpreter": sys.executable}
+    for group in ("managers", "workers", "generators"):
+        # Without the local connection that the other tests use.
+        (cloud.inventory / f"group_vars/{group}.yml").write_text(json.dumps(python), encoding="utf-8")
+    cloud.environment["ANSIBLE_SSH_ARGS"] = "-F none -o ControlMaster=no -o ControlPath=none"
+    # Every host is the one sshd, not the address that the fake made up.
+    ssh: dict[str, Any] = {"ansible_host": "127.0.0.1", "ansible_port": sshd_port, "ansible_user": getpass.getuser()}
+    key = make_key(tmp_path / "my key")
+    given = ssh | {"managers": 1, "workers": 1, "confirm": "yes", "warren_load_ssh_public_key": f"{key}.pub"}
+
+    for _attempt in range(2):
+        denied = cloud.play("hosts-up", warren_load_answer_deadline=3, **given)
+        assert denied.returncode == 2
+        assert billed() == 1
+        (manager,) = re.findall(r"Cannot log in to (manager-\S+) as \S+ because it rejects the user or", denied.output)
+        assert f"{manager} costs money until you run hosts-down; 2 more hosts will be created" in denied.output
+
+    shutil.copy(f"{key}.pub", tmp_path / "authorized")
+    assert cloud.play("hosts-up", **given).returncode == 0
+    assert billed() == 3
+    (pins,) = [path for path in cloud.pinned if not path.suffix]
+    assert len(pins.read_text().splitlines()) == 3, "each host's key is pinned once, under the host's id"
+
+    later = cloud.run(["ansible", "-i", str(cloud.inventory), "workers", "-m", "ansible.builtin.ping"], **ssh)
+    assert later.returncode == 0
+
+    assert cloud.play("hosts-down", confirm="yes").returncode == 0
+    assert (billed(), cloud.pinned) == (0, [])
 
 
 @on_google

@@ -277,15 +277,19 @@ def plan(facts: t.Mapping[str, t.Any], there: t.Sequence[t.Mapping[str, str]], n
         errors.append(
             f"Stopped host {over[0]} has expired and would terminate when started: run hosts-down, then hosts-up."
         )
+    before_login = 0 if have["manager"] else 1
+    after_login = {**missing, "manager": missing["manager"] - before_login}
     return {
         **limits.values,
         "errors": errors,
         "missing": missing,
         "total": sum(missing.values()),
-        "batches": [
-            {"role": role, "count": min(BATCH, missing[role] - done)}
+        "before_login": before_login,  # hosts to create before the login is tested: one manager, unless one exists
+        "batches": [{"role": "manager", "count": 1}] * before_login
+        + [
+            {"role": role, "count": min(BATCH, after_login[role] - done)}
             for role in CREATION_ORDER
-            for done in range(0, missing[role], BATCH)
+            for done in range(0, after_login[role], BATCH)
         ],
         "names": names,
         "extra": {role: max(0, len(have[role]) - facts["counts"][role]) for role in ROLES},

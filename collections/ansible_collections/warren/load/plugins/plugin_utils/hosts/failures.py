@@ -2,15 +2,18 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Messages for what a cloud refused to create or remove. PRIVATE to the collection."""
+"""Messages for a cloud's refusals, a failed login and an incomplete removal. PRIVATE to the collection."""
 
 from __future__ import annotations
 
 import re
+import shlex
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clean
 
+from .host_keys import private_key
 from .provider import TAG, Facts, Provider, Row
 
 # What the clouds' own words mean: pattern, meaning, remedy.
@@ -71,6 +74,41 @@ def refusal(provider: Provider, facts: Facts, words: str, there: t.Sequence[Row]
     return (
         f"{facts['title']} did not create all hosts of {facts['name']}, because {why}: {made}. Either run hosts-down "
         f"to remove what was created, or {remedy}, and run hosts-up again to create the missing hosts."
+    )
+
+
+def login_failure(facts: Facts, login: Facts) -> str:
+    """Explain why the login to the first manager failed, and which hosts are billed.
+
+    ``login`` has the ``host``, the ``user``, ssh's ``error``, the networks that the firewall admits (``ssh_from``), and
+    the numbers of ``running`` hosts and of ``pending`` ones, which were not created.
+    """
+    host, error = clean(login["host"]), _one_line(login["error"])
+    key = facts["ssh_public_key"]
+    if re.search(r"Permission denied \(|Too many authentication failures|Please login as", error):
+        private = private_key(key)
+        unlock = f"unlock the key with ssh-add {shlex.quote(private)}" if private else f"add the private key of {key} to ssh-agent"
+        cause = "it rejects the user or the SSH key"
+        remedy = (
+            f"set ansible_user to the image's user, or {unlock} (a host keeps the key that it was created with, so run "
+            "hosts-down before you change warren_load_ssh_public_key)"
+        )
+    elif re.search(r"(Connection|Operation) timed out|No route to host|Network is unreachable", error):
+        cause = f"it does not answer, probably because its firewall admits only {', '.join(login['ssh_from'])}"
+        remedy = "set warren_load_ssh_from to the address that your SSH connections come from"
+    elif "Connection refused" in error:
+        cause = "it refuses connections, probably because it is still booting"
+        remedy = "wait, or raise warren_load_answer_deadline"
+    else:
+        cause = f"the attempt ended with {error.removeprefix('timed out waiting for ping module test: ')[:300]!r}"
+        remedy = "fix that error"
+    user = f" as {clean(login['user'])}" if login["user"] else ""
+    others = int(login["running"]) - 1
+    billed = f"{host} and {many(others, 'other host')} cost" if others else f"{host} costs"
+    pending = f"; {many(int(login['pending']), 'more host')} will be created once the login works"
+    return (
+        f"Cannot log in to {host}{user}, because {cause}: {remedy}, then run hosts-up again. {billed} money until you "
+        f"run hosts-down{pending if int(login['pending']) else ''}."
     )
 
 

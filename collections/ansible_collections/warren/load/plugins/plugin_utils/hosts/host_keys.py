@@ -2,17 +2,16 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""SSH arguments that accept a host's key on first contact, and no other one later, in a file of the inventory's own.
-
-Pure. PRIVATE to the collection.
-"""
+"""SSH arguments that pin host keys on first contact and select the login key. PRIVATE to the collection."""
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import os
 import re
 import shlex
+import typing as t
 
 
 def known_hosts_file(state_dir: str, mark: str) -> str:
@@ -21,11 +20,34 @@ def known_hosts_file(state_dir: str, mark: str) -> str:
     return f"{state_dir}/known_hosts/{words}-{hashlib.sha256(mark.encode()).hexdigest()[:8]}"
 
 
-def ssh_arguments(path: str, host_id: str = "") -> str:
-    """For ``ansible_ssh_common_args``. With an id of the host its key hangs on that, not on an address."""
-    # ssh splits the value at blanks unless it is quoted, and takes % for a token.
-    quoted = '"' + path.replace("%", "%%") + '"'
-    words = ["StrictHostKeyChecking=accept-new", f"UserKnownHostsFile={quoted}"]
+def logins_file(known_hosts: str) -> str:
+    """The file in which hosts-up lists the public keys that it gave to the hosts, one path per line."""
+    return f"{known_hosts}.logins"
+
+
+def private_key(public_key: str) -> str:
+    """The private key file next to a public key file, or an empty string if there is none."""
+    path = public_key.removesuffix(".pub")
+    return path if path != public_key and os.path.isfile(path) else ""
+
+
+def login_keys(known_hosts: str, public_key: str) -> list[str]:
+    """The private keys to log in with: that of ``public_key``, then those that hosts-up recorded."""
+    paths = [os.path.abspath(os.path.expanduser(public_key))] if public_key else []
+    with contextlib.suppress(FileNotFoundError), open(logins_file(known_hosts), "rb") as stream:
+        paths += os.fsdecode(stream.read()).splitlines()
+    return [key for key in dict.fromkeys(map(private_key, paths)) if key]
+
+
+def ssh_arguments(path: str, host_id: str = "", identities: t.Iterable[str] = ()) -> str:
+    """The value of ``ansible_ssh_common_args``. With ``host_id``, the host key is pinned to the id, not the address."""
+    words = ["StrictHostKeyChecking=accept-new", f"UserKnownHostsFile={_quoted(path)}"]
     if host_id:
         words.append(f"HostKeyAlias=warren-load-{host_id}")
+    words += [f"IdentityFile={_quoted(key)}" for key in identities]
     return " ".join(f"-o {shlex.quote(word)}" for word in words)
+
+
+def _quoted(path: str) -> str:
+    """Quote a path for an ssh option: ssh splits values at spaces, and expands tokens that start with %."""
+    return '"' + path.replace("%", "%%") + '"'

@@ -20,15 +20,14 @@ ALL = frozenset(SETTINGS)
 CLUSTER = (
     in_sections("Cluster and program", "Connection and folders", "Simulator and hollow workers")
     | PER_HOST
-    | {"scale", "confirm", "follow_unlisted"}
+    | {"scale", "confirm", "follow_unlisted", "ssh_public_key"}
 )
 HOSTS = {"provider", "cluster", "state_dir", "confirm", "netns_name", "netns_directory"}
 # hosts-up checks that cloud machines fit the cluster and the load to come.
 TO_COME = in_sections("Size of the load") | {"binary", "worker_kind", "dialect", "managers", "container_memory"}
 # The settings that each playbook reads, by its variable settings_playbook.
 USED: dict[str, Collection[str]] = {
-    "run": ALL - HOST_CREATION - {"orphans"},
-    **dict.fromkeys(("ab", "repeat"), ALL - HOST_CREATION - {"orphans"}),
+    **dict.fromkeys(("run", "ab", "repeat"), ALL - HOST_CREATION - {"orphans"} | {"ssh_public_key"}),
     "cluster-up": CLUSTER | {"image_archive", "fault_target", "memory_profile_rate"},
     "cluster-down": CLUSTER | {"image_archive", "fault_target"},
     "cluster-status": CLUSTER - {"wipe"},
@@ -93,7 +92,9 @@ def by_cluster(cluster: Mapping[str, t.Any], playbook: str, holds_without_churn:
     if not cluster["ours"]:
         started = ("managers", "wipe", "worker_kind", "install_runtime", "memory_profile_rate", "image_archive")
         yield started, "these playbooks do not start this cluster."
-    if not cluster["sandbox"]:
+    if cluster["sandbox"]:
+        yield ["ssh_public_key"], "the sandbox does not use SSH."
+    else:
         yield ["port_base"], "it is only for the sandbox."
     if not cluster["binary"]:
         yield ("binary_sha256", "memory_profile_rate"), f"{PREFIX}binary names no Warren program."

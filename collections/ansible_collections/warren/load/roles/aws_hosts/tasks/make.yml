@@ -1,11 +1,10 @@
 ---
-# First what costs nothing, then the hosts, in batches. All of it carries the tags by which hosts-down finds it.
-- name: Create the network and the hosts
+# Creates the free resources, then one manager, then the other hosts. hosts-down finds all of them by their tags.
+- name: Prepare the network and the key
   module_defaults:
     group/amazon.aws.aws:
       region: "{{ aws_hosts_settings.place }}"
   vars:
-    aws_hosts_expected: "{{ aws_hosts_found.instances | length + aws_hosts_plan.total }}"
     # The network outlives single hosts: it has no expiry of its own.
     aws_hosts_lasting_tags:
       Name: "{{ aws_hosts_settings.resource }}"
@@ -67,6 +66,14 @@
         key_material: "{{ lookup('ansible.builtin.file', aws_hosts_settings.ssh_public_key) }}"
         tags: "{{ aws_hosts_lasting_tags }}"
 
+    - name: Remember the key for later logins
+      ansible.builtin.lineinfile:
+        path: "{{ lookup('warren.load.host_keys', '_logins') }}"
+        line: "{{ aws_hosts_settings.ssh_public_key }}"
+        create: true
+        mode: "0600"
+      when: aws_hosts_plan.total > 0
+
     - name: Create the launch template for spot instances
       amazon.aws.ec2_launch_template:
         name: "{{ aws_hosts_settings.resource }}"
@@ -80,30 +87,31 @@
         instance_ids: "{{ aws_hosts_plan.asleep }}"
         state: running
       when: aws_hosts_plan.asleep | length > 0
-
-    # Included, so that the first failed batch ends the loop.
-    - name: Create the hosts
-      ansible.builtin.include_tasks: launch.yml
-      loop: "{{ aws_hosts_plan.batches }}"
-      loop_control:
-        loop_var: aws_hosts_batch
-
-    - name: Wait for the hosts to start
-      amazon.aws.ec2_instance_info:
-        filters: "{{ aws_hosts_mine | combine({'instance-state-name': 'running'}) }}"
-      register: aws_hosts_running
-      until: aws_hosts_running.instances | default([]) | length >= aws_hosts_expected | int
-      retries: 60
-      delay: 10
-      failed_when: false
-      when: aws_hosts_plan.total > 0
-
-    - name: Check that all hosts started
-      ansible.builtin.fail:
-        msg: "{{ aws_hosts_running.msg | default('some hosts were not running after 10 minutes') }}"
-      when:
-        - aws_hosts_plan.total > 0
-        - aws_hosts_running.instances | default([]) | length < aws_hosts_expected | int
   rescue:
     - name: Report what failed
       ansible.builtin.import_tasks: refused.yml
+
+- name: Create the first manager
+  ansible.builtin.include_tasks: instances.yml
+  vars:
+    aws_hosts_batches: "{{ aws_hosts_plan.batches[:aws_hosts_plan.before_login] }}"
+    aws_hosts_expected: "{{ aws_hosts_found.instances | length + aws_hosts_plan.before_login }}"
+  when: aws_hosts_plan.total > 0
+
+- name: Log in to the first manager
+  ansible.builtin.include_role:
+    name: warren.load.cluster
+    tasks_from: first_login
+    rolespec_validate: false
+  vars:
+    cluster_login:
+      ssh_from: "{{ aws_hosts_ssh_from }}"
+      pending: "{{ aws_hosts_plan.total - aws_hosts_plan.before_login }}"
+  when: aws_hosts_plan.total > 0
+
+- name: Create the other hosts
+  ansible.builtin.include_tasks: instances.yml
+  vars:
+    aws_hosts_batches: "{{ aws_hosts_plan.batches[aws_hosts_plan.before_login:] }}"
+    aws_hosts_expected: "{{ aws_hosts_found.instances | length + aws_hosts_plan.total }}"
+  when: aws_hosts_plan.total > aws_hosts_plan.before_login

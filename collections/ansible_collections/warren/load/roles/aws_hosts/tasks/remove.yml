@@ -45,10 +45,11 @@
       register: aws_hosts_key_removed
       ignore_errors: true
 
-    - name: Remove the pinned host keys
+    - name: Remove the pinned host keys and the list of login keys
       ansible.builtin.file:
-        path: "{{ lookup('warren.load.host_keys', 'file') }}"
+        path: "{{ item }}"
         state: absent
+      loop: "{{ query('warren.load.host_keys', 'file', '_logins') }}"
       register: aws_hosts_pins_removed
       ignore_errors: true
       when: aws_hosts_all_gone

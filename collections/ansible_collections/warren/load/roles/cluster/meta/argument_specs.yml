@@ -176,7 +176,9 @@ argument_specs:
         description: Addresses or networks that may reach cloud hosts by SSH. By default your public address. List, or separated by commas.
         type: raw
       warren_load_ssh_public_key:
-        description: Public SSH key for cloud hosts. By default the first public key in C(~/.ssh).
+        description: >-
+          Public SSH key for cloud hosts. By default the first public key in C(~/.ssh) that the cloud accepts. The
+          playbooks log in with the private key next to it. Later playbooks remember the key that C(hosts_up) used.
         type: str
       # Size of the load
       warren_load_scale:

@@ -1,6 +1,6 @@
 ---
-# First what costs nothing, then the servers, side by side. All of it carries the labels by which hosts-down finds it.
-- name: Create the network and the hosts
+# Creates the free resources, then one manager, then the other servers. hosts-down finds all of them by their labels.
+- name: Prepare the network and the key
   vars:
     hetzner_hosts_public_key: "{{ lookup('ansible.builtin.file', hetzner_hosts_settings.ssh_public_key) }}"
     hetzner_hosts_known_keys: >-
@@ -48,21 +48,44 @@
       # Hetzner takes each key once a project, by whatever name.
       when: hetzner_hosts_known_keys | length == 0
 
+    - name: Remember the name of the key in the project
+      ansible.builtin.set_fact:
+        hetzner_hosts_key: "{{ (hetzner_hosts_known_keys | first | default({'name': hetzner_hosts_settings.resource})).name }}"
+
+    - name: Remember the key for later logins
+      ansible.builtin.lineinfile:
+        path: "{{ lookup('warren.load.host_keys', '_logins') }}"
+        line: "{{ hetzner_hosts_settings.ssh_public_key }}"
+        create: true
+        mode: "0600"
+      when: hetzner_hosts_plan.total > 0
+
     - name: Start stopped hosts
       hetzner.hcloud.server:
         id: "{{ item }}"
         state: started
       loop: "{{ hetzner_hosts_plan.asleep }}"
-
-    - name: Create the hosts
-      ansible.builtin.include_tasks: create_batch.yml
-      loop: "{{ hetzner_hosts_plan.names.values() | flatten | batch(hetzner_hosts_at_a_time) | list }}"
-      loop_control:
-        loop_var: hetzner_hosts_names
-        label: "{{ hetzner_hosts_names | first }} and more"
-      vars:
-        ansible_async_dir: "{{ hetzner_hosts_jobs }}"
-        hetzner_hosts_key: "{{ (hetzner_hosts_known_keys | first | default({'name': hetzner_hosts_settings.resource})).name }}"
   rescue:
     - name: Report what failed
       ansible.builtin.import_tasks: refused.yml
+
+- name: Create the first manager
+  ansible.builtin.include_tasks: create.yml
+  vars:
+    hetzner_hosts_new: "{{ hetzner_hosts_plan.names.manager[:hetzner_hosts_plan.before_login] }}"
+
+- name: Log in to the first manager
+  ansible.builtin.include_role:
+    name: warren.load.cluster
+    tasks_from: first_login
+    rolespec_validate: false
+  vars:
+    cluster_login:
+      ssh_from: "{{ hetzner_hosts_ssh_from }}"
+      pending: "{{ hetzner_hosts_plan.total - hetzner_hosts_plan.before_login }}"
+  when: hetzner_hosts_plan.total > 0
+
+- name: Create the other hosts
+  ansible.builtin.include_tasks: create.yml
+  vars:
+    hetzner_hosts_new: "{{ (hetzner_hosts_plan.names.values() | flatten)[hetzner_hosts_plan.before_login:] }}"

@@ -65,10 +65,11 @@
       register: hetzner_hosts_network_removed
       ignore_errors: true
 
-    - name: Remove the pinned host keys
+    - name: Remove the pinned host keys and the list of login keys
       ansible.builtin.file:
-        path: "{{ lookup('warren.load.host_keys', 'file') }}"
+        path: "{{ item }}"
         state: absent
+      loop: "{{ query('warren.load.host_keys', 'file', '_logins') }}"
       register: hetzner_hosts_pins_removed
       ignore_errors: true
 

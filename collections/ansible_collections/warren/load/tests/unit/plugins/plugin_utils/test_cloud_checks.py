@@ -59,8 +59,14 @@ def refusal(*arguments, **values):
 
 def test_hosts_are_launched_in_batches_with_workers_last():
     batches = [(batch["role"], batch["count"]) for batch in plan(workers=45)["batches"]]
-    assert batches == [("manager", 3), ("generator", 1), ("worker", 20), ("worker", 20), ("worker", 5)]
+    assert batches == [("manager", 1), ("manager", 2), ("generator", 1), ("worker", 20), ("worker", 20), ("worker", 5)]
     assert list(plan("hetzner")["names"]) == ["manager", "generator", "worker"]
+
+
+def test_the_login_is_tested_on_an_existing_manager_or_else_on_one_new_manager():
+    assert plan()["before_login"] == plan(there=[row("worker")])["before_login"] == 1
+    resumed = plan(there=[row("manager")])
+    assert (resumed["before_login"], resumed["batches"][0]) == (0, {"role": "manager", "count": 2})
 
 
 def test_a_hetzner_network_holds_100_servers_including_existing_ones():

@@ -220,6 +220,28 @@ def test_a_refusal_is_one_sentence_with_a_remedy(words: str, part: str) -> None:
     )
 
 
+@pytest.mark.parametrize(
+    ("error", "advice"),
+    [
+        ("admin@192.0.2.1: Permission denied (publickey).", f"add the private key of {KEY} to ssh-agent"),
+        ("Received disconnect from 192.0.2.1 port 22:2: Too many authentication failures", "ssh-agent"),
+        ("ssh: connect to host 192.0.2.1 port 22: Connection timed out", "only 203.0.113.7/32: set warren_load_ssh_"),
+        ("ssh: connect to host 192.0.2.1 port 22: Operation timed out", "set warren_load_ssh_from"),
+        ("ssh: connect to host 192.0.2.1 port 22: Connection refused", "raise warren_load_answer_deadline"),
+        ("Host key\nverification failed.", "ended with 'Host key verification failed.'"),
+    ],
+)
+def test_a_failed_login_names_its_cause_and_the_billed_hosts(error: str, advice: str) -> None:
+    login = {"host": "manager-1", "user": "admin", "ssh_from": ["203.0.113.7/32"], "running": 1, "pending": 101}
+    login["error"] = f"timed out waiting for ping module test: {error}"
+    sentence = failures.login_failure(facts(), login)
+    assert sentence.startswith("Cannot log in to manager-1 as admin, because ")
+    assert advice in sentence
+    assert "manager-1 costs money until you run hosts-down; 101 more hosts will be created" in sentence
+    several = failures.login_failure(facts(), login | {"running": 3, "pending": 0})
+    assert several.endswith("manager-1 and 2 other hosts cost money until you run hosts-down.")
+
+
 def test_rows_come_from_what_the_modules_return() -> None:
     aws = {
         "instance_id": "i-1",
