@@ -50,6 +50,10 @@ options:
   _network:
     description: Private to the collection. The address range of the hosts.
     type: str
+  _elsewhere:
+    description: Private to the collection. The result of the search for hosts in other AWS regions.
+    type: dict
+    default: {}
   _login:
     description: Private to the collection. A failed login to explain in the key C(sentence).
     type: dict
@@ -82,7 +86,7 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.warren.load.plugins.plugin_utils.hosts import cloud_hosts, failures, hetzner
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import cloud_hosts, failures, hetzner, other_regions
 from ansible_collections.warren.load.plugins.plugin_utils.settings import services_file
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
@@ -112,6 +116,10 @@ class LookupModule(LookupBase):
         facts = cloud_hosts.derive(public_variables(self._templar, self._loader, variables), around)
         machines = self.get_option("machines")
         there = None if machines is None else cloud_hosts.rows(facts["provider"], machines)
+        elsewhere = self.get_option("_elsewhere")
+        facts["elsewhere"] = cloud_hosts.rows(facts["provider"], elsewhere.get("instances", []))
+        facts["unsearched"] = elsewhere.get("unsearched", {})
+        facts["_other_regions"] = other_regions.notes(facts)
         refused = self.get_option("refused")
         if refused is not None:
             facts["sentence"] = failures.refusal(cloud_hosts.CLOUDS[facts["provider"]], facts, refused, there)
@@ -133,5 +141,7 @@ class LookupModule(LookupBase):
         facts["network"] = self.get_option("_network") or facts["network"]
         facts["there"] = there
         facts["plan"] = cloud_hosts.plan(facts, there, now)
-        facts["table"] = cloud_hosts.table(there, now, self.get_option("where"))
+        where = "the regions that could be searched" if facts["unsearched"] else self.get_option("where")
+        table = cloud_hosts.table([*there, *facts["elsewhere"]], now, where)
+        facts["table"] = "\n".join([table, *other_regions.unsearched(facts)])
         return [facts]

@@ -45,6 +45,11 @@ def aws_cloud(tmp_path: Path) -> Iterator[tuple[Cloud, Aws]]:
         yield Cloud(tmp_path, "aws", aws_environment(address)), account
 
 
+def move(inventory_file: Path, old: str, new: str) -> None:
+    """Change the region or location in an inventory file."""
+    inventory_file.write_text(inventory_file.read_text(encoding="utf-8").replace(old, new), encoding="utf-8")
+
+
 def tags(instance: dict[str, Any]) -> dict[str, str]:
     return {tag["Key"]: tag["Value"] for tag in instance["Tags"]}
 
@@ -129,7 +134,7 @@ def test_aws_from_up_to_down(aws_cloud: tuple[Cloud, Aws]) -> None:
 
     (cloud.folder / "home/.ssh/id_ed25519.pub").unlink()
     listed = cloud.play("hosts-list")
-    assert "4 hosts (eu-central-1" in listed.output
+    assert "4 hosts (all regions)" in listed.output
 
     kept = cloud.play("hosts-down")
     assert kept.returncode == 2
@@ -247,6 +252,49 @@ def test_aws_refuses_half_way_and_hosts_down_goes_on_past_errors(aws_cloud: tupl
 
 
 @on_aws
+@pytest.mark.long
+def test_aws_hosts_are_not_hidden_by_a_changed_region(aws_cloud: tuple[Cloud, Aws]) -> None:
+    cloud, account = aws_cloud
+    ours = {"warren-load-run": "cluster-1", "warren-load-role": "manager", "warren-load-owner": "me.here"}
+    tagged = [{"ResourceType": "instance", "Tags": [{"Key": key, "Value": value} for key, value in ours.items()]}]
+    account.ec2.run_instances(ImageId="ami-0debian12", MinCount=2, MaxCount=2, TagSpecifications=tagged)
+    account.denied_regions = {"us-east-1"}
+    move(cloud.inventory / "aws_ec2.yml", "eu-central-1", "eu-west-1")
+
+    up = cloud.play("hosts-up", confirm="yes")
+    assert (up.returncode, up.changed, account.launches) == (2, 0, [])
+    assert "cluster-1 already has 2 hosts in eu-central-1, which you still pay for" in up.output
+
+    listed = cloud.play("hosts-list")
+    assert listed.returncode == 0
+    assert all(each["InstanceId"] in listed.output for each in account.instances())
+    assert "Could not search for hosts in us-east-1 (UnauthorizedOperation)." in listed.output
+
+    for arguments, code in ((["--check"], 0), ([], 2)):
+        down = cloud.play("hosts-down", *arguments, confirm="yes")
+        assert (down.returncode, len(account.instances())) == (code, 2)
+        assert "Still costing money outside eu-west-1: cluster-1 of me.here has 2 hosts in eu-central-1." in down.output
+
+    move(cloud.inventory / "aws_ec2.yml", "eu-west-1", "eu-central-1")
+    assert cloud.play("hosts-down", confirm="yes").returncode == 0
+    assert account.instances() == []
+
+
+@on_aws
+@pytest.mark.long
+def test_aws_hosts_get_the_architecture_and_root_device_that_they_need(aws_cloud: tuple[Cloud, Aws]) -> None:
+    cloud, account = aws_cloud
+    size: dict[str, Any] = {"managers": 1, "workers": 0, "confirm": "yes"}
+    ubuntu = cloud.play("hosts-up", generators=0, warren_load_machine_image="ami-0ubuntu", **size)
+    mixed = cloud.play("hosts-up", warren_load_machine_types={"generators": "t4g.medium"}, **size)
+    assert (ubuntu.returncode, mixed.returncode) == (0, 0)
+    assert {
+        each["InstanceType"]: (each["ImageId"], [disk["DeviceName"] for disk in each["BlockDeviceMappings"]])
+        for each in account.instances()
+    } == {"c6i.large": ("ami-0ubuntu", ["/dev/sda1"]), "t4g.medium": ("ami-0debian12arm", ["/dev/xvda"])}
+
+
+@on_aws
 def test_aws_without_credentials(tmp_path: Path) -> None:
     with serving(BaseHTTPRequestHandler) as address:
         cloud = Cloud(tmp_path, "aws", {"AWS_ENDPOINT_URL": address})
@@ -307,8 +355,36 @@ def test_hetzner_refuses_what_cannot_work_before_it_creates_anything(hetzner_clo
     for reason in ("would have 104 servers", "cannot form a cluster of 3 managers", "all 10000 containers on one"):
         assert reason in refused.output
     assert counts(api) == {}
-    assert cloud.follow("hetzner", "hosts-up", "scale=massive").returncode == 0
-    assert counts(api)["servers"] == 2
+    assert "Warning: Warren v1.6.0 is unlikely to hold 10000 containers" in refused.output
+    checked = cloud.play("hosts-up", "--check", workers=90)
+    assert (checked.returncode, counts(api)) == (0, {})
+    assert "Warning: Warren v1.6.0 is unlikely to hold load-large.yml or load-massive.yml" in checked.output
+    recipe = cloud.follow("hetzner", "hosts-up", "scale=medium")
+    assert (recipe.returncode, counts(api)["servers"]) == (0, 2)
+    assert "Warning" not in recipe.output
+
+
+@on_hetzner
+@pytest.mark.long
+def test_hetzner_hosts_are_not_hidden_by_a_changed_location(hetzner_cloud: tuple[Cloud, Hetzner]) -> None:
+    cloud, api = hetzner_cloud
+    size: dict[str, Any] = {"managers": 1, "generators": 0, "confirm": "yes"}
+    api.closed = {"fsn1"}
+    closed = cloud.play("hosts-up", workers=0, **size)
+    assert (closed.returncode, counts(api)) == (2, {})
+    assert "does not offer cx23 in fsn1 at the moment: set locations in hcloud.yml to nbg1." in closed.output
+
+    move(cloud.inventory / "hcloud.yml", "fsn1", "nbg1")
+    assert cloud.play("hosts-up", workers=0, **size).returncode == 0
+
+    api.closed = set()
+    move(cloud.inventory / "hcloud.yml", "nbg1", "fsn1")
+    split = cloud.play("hosts-up", workers=2, **size)
+    assert (split.returncode, counts(api)["servers"]) == (2, 1)
+    assert "cluster-1 already has 1 server in nbg1, which you still pay for" in split.output
+    assert "nbg1" in cloud.play("hosts-list").output
+    assert cloud.play("hosts-down", confirm="yes").returncode == 0
+    assert counts(api) == {}
 
 
 @on_hetzner

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A proxy in front of moto that adds the limits of an AWS account: vCPU quota, zone capacity and request throttling.
+"""A proxy in front of moto that adds the limits of an AWS account: regions, vCPU quota, zone capacity and throttling.
 
 Throttling follows "Request throttling for the Amazon EC2 API": one token bucket per action.
 """
@@ -12,6 +12,7 @@ from __future__ import annotations
 import contextlib
 import json
 import math
+import re
 import threading
 import time
 import typing as t
@@ -47,6 +48,8 @@ class Aws:
 
         keys = {"aws_access_key_id": "testing", "aws_secret_access_key": "testing"}
         self.ec2 = boto3.client("ec2", region_name=REGION, endpoint_url=moto, **keys)
+        self.regions = [REGION, "eu-west-1", "us-east-1"]  # those that are enabled; moto is slow to set up each one
+        self.denied_regions: set[str] = set()  # as by a policy of the organization
         self.vcpus = 32
         self.capacity: dict[str, int] = {}  # instances per zone
         self.denied: set[str] = set()  # actions that the credentials may not use
@@ -79,15 +82,26 @@ class Aws:
             return 400, "application/x-amz-json-1.1", b'{"__type": "AccessDeniedException"}'
         return 200, "application/x-amz-json-1.1", json.dumps({"Quota": {"Value": float(self.vcpus)}}).encode()
 
-    def refusal(self, asked: dict[str, str]) -> Reply | None:
+    def enabled_regions(self, asked: dict[str, str]) -> Reply | None:
+        if asked["Action"] != "DescribeRegions":
+            return None
+        items = "".join(f"<item><regionName>{name}</regionName></item>" for name in self.regions)
+        body = f"<DescribeRegionsResponse><regionInfo>{items}</regionInfo></DescribeRegionsResponse>"
+        return 200, "text/xml", body.encode()
+
+    def refusal(self, asked: dict[str, str], region: str = REGION) -> Reply | None:
         action = asked["Action"]
         if not self._take_token(action):
             self.throttled[action] += 1
             return error(503, "RequestLimitExceeded", "Request limit exceeded.")
-        if action in self.denied:
+        if action in self.denied or region in self.denied_regions:
             return error(403, "UnauthorizedOperation", "You are not authorized to perform this operation.")
         if action != "RunInstances":
             return None
+        (image,) = self.ec2.describe_images(ImageIds=[asked["ImageId"]])["Images"]
+        (kind,) = self.ec2.describe_instance_types(InstanceTypes=[asked["InstanceType"]])["InstanceTypes"]
+        if image["Architecture"] not in kind["ProcessorInfo"]["SupportedArchitectures"]:
+            return error(400, "InvalidParameterValue", "The architectures of the instance type and the AMI differ.")
         count, running = int(asked["MinCount"]), self.instances()
         if (len(running) + count) * VCPUS > self.vcpus:
             return error(400, "VcpuLimitExceeded", f"Your current vCPU limit of {self.vcpus} does not allow this.")
@@ -126,7 +140,10 @@ def aws(moto: str) -> Iterator[tuple[str, Aws]]:
                 if self.headers.get("X-Amz-Target", "").endswith(".GetServiceQuota"):
                     status, kind, answer = account.quota()
                 else:
-                    status, kind, answer = account.refusal(dict(parse_qsl(body.decode()))) or self.forward(body)
+                    asked = dict(parse_qsl(body.decode()))
+                    (region,) = re.findall(r"/\d{8}/([^/]+)/", self.headers["Authorization"])
+                    reply = account.refusal(asked, region) or account.enabled_regions(asked) or self.forward(body)
+                    status, kind, answer = reply
             self.send_response(status)
             self.send_header("Content-Type", kind)
             self.send_header("Content-Length", str(len(answer)))

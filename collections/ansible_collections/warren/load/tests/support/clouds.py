@@ -55,6 +55,8 @@ DEBIAN = {
     "sriov": "simple",
     "creation_date": "2025-11-12T00:00:00.000Z",
 }
+DEBIAN_ARM = DEBIAN | {"ami_id": "ami-0debian12arm", "architecture": "arm64", "name": "debian-12-arm64-20251112-2294"}
+UBUNTU = DEBIAN | {"ami_id": "ami-0ubuntu", "name": "ubuntu-noble", "root_device_name": "/dev/sda1"}
 
 
 def needs(collection: str, *modules: str) -> pytest.MarkDecorator:
@@ -190,9 +192,9 @@ def aws_environment(address: str) -> dict[str, str]:
 
 @contextlib.contextmanager
 def moto(folder: Path) -> Iterator[str]:
-    """The address of moto's server, which knows one image of Debian."""
+    """The address of moto's server, which knows the three images above."""
     images = folder / "images.json"
-    images.write_text(json.dumps([DEBIAN]), encoding="utf-8")
+    images.write_text(json.dumps([DEBIAN, DEBIAN_ARM, UBUNTU]), encoding="utf-8")
     port = free_port()
     with (folder / "moto.log").open("w") as log:
         server = subprocess.Popen(

@@ -38,6 +38,10 @@ LOCATION = {
     "longitude": 12.370071,
     "network_zone": "eu-central",
 }
+LOCATIONS: dict[str, dict[str, t.Any]] = {
+    "fsn1": LOCATION,
+    "nbg1": LOCATION | {"id": 2, "name": "nbg1", "description": "Nuremberg DC Park 1", "city": "Nuremberg"},
+}
 TYPE = {
     "id": 114,
     "name": "cx23",
@@ -48,11 +52,10 @@ TYPE = {
     "disk": 40,
     "deprecated": False,
     "deprecation": None,
-    "prices": [{"location": "fsn1", "price_hourly": {"net": "0.0048", "gross": "0.0057"}}],
+    "prices": [{"location": name, "price_hourly": {"net": "0.0048", "gross": "0.0057"}} for name in LOCATIONS],
     "storage_type": "local",
     "cpu_type": "shared",
     "architecture": "x86",
-    "locations": [{"id": 1, "name": "fsn1", "available": True, "recommended": True, "deprecation": None}],
 }
 IMAGE = {
     "id": 114690387,
@@ -101,6 +104,7 @@ class Hetzner:
         self.limit = limit
         self.lock = threading.Lock()
         self.requests: list[str] = []
+        self.closed: set[str] = set()  # locations that take no new servers
         self.budget = float(HOURLY_REQUESTS)
         self.throttle: set[str] = set()  # requests such as "POST /v1/servers" that another client's traffic blocks
         self._refilled = time.monotonic()
@@ -118,10 +122,18 @@ class Hetzner:
 
     # ------------------------------------------------------------------------------------------------- reading
 
+    def server_type(self) -> Record:
+        usual = {"recommended": True, "deprecation": None}
+        locations = [
+            {"id": each["id"], "name": name, "available": name not in self.closed, **usual}
+            for name, each in LOCATIONS.items()
+        ]
+        return {**TYPE, "locations": locations}
+
     def listed(self, kind: str, query: dict[str, list[str]]) -> Record:
         fixed: dict[str, list[Record]] = {
-            "locations": [LOCATION],
-            "server_types": [TYPE],
+            "locations": list(LOCATIONS.values()),
+            "server_types": [self.server_type()],
             "images": [IMAGE],
         }
         found = fixed[kind] if kind in fixed else list(self.there[kind].values())
@@ -194,6 +206,10 @@ class Hetzner:
         return made
 
     def make_servers(self, asked: Record) -> Record:
+        wanted = str(asked.get("location", "fsn1"))
+        (location,) = (each for each in LOCATIONS.values() if wanted in (each["name"], str(each["id"])))
+        if location["name"] in self.closed:
+            raise Refused(412, "resource_unavailable", "server location disabled")
         if len(self.there["servers"]) >= self.limit:
             raise Refused(403, "resource_limit_exceeded", "server limit reached")
         attached = [each["network"] for server in self.there["servers"].values() for each in server["private_net"]]
@@ -215,8 +231,8 @@ class Hetzner:
                 {"network": each, "ip": f"10.77.0.{number}", "alias_ips": [], "mac_address": "86:00:ff:2a:7d:e1"}
                 for each in asked.get("networks") or []
             ],
-            server_type=TYPE,
-            location=LOCATION,
+            server_type=self.server_type(),
+            location=location,
             image=IMAGE,
             iso=None,
             rescue_enabled=False,

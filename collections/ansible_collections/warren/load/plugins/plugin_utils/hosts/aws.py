@@ -45,6 +45,7 @@ class Aws(Provider):
         "m6i.xlarge": 0.192,
     }
     has_spot = True
+    key_types = ("ed25519", "rsa")
     terminates = True
     at_expiry = "the hosts then terminate themselves"
 
@@ -62,6 +63,7 @@ class Aws(Provider):
             "address": str(machine.get("public_ip_address") or ""),
             "place": str((machine.get("placement") or {}).get("availability_zone") or ""),
             "made": str(machine.get("launch_time") or ""),
+            "region": str(machine.get("region") or ""),  # empty in the inventory's region
         }
 
     def machine_types(self, capacity: Facts) -> dict[str, MachineType]:
@@ -95,6 +97,9 @@ class Aws(Provider):
                 "another type."
             )
             return found
+        if capacity.get("images"):
+            needed = {role: facts["types"][role] for role in ROLES if missing[role]}
+            _choose_images(facts, needed, self.machine_types(capacity), found)
         _check_quota(facts, new + [row["type"] for row in mine if row["state"] in ASLEEP], found)
         zone = _choose_zone(facts, mine, set(new), found)
         if zone:
@@ -114,6 +119,23 @@ def user_data(expires: str) -> str:
     )
     files = [{"path": EXPIRY_SCRIPT, "permissions": "0755", "content": script}]
     return f"#cloud-config\nwrite_files: {json.dumps(files)}\n"
+
+
+def _choose_images(
+    facts: Facts, types: t.Mapping[str, str], known: t.Mapping[str, MachineType], found: Findings
+) -> None:
+    """Choose for each role in ``types`` the newest image that has the architecture of the role's machine type."""
+    oldest_first = sorted(facts["capacity"]["images"], key=lambda image: image["creation_date"])
+    newest = {image["architecture"].replace("x86_64", "amd64"): image for image in oldest_first}
+    if unfit := sorted({name for name in types.values() if known[name].architecture not in newest}):
+        found.errors.append(
+            f"warren_load_machine_image: {facts['image']} is for {' and '.join(sorted(newest))}, but {unfit[0]} needs "
+            f"{known[unfit[0]].architecture}: choose another image or other warren_load_machine_types."
+        )
+        return
+    images = {role: newest[known[name].architecture] for role, name in types.items()}
+    names = dict.fromkeys(f"{image['image_id']} {image.get('name', '')}".strip() for image in images.values())
+    found.values |= {"images": images, "image": ", ".join(names)}
 
 
 def _check_quota(facts: Facts, starting: t.Sequence[str], found: Findings) -> None:

@@ -24,7 +24,7 @@ from ansible.module_utils.compat.version import LooseVersion
 
 from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clean
 
-from . import host_facts, suitability
+from . import host_facts, other_regions, suitability
 from .aws import Aws
 from .hetzner import Hetzner
 from .provider import ASLEEP, ROLES, STAMP, TAG, Findings, Provider, moment
@@ -36,6 +36,7 @@ NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?")
 BATCH = 20  # instances per launch request, which AWS grants or refuses as a whole
 CREATION_ORDER = ("manager", "generator", "worker")  # after a partial failure, only workers are missing
 NETWORK = "10.77.0.0/16"
+KEY_BYTES = 16384  # more than any SSH key file
 CLOUDS: dict[str, Provider] = {"aws": Aws(), "hetzner": Hetzner()}
 
 
@@ -87,23 +88,15 @@ def derive(public: Public, around: Around) -> dict[str, t.Any]:
     types = _types(public, cloud)
     counts = {role: len(hosts[f"{role}s"]) for role in ("manager", "worker")}
     counts["generator"] = public.get("generator_hosts")
+    use = suitability.intended_use(public, around.services_file)
+    if use["one_manager"]:
+        counts["manager"] = 1
     hours = public.get("expires_after")
     owner = label(public.get("owner", around.owner))
     spot = public.get("spot")
     if spot and not cloud.has_spot:
         errors.append(f"warren_load_spot is set, but {cloud.title} has no spot instances: remove the setting.")
-    key = os.path.expanduser(public.get("ssh_public_key") or _own_key(around))
-    key = os.path.abspath(key) if key else ""
-    if not key or not around.is_file(key):
-        what = (
-            f"warren_load_ssh_public_key is {key!r}, which is not a file on the controller"
-            if key
-            else "There is no SSH key in ~/.ssh"
-        )
-        errors.append(
-            f"{what}: give your SSH public key, such as -e warren_load_ssh_public_key=~/.ssh/id_ed25519.pub "
-            "(ssh-keygen -t ed25519 makes one)."
-        )
+    key = _public_key(public, cloud, around)
     expires = around.now + dt.timedelta(hours=hours)
     return {
         **{field: hosts[field] for field in ("provider", "confirm")},
@@ -125,9 +118,11 @@ def derive(public: Public, around: Around) -> dict[str, t.Any]:
         "tags": {f"{TAG}-run": name, f"{TAG}-owner": owner, f"{TAG}-expires": expires.strftime(STAMP)},
         "resource": f"{TAG}-{name}",
         "prices": {**cloud.prices, **_prices(public)},
-        "use": suitability.intended_use(public, around.services_file),
+        "use": use,
         "network": NETWORK,
         "capacity": {},
+        "elsewhere": [],  # rows of the hosts in other AWS regions
+        "unsearched": {},  # the error code of each AWS region that could not be searched
         "access_errors": access_errors,
         "errors": [*missing, *dict.fromkeys(errors)],
     }
@@ -232,10 +227,41 @@ def _networks(public: Public) -> list[str]:
     return found
 
 
-def _own_key(around: Around) -> str:
+def _public_key(public: Public, cloud: Provider, around: Around) -> str:
+    """Return the path of the SSH public key to upload, and record an error if the cloud cannot use that key."""
     home = around.environment.get("HOME", "")
-    names = ("id_ed25519", "id_ecdsa", "id_rsa")
-    return next((path for name in names if around.is_file(path := f"{home}/.ssh/{name}.pub")), "")
+    defaults = (f"{home}/.ssh/id_{kind}.pub" for kind in (*cloud.key_types, "ed25519", "ecdsa", "rsa"))
+    key = public.get("ssh_public_key") or next(filter(around.is_file, defaults), "")
+    key = os.path.abspath(os.path.expanduser(key)) if key else ""
+    if not key:
+        problem = "There is no SSH key in ~/.ssh"
+    elif flaw := _key_flaw(key, cloud) if around.is_file(key) else "is not a file on the controller":
+        problem = f"warren_load_ssh_public_key is {key!r}, which {flaw}"
+    else:
+        return key
+    public.errors.append(
+        f"{problem}: give your SSH public key, such as -e warren_load_ssh_public_key=~/.ssh/id_ed25519.pub "
+        "(ssh-keygen -t ed25519 makes one)."
+    )
+    return key
+
+
+def _key_flaw(path: str, cloud: Provider) -> str:
+    """Return why the content of a key file must not be uploaded, or an empty string."""
+    try:
+        with open(path, encoding="ascii", errors="replace") as stream:
+            text = stream.read(KEY_BYTES)
+    except PermissionError:
+        return "cannot be read"
+    except FileNotFoundError:  # the caller checks that the file exists
+        return ""
+    if re.search(r"PRIVATE KEY-|^PuTTY-User-Key-File", text):
+        return "is a private key"
+    if not (match := re.search(r"^\s*((?:ssh|ecdsa|sk)-\S+)\s+AAAA|BEGIN SSH2 PUBLIC KEY", text, re.MULTILINE)):
+        return "is not an SSH public key"
+    if match[1] and cloud.key_types and match[1].removeprefix("ssh-") not in cloud.key_types:
+        return f"has the type {clean(match[1])}, but {cloud.title} accepts only {' and '.join(cloud.key_types)} keys"
+    return ""
 
 
 # ----------------------------------------------------------------------------------------- hosts that are there
@@ -272,7 +298,10 @@ def plan(facts: t.Mapping[str, t.Any], there: t.Sequence[t.Mapping[str, str]], n
     cloud = CLOUDS[facts["provider"]]
     limits = cloud.check_limits(facts, mine, missing)
     suits = suitability.check(cloud, facts, mine, missing) if any(missing.values()) else Findings()
-    errors = [*limits.errors, *suits.errors]
+    duplicate = other_regions.refusal(facts) if any(missing.values()) else []
+    errors = [*duplicate, *limits.errors, *suits.errors]
+    warnings = [*suits.warnings, *([] if duplicate else other_regions.notes(facts))]
+    facts = {**facts, "image": limits.values.get("image") or facts["image"]}
     if cloud.terminates and (over := [row["id"] for row in asleep if (moment(row["expires"]) or now) < now]):
         errors.append(
             f"Stopped host {over[0]} has expired and would terminate when started: run hosts-down, then hosts-up."
@@ -282,6 +311,7 @@ def plan(facts: t.Mapping[str, t.Any], there: t.Sequence[t.Mapping[str, str]], n
     return {
         **limits.values,
         "errors": errors,
+        "warnings": [f"Warning: {warning}" for warning in warnings],
         "missing": missing,
         "total": sum(missing.values()),
         "before_login": before_login,  # hosts to create before the login is tested: one manager, unless one exists
@@ -369,6 +399,8 @@ def table(there: t.Sequence[t.Mapping[str, str]], now: dt.datetime, where: str) 
             f", {len(over)} of them expired: playbook hosts-down -e warren_load_cluster={runs[0]} removes the hosts "
             f"of {runs[0]}" + (f", and so on for {', '.join(runs[1:])}" if runs[1:] else "")
         )
+    if regions := sorted({row["region"] for row in there if row.get("region")}):
+        counted += f". hosts-down removes the hosts in {', '.join(regions)} only if aws_ec2.yml names their region"
     return "\n".join([*text, f"{counted}."])
 
 

@@ -13,6 +13,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clean
 
+from . import other_regions
 from .host_keys import private_key
 from .provider import TAG, Facts, Provider, Row
 
@@ -24,7 +25,14 @@ REFUSALS = (
         "set AWS_PROFILE, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, in the environment",
     ),
     (
-        r"AuthFailure|InvalidClientTokenId|SignatureDoesNotMatch|ExpiredToken|RequestExpired|unauthorized",
+        r"ServiceLinkedRoleCreationNotPermitted",
+        "the account has no service-linked role for spot instances, and the credentials may not create it",
+        "allow iam:CreateServiceLinkedRole or have an administrator run "
+        "`aws iam create-service-linked-role --aws-service-name spot.amazonaws.com`",
+    ),
+    (
+        # Codes of the form AuthFailure.Reason are not about the credentials, so AWS's explanation is passed on.
+        r"AuthFailure(?!\.\w)|InvalidClientTokenId|SignatureDoesNotMatch|ExpiredToken|RequestExpired|unauthorized",
         "the credentials were rejected",
         "check AWS_PROFILE, the keys or HCLOUD_TOKEN in the environment, and whether they have expired",
     ),
@@ -124,7 +132,7 @@ def removal_report(facts: Facts, there: t.Sequence[Row] | None, removal: Facts) 
     billed += [f"volume {volume['id']} ({volume['size']} GB, not attached)" for volume in volumes or []]
     unknown = there is None or volumes is None
     complete = not (errors or billed or unknown)
-    lines = []
+    lines, elsewhere = [], other_regions.notes(facts)
     if not complete:
         lines.append(f"{facts['title']} did not remove all of {name}: fix the cause and run hosts-down again.")
         lines += [f"  {error}" for error in errors]
@@ -135,12 +143,14 @@ def removal_report(facts: Facts, there: t.Sequence[Row] | None, removal: Facts) 
             f"Cannot list all resources that still cost money: look for {TAG}-run={name} in the provider's console."
         )
     elif not billed:
-        lines.append(f"Nothing of {name} costs money any more.")
-    others = [row["run"] for row in there or [] if row["run"] != name]
+        scope = f" in {facts['place']}" if elsewhere or (facts["provider"] == "aws" and not facts["everywhere"]) else ""
+        lines.append(f"Nothing of {name}{scope} costs money any more.")
+    lines += elsewhere
+    others = [row["run"] for row in [*(there or []), *facts["elsewhere"]] if row["run"] != name]
     if others:
         counts = ", ".join(f"{clean(run)} ({others.count(run)})" for run in sorted(set(others)))
         lines.append(f"Hosts of other clusters still cost money: {counts}. hosts-list shows them.")
-    return {"complete": complete, "text": "\n".join(lines)}
+    return {"complete": complete and not other_regions.own_hosts(facts), "text": "\n".join(lines)}
 
 
 def _errors(results: t.Iterable[Facts]) -> t.Iterator[str]:

@@ -2,13 +2,15 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Hetzner Cloud: prices and the size of a private network. PRIVATE to the collection."""
+"""Hetzner Cloud: prices, locations, and the size of a private network. PRIVATE to the collection."""
 
 from __future__ import annotations
 
 import ipaddress
 import re
 import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from .provider import ROLES, TAG, Facts, Findings, MachineType, Provider, Row, tagged
 
@@ -57,8 +59,14 @@ class Hetzner(Provider):
     def cost_note(self, facts: Facts) -> str:
         return "hourly prices including tax; excludes traffic"
 
+    def capacity_remedy(self, facts: Facts) -> str:
+        return f"choose other warren_load_machine_types or (after hosts-down) other locations in {self.file}"
+
     def check_limits(self, facts: Facts, mine: t.Sequence[Row], missing: t.Mapping[str, int]) -> Findings:
         found = Findings()
+        _check_location(facts, mine, found)
+        if any(missing.values()):
+            _check_availability(facts, {facts["types"][role] for role in ROLES if missing[role]}, bool(mine), found)
         total = len(mine) + sum(missing.values())
         limit = min(NETWORK_SERVERS, ipaddress.ip_network(facts["network"]).num_addresses - RESERVED_ADDRESSES)
         if any(missing.values()) and total > limit:
@@ -69,6 +77,49 @@ class Hetzner(Provider):
                 "warren_load_workers."
             )
         return found
+
+
+def _check_location(facts: Facts, mine: t.Sequence[Row], found: Findings) -> None:
+    """Refuse a location that would split the cluster: the inventory hides the servers of all other locations."""
+    place, capacity = facts["place"], facts["capacity"]
+    zones = {subnet["network_zone"] for network in capacity.get("networks", []) for subnet in network["subnetworks"]}
+    if hidden := [row["place"] for row in mine if row["place"] != place]:
+        counts = " and ".join(f"{many(hidden.count(name), 'server')} in {name}" for name in sorted(set(hidden)))
+        go_back = (
+            f"set locations in hcloud.yml back to {hidden[0]}, or " if hidden.count(hidden[0]) == len(mine) else ""
+        )
+        found.errors.append(
+            f"{facts['name']} already has {counts}, which you still pay for, but the inventory shows only {place}: "
+            f"{go_back}run hosts-down first, which removes the servers in every location."
+        )
+    elif zones and capacity["zone"] not in zones:
+        found.errors.append(
+            f"The network of {facts['name']} is in {min(zones)}, but {place} is in {capacity['zone']}: run hosts-down "
+            "first."
+        )
+
+
+def _check_availability(facts: Facts, types: t.Collection[str], has_servers: bool, found: Findings) -> None:
+    """Refuse machine types that cannot be ordered in the location, and name the alternatives."""
+    place, listed = facts["place"], facts["capacity"].get("types", [])
+    if not any(each.get("locations") for each in listed):
+        found.lines.append(("stock", "not checked: Hetzner did not list its machine types"))
+        return
+    # hetzner.hcloud returns `available` from version 6.9.0.
+    places = {
+        each["name"]: {entry["name"] for entry in each["locations"] if entry.get("available") is not False}
+        for each in listed
+    }
+    if not (lacking := sorted(name for name in types if place not in places.get(name, ()))):
+        return
+    remedies = []
+    if other_places := sorted(set.intersection(*(places.get(name, set()) for name in types))):
+        first = "run hosts-down and " if has_servers else ""
+        remedies.append(f"{first}set locations in hcloud.yml to {' or '.join(other_places)}")
+    if other_types := sorted(name for name in places if place in places[name]):
+        remedies.append(f"choose warren_load_machine_types from {', '.join(other_types)}")
+    remedy = ", or ".join(remedies) or "check locations in hcloud.yml and warren_load_machine_types, or try again later"
+    found.errors.append(f"Hetzner does not offer {', '.join(lacking)} in {place} at the moment: {remedy}.")
 
 
 def prices(pricing: t.Mapping[str, t.Any], location: str) -> dict[str, float]:

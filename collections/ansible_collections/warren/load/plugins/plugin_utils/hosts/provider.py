@@ -29,11 +29,12 @@ class MachineType(t.NamedTuple):
 
 @dataclass
 class Findings:
-    """The result of checks: reasons to refuse, (label, text) lines for the plan, and values for the role."""
+    """The result of checks: reasons to refuse, (label, text) lines for the plan, values for the role, warnings."""
 
     errors: list[str] = field(default_factory=list)
     lines: list[tuple[str, str]] = field(default_factory=list)
     values: dict[str, t.Any] = field(default_factory=dict)
+    warnings: list[str] = field(default_factory=list)
 
 
 class Provider(abc.ABC):
@@ -51,6 +52,7 @@ class Provider(abc.ABC):
     currency: str
     prices: t.ClassVar[t.Mapping[str, float]] = {}  # per hour; empty if the API provides them
     has_spot = False
+    key_types: tuple[str, ...] = ()  # the SSH key types that the cloud accepts, as ssh-keygen names them; empty for all
     names_hosts = False  # hosts are called worker-1, not after their id
     terminates = False  # expired hosts end by themselves
     at_expiry: str

@@ -15,6 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node.programs import ANY, ProgramError, check_platform
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import PLACE, is_url
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.planning import HEAVY_NODE
 from ansible_collections.warren.load.plugins.plugin_utils.settings import services_file
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES, SIMULATOR
 
@@ -29,14 +30,18 @@ RPC_NAMES = {"containers": b"WarrenAPI/ListContainers", "tasks": b"WarrenAPI/Lis
 RELEASE_URL = re.compile(r"/releases/download/v(\d+)\.(\d+)\.")
 # Estimate of what containers can use: the kernel keeps a share, and the system, containerd and Warren need some MB.
 USABLE_SHARE, SYSTEM_MB = 0.9, 300
+CONTAINERS = {name: scale["services"] * scale["replicas"] for name, scale in SCALES.items() if name != "custom"}
+LARGEST_SCALE = max((name for name in CONTAINERS if CONTAINERS[name] <= HEAVY_NODE), key=CONTAINERS.__getitem__)
 
 
 def intended_use(public: Public, read_services: t.Callable[[str], str]) -> dict[str, t.Any]:
     """What the settings say about the cluster and load to come. ``containers`` is 0 if they name no load."""
-    binary = public.get("binary")
+    binary = "" if public.get("binary") == SIMULATOR else public.get("binary")
     kind = public.get("worker_kind")
+    default_managers = public.given("manager_hosts") is None and public.given("managers") is None
     return {
-        "binary": "" if binary == SIMULATOR else binary,
+        "binary": binary,
+        "one_manager": default_managers and (_any_dialect(binary) or public.get("dialect")) == "containers",
         "dialect": public.get("dialect"),
         "managers": public.get("managers", 0),
         "real_workers": kind == "real",
@@ -44,6 +49,12 @@ def intended_use(public: Public, read_services: t.Callable[[str], str]) -> dict[
         "container_memory": public.get("container_memory"),
         "seconds": max(public.get("hold", 0), public.get("settle", 0)),
     }
+
+
+def _any_dialect(source: str) -> str:
+    """Return the dialect of the binary for any architecture, or an empty string if it is unknown."""
+    dialects = (_inspect_binary(source, [architecture], Findings()) for architecture in ("amd64", "arm64"))
+    return next(filter(None, dialects), "")
 
 
 def _containers(public: Public, read_services: t.Callable[[str], str]) -> int:
@@ -62,7 +73,7 @@ def _containers(public: Public, read_services: t.Callable[[str], str]) -> int:
 
 
 def check(provider: Provider, facts: Facts, mine: t.Sequence[Row], missing: t.Mapping[str, int]) -> Findings:
-    """Check the binary, the manager count, the workers' memory and the hosts' lifetime."""
+    """Check the binary, the manager count, the size of the load, the workers' memory and the hosts' lifetime."""
     found = Findings()
     known = provider.machine_types(facts["capacity"])
     types = {
@@ -72,7 +83,11 @@ def check(provider: Provider, facts: Facts, mine: t.Sequence[Row], missing: t.Ma
     use = facts["use"]
     nodes = types["manager"] + (types["worker"] if use["real_workers"] else [])
     dialect = _inspect_binary(use["binary"], {known[name].architecture for name in nodes if name in known}, found)
-    _check_managers(use["managers"] or len(types["manager"]), dialect or use["dialect"], found)
+    if use["one_manager"]:
+        found.lines.append(("Warren", "v1.1 or later, which can have only 1 manager"))
+    else:
+        _check_managers(use["managers"] or len(types["manager"]), dialect or use["dialect"], found)
+    _check_size(use["containers"], len(types["worker"]), found)
     if use["real_workers"] and use["container_memory"] and types["worker"]:
         _check_memory(use, set(types["worker"]), known, found)
     if provider.terminates and use["seconds"] + MARGIN > facts["hours"] * 3600:
@@ -119,12 +134,30 @@ def _check_managers(count: int, dialect: str, found: Findings) -> None:
             "use -e managers=1, or a warren_load_binary from before v1.1."
         )
     elif count > 1 and dialect != "tasks":
-        found.lines.append(
-            (
-                "Warren",
-                f"version not checked (it cannot be read from warren_load_binary); {count} managers need a Warren "
-                "older than v1.1",
-            )
+        found.lines.append(("Warren", "version not checked (it cannot be read from warren_load_binary)"))
+        found.warnings.append(
+            f"Warren v1.6.0 cannot form a cluster of {count} managers: use -e managers=1, unless your Warren is older "
+            "than v1.1."
+        )
+
+
+def _check_size(containers: int, workers: int, found: Findings) -> None:
+    """Warn of a load that v1.6.0 cannot hold. If no load is named, warn of a worker count that suggests one."""
+    limit = f"with more than about {HEAVY_NODE} containers, that node's heartbeats may miss their deadline"
+    remedy = (
+        f"Unless your Warren fixes that, run load-{LARGEST_SCALE}.yml ({CONTAINERS[LARGEST_SCALE]} containers), then "
+        "capacity.yml to find the limit."
+    )
+    if containers > HEAVY_NODE:
+        found.warnings.append(
+            f"Warren v1.6.0 is unlikely to hold {containers} containers, however many workers you pay for: it puts "
+            f"them all on one node, and {limit}. {remedy}"
+        )
+    elif not containers and workers > SCALES[LARGEST_SCALE]["workers"]:
+        too_large = " or ".join(f"load-{name}.yml" for name, size in CONTAINERS.items() if size > HEAVY_NODE)
+        found.warnings.append(
+            f"Warren v1.6.0 is unlikely to hold {too_large}, even with {workers} workers: it puts all containers on "
+            f"one node, and {limit}. {remedy}"
         )
 
 
@@ -143,9 +176,8 @@ def _check_memory(use: Facts, types: t.Collection[str], known: t.Mapping[str, Ma
             f"about {most} containers of {each:g} MB each: choose workers with at least {needed:.1f} GB "
             "(warren_load_machine_types), or use -e warren_load_worker_kind=hollow."
         )
-    sizes = {name: scale["services"] * scale["replicas"] for name, scale in SCALES.items() if name != "custom"}
-    fitting = [name for name, size in sizes.items() if size <= most]
-    others = [name for name in sizes if name not in fitting]
+    fitting = [name for name, size in CONTAINERS.items() if size <= most]
+    others = [name for name, size in CONTAINERS.items() if most < size <= HEAVY_NODE]
     text = (
         f"real workers have enough memory for {', '.join(fitting) or 'no scale'} (about {most} containers on one "
         f"{smallest})"

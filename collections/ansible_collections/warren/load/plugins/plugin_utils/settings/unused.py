@@ -35,7 +35,7 @@ USED: dict[str, Collection[str]] = {
     "cleanup": CLUSTER - {"wipe"} | {"cleanup_deadline", "orphans"},
     "capture-profiles": CLUSTER - {"wipe"} | {"profile_seconds"},
     "hosts-up": HOSTS | HOST_CREATION | PER_HOST | TO_COME - {"scenario_file"} | {"hold", "settle"},
-    "hosts-down": HOSTS | {"owner"},
+    "hosts-down": HOSTS | {"owner", "all_regions"},
     "hosts-list": HOSTS | {"all_regions"},
     "report": {"results_dir"},
     "compare": {"results_dir"},

@@ -5,6 +5,9 @@
 - name: Find the existing hosts
   ansible.builtin.include_tasks: found.yml
 
+- name: Search the other regions
+  ansible.builtin.import_tasks: elsewhere.yml
+
 - name: Find the existing network
   amazon.aws.ec2_vpc_net_info:
     region: "{{ aws_hosts_settings.place }}"
@@ -30,6 +33,15 @@
       ask: Remove them
       kept: Nothing was removed
   when: aws_hosts_found.instances | length > 0 or aws_hosts_vpcs.vpcs | default([]) | length > 0
+
+- name: Show the hosts that would remain in other regions
+  ansible.builtin.debug:
+    msg: "{{ aws_hosts_remaining | join('\n') }}"
+  vars:
+    aws_hosts_remaining: "{{ lookup('warren.load.cloud_hosts', _elsewhere=aws_hosts_elsewhere)['_other_regions'] }}"
+  when:
+    - ansible_check_mode
+    - aws_hosts_remaining | length > 0
 
 - name: Remove the hosts and their network
   ansible.builtin.include_tasks: remove.yml

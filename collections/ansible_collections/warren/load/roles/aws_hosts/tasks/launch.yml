@@ -6,7 +6,7 @@
     name: "{{ aws_hosts_settings.resource }}-{{ aws_hosts_batch.role }}"
     tags: "{{ aws_hosts_tags | combine({'warren-load-role': aws_hosts_batch.role}) }}"
     instance_type: "{{ aws_hosts_settings.types[aws_hosts_batch.role] }}"
-    image_id: "{{ aws_hosts_image.image_id }}"
+    image_id: "{{ aws_hosts_plan.images[aws_hosts_batch.role].image_id }}"
     launch_template: "{{ {'name': aws_hosts_settings.resource} if aws_hosts_settings.spot else omit }}"
     key_name: "{{ aws_hosts_settings.resource }}"
     vpc_subnet_id: "{{ aws_hosts_subnet.subnet.id }}"
@@ -14,7 +14,7 @@
     network_interfaces:
       - assign_public_ip: true
     volumes:
-      - device_name: /dev/xvda
+      - device_name: "{{ aws_hosts_plan.images[aws_hosts_batch.role].root_device_name }}"
         ebs: {volume_size: "{{ aws_hosts_settings.disk_gb }}", volume_type: gp3, delete_on_termination: true}
     metadata_options: {http_tokens: required}
     instance_initiated_shutdown_behavior: terminate

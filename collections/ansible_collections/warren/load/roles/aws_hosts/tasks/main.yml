@@ -7,6 +7,9 @@
 - name: Find the existing hosts
   ansible.builtin.include_tasks: found.yml
 
+- name: Search the other regions
+  ansible.builtin.import_tasks: elsewhere.yml
+
 - name: Find the image for new hosts
   ansible.builtin.include_tasks: image.yml
   when: lookup('warren.load.cloud_hosts', machines=aws_hosts_found.instances).plan.total > 0
@@ -18,6 +21,11 @@
   ansible.builtin.debug:
     msg: "{{ aws_hosts_plan.text }}"
   when: aws_hosts_plan.total > 0
+
+- name: Show the warnings
+  ansible.builtin.debug:
+    msg: "{{ aws_hosts_plan.warnings | join('\n') }}"
+  when: aws_hosts_plan.warnings | length > 0
 
 - name: Ask for confirmation
   ansible.builtin.include_role:

@@ -40,8 +40,8 @@
     aws_hosts_tags: "{{ aws_hosts_facts.tags }}"
   vars:
     aws_hosts_facts: >-
-      {{ lookup('warren.load.cloud_hosts', machines=aws_hosts_found.instances, _capacity=aws_hosts_limits.capacity, _network=aws_hosts_network,
-         image=(aws_hosts_image.image_id ~ ' ' ~ aws_hosts_image.name | default('')) if aws_hosts_image is defined else '',
+      {{ lookup('warren.load.cloud_hosts', machines=aws_hosts_found.instances, _elsewhere=aws_hosts_elsewhere, _network=aws_hosts_network,
+         _capacity=aws_hosts_limits.capacity | combine({'images': aws_hosts_images.images | default([])}),
          ssh_from=[aws_hosts_address.content | default('') | trim ~ '/32']) }}
 
 - name: Check that the hosts belong to you
@@ -54,7 +54,7 @@
 
 - name: Check the limits, the Warren version and the load
   ansible.builtin.fail:
-    msg: "{{ (aws_hosts_plan.errors + ['Nothing was created.']) | join('\n') }}"
+    msg: "{{ (aws_hosts_plan.errors + aws_hosts_plan.warnings + ['Nothing was created.']) | join('\n') }}"
   when: aws_hosts_plan.errors | length > 0
 
 - name: Report surplus hosts

@@ -52,7 +52,9 @@
       loop: "{{ query('warren.load.host_keys', 'file', '_logins') }}"
       register: aws_hosts_pins_removed
       ignore_errors: true
-      when: aws_hosts_all_gone
+      when:
+        - aws_hosts_all_gone
+        - aws_hosts_settings.name not in aws_hosts_elsewhere.instances | default([]) | map(attribute='tags.warren-load-run')
 
     - name: List unattached volumes
       amazon.aws.ec2_vol_info:
@@ -71,4 +73,6 @@
         {{ [aws_hosts_vpcs, aws_hosts_terminated, aws_hosts_left, aws_hosts_groups_removed, aws_hosts_subnets, aws_hosts_subnets_removed,
             aws_hosts_gateways_removed, aws_hosts_routes_removed, aws_hosts_vpcs_removed, aws_hosts_template_removed, aws_hosts_key_removed,
             aws_hosts_gateways, aws_hosts_detached_removed, aws_hosts_pins_removed, aws_hosts_volumes] }}
-    aws_hosts_report: "{{ lookup('warren.load.cloud_hosts', machines=aws_hosts_left.instances | default(none), _removal=aws_hosts_removal)['_removal'] }}"
+    aws_hosts_report: >-
+      {{ lookup('warren.load.cloud_hosts', machines=aws_hosts_left.instances | default(none), _elsewhere=aws_hosts_elsewhere,
+         _removal=aws_hosts_removal)['_removal'] }}

@@ -168,10 +168,10 @@ argument_specs:
         type: str
       warren_load_all_regions:
         description: >-
-          Whether C(hosts_list) searches all regions of the AWS account, and not only the region that the inventory
-          names. Boolean.
+          Whether C(hosts_up), C(hosts_list) and C(hosts_down) also look for hosts in the AWS regions that the inventory
+          does not name. They never change anything in those regions. Boolean.
         type: raw
-        default: false
+        default: true
       warren_load_ssh_from:
         description: Addresses or networks that may reach cloud hosts by SSH. By default your public address. List, or separated by commas.
         type: raw

@@ -15,6 +15,11 @@
     msg: "{{ hetzner_hosts_plan.text }}"
   when: hetzner_hosts_plan.total > 0
 
+- name: Show the warnings
+  ansible.builtin.debug:
+    msg: "{{ hetzner_hosts_plan.warnings | join('\n') }}"
+  when: hetzner_hosts_plan.warnings | length > 0
+
 - name: Ask for confirmation
   ansible.builtin.include_role:
     name: warren.load.cluster

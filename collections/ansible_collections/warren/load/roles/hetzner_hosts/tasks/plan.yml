@@ -48,29 +48,25 @@
   register: hetzner_hosts_types
   failed_when: false
 
+- name: Find the existing network
+  hetzner.hcloud.network_info:
+    label_selector: "{{ hetzner_hosts_mine }}"
+  register: hetzner_hosts_networks
+  failed_when: false
+
 - name: Remember which hosts are missing
   ansible.builtin.set_fact:
-    hetzner_hosts_prices: "{{ hetzner_hosts_facts.prices }}"
     hetzner_hosts_ssh_from: "{{ hetzner_hosts_facts.ssh_from }}"
     hetzner_hosts_plan: "{{ hetzner_hosts_facts.plan }}"
     hetzner_hosts_labels: "{{ hetzner_hosts_facts.tags }}"
   vars:
+    hetzner_hosts_capacity:
+      types: "{{ hetzner_hosts_types.hcloud_server_type_info | default([]) }}"
+      networks: "{{ hetzner_hosts_networks.hcloud_network_info | default([]) }}"
+      zone: "{{ hetzner_hosts_zones[hetzner_hosts_settings.place] | default('eu-central') }}"
     hetzner_hosts_facts: >-
       {{ lookup('warren.load.cloud_hosts', machines=hetzner_hosts_found.hcloud_server_info, pricing=hetzner_hosts_pricing.json.pricing | default({}),
-         _capacity={'types': hetzner_hosts_types.hcloud_server_type_info | default([])}, _network=hetzner_hosts_network,
-         ssh_from=[hetzner_hosts_own_address ~ '/32']) }}
-
-- name: Check that the machine types are offered
-  ansible.builtin.fail:
-    msg: >-
-      warren_load_machine_types: {{ hetzner_hosts_settings.place }} does not offer {{ hetzner_hosts_unknown | join(', ') }}; it offers
-      {{ hetzner_hosts_prices | sort | join(', ') }}.
-  vars:
-    hetzner_hosts_unknown: "{{ hetzner_hosts_settings.types.values() | unique | difference(hetzner_hosts_prices) }}"
-  when:
-    - hetzner_hosts_pricing.json.pricing is defined
-    - hetzner_hosts_plan.total > 0
-    - hetzner_hosts_unknown | length > 0
+         _capacity=hetzner_hosts_capacity, _network=hetzner_hosts_network, ssh_from=[hetzner_hosts_own_address ~ '/32']) }}
 
 - name: Check that the hosts belong to you
   ansible.builtin.fail:
@@ -82,7 +78,7 @@
 
 - name: Check the limits, the Warren version and the load
   ansible.builtin.fail:
-    msg: "{{ (hetzner_hosts_plan.errors + ['Nothing was created.']) | join('\n') }}"
+    msg: "{{ (hetzner_hosts_plan.errors + hetzner_hosts_plan.warnings + ['Nothing was created.']) | join('\n') }}"
   when: hetzner_hosts_plan.errors | length > 0
 
 - name: Report surplus hosts

@@ -27,6 +27,13 @@ from .test_cloud_hosts import NOW, facts, row
 
 A, B, C = ZONES = ["eu-central-1a", "eu-central-1b", "eu-central-1c"]
 SMALL = {"vcpus": 2, "memory": 4096, "architectures": ["x86_64"], "zones": ZONES}
+
+
+def server_type(name, **available):
+    locations = [{"name": place, "available": flag} for place, flag in available.items()]
+    return {"name": name, "memory": 4.0, "architecture": "x86", "locations": locations}
+
+
 CAPACITY: dict[str, dict[str, Any]] = {
     "aws": {
         "types": {
@@ -41,14 +48,14 @@ CAPACITY: dict[str, dict[str, Any]] = {
         "running": [],
         "quota": {"code": "L-1216C47A", "vcpus": 256},
     },
-    "hetzner": {"types": [{"name": "cx23", "memory": 4.0, "architecture": "x86"}]},
+    "hetzner": {"types": [server_type("cx23", fsn1=True, nbg1=True)]},
 }
 
 
-def plan(provider="aws", there=(), account=None, network=cloud_hosts.NETWORK, **values):
+def plan(provider="aws", there=(), account=None, network=cloud_hosts.NETWORK, elsewhere=(), **values):
     settings = facts(provider, **values)
     assert settings["errors"] == []
-    settings |= {"capacity": CAPACITY[provider] | (account or {}), "network": network}
+    settings |= {"capacity": CAPACITY[provider] | (account or {}), "network": network, "elsewhere": elsewhere}
     return cloud_hosts.plan(settings, there, NOW)
 
 
@@ -74,7 +81,7 @@ def test_a_hetzner_network_holds_100_servers_including_existing_ones():
     assert "104 servers, but its Hetzner network holds at most 100: use at most -e workers=96" in refusal(
         "hetzner", workers=100
     )
-    surplus = [row("generator", f"generator-{number}", type="cx23") for number in (1, 2)]
+    surplus = [row("generator", f"generator-{number}", type="cx23", place="fsn1") for number in (1, 2)]
     assert "101 servers" in refusal("hetzner", surplus, workers=96)
     assert "at most 13" in refusal("hetzner", network="10.0.0.0/28", workers=10)
 
@@ -123,8 +130,13 @@ def test_several_managers_need_an_old_warren(provider, tmp_path):
     new, old = str(fake_warren(tmp_path / "new-amd64")), str(fake_warren(tmp_path / "old", "ListTasks"))
     release = "https://example.com/cuemby/warren/releases/download/v{}/warren.tar.gz"
     for binary in (new, str(tmp_path / "new-{arch}"), release.format("1.6.0")):
-        assert "cannot form a cluster of 3 managers" in refusal(provider, warren_load_binary=binary)
-    assert "3 managers" in refusal(provider, warren_load_dialect="containers")
+        assert "cannot form a cluster of 3 managers" in refusal(provider, managers=3, warren_load_binary=binary)
+        assert "of 3 managers" in refusal(provider, warren_load_managers=3, warren_load_binary=binary)
+        adapted = plan(provider, warren_load_binary=binary)
+        assert (adapted["errors"], adapted["missing"]["manager"]) == ([], 1)
+        assert "v1.1 or later, which can have only 1 manager" in adapted["text"]
+    assert "3 managers" in refusal(provider, managers=3, warren_load_dialect="containers")
+    assert plan(provider, warren_load_binary=old)["missing"]["manager"] == 3
     for values in (
         {"warren_load_binary": old},
         {"warren_load_binary": release.format("1.0.0")},
@@ -135,6 +147,79 @@ def test_several_managers_need_an_old_warren(provider, tmp_path):
         assert found["errors"] == []
         assert "version not checked" not in found["text"]
     assert "version not checked" in plan(provider)["text"]
+    (warning,) = plan(provider)["warnings"]
+    assert "v1.6.0 cannot form a cluster of 3 managers: use -e managers=1" in warning
+
+
+@pytest.mark.parametrize("provider", ["aws", "hetzner"])
+@pytest.mark.parametrize(
+    ("size", "expected"),
+    [
+        ({"scale": "massive", "workers": 90}, "10000 containers"),
+        ({"scale": "large", "workers": 0}, "3000 containers"),
+        ({"services": 91, "replicas": 11}, "1001 containers"),
+        ({"workers": 90}, "load-large.yml or load-massive.yml, even with 90 workers"),
+        ({"services": 100, "replicas": 10}, None),
+        ({"scale": "medium", "workers": 90}, None),
+        ({"workers": 5}, None),
+    ],
+)
+def test_a_size_that_warren_1_6_cannot_hold_is_a_warning(provider, size, expected):
+    found = plan(provider, managers=1, warren_load_worker_kind="hollow", **size)
+    assert (found["errors"], len(found["warnings"])) == ([], int(expected is not None))
+    for warning in found["warnings"]:
+        assert f"Warren v1.6.0 is unlikely to hold {expected}" in warning
+        assert "run load-medium.yml (600 containers), then capacity.yml" in warning
+
+
+def test_own_hosts_in_another_region_are_a_refusal_and_those_of_others_a_warning():
+    own = row("worker", region="us-east-1")
+    assert "already has 2 hosts in us-east-1" in refusal(managers=1, elsewhere=[own, own])
+    assert plan(managers=1, elsewhere=[own | {"run": "other"}])["warnings"] == []
+    for found in (
+        plan(managers=1, elsewhere=[own | {"owner": "you"}]),
+        plan(there=[row("manager")], managers=1, workers=0, generators=0, elsewhere=[own]),  # nothing to create
+    ):
+        assert found["errors"] == []
+        assert "has 1 host in us-east-1" in found["warnings"][0]
+
+
+def test_a_hetzner_cluster_stays_in_one_location():
+    manager, worker = row("manager", type="cx23", place="nbg1"), row("worker", type="cx23", place="fsn1")
+    complete = {"managers": 1, "workers": 0, "generators": 0}
+    assert "set locations in hcloud.yml back to nbg1, or run hosts-down" in refusal("hetzner", [manager], **complete)
+    assert "shows only fsn1: run hosts-down first" in refusal("hetzner", [manager, worker])
+    network = {"networks": [{"subnetworks": [{"network_zone": "us-east"}]}]}
+    assert "is in us-east, but fsn1 is in eu-central" in refusal("hetzner", account=network | {"zone": "eu-central"})
+    assert plan("hetzner", account=network | {"zone": "us-east"})["errors"] == []
+
+
+def test_hetzner_must_have_the_missing_types_in_stock():
+    types = [server_type("cx23", fsn1=False, nbg1=True, hel1=True), server_type("cx33", fsn1=True, hel1=True)]
+    stock: dict[str, Any] = {"account": {"types": types}, "warren_load_machine_types": {"workers": "cx33"}}
+    assert refusal("hetzner", **stock).endswith(
+        "cx23 in fsn1 at the moment: set locations in hcloud.yml to hel1, or choose warren_load_machine_types from "
+        "cx33."
+    )
+    there = [row("manager", type="cx23", place="fsn1")]
+    assert "run hosts-down and set locations" in refusal("hetzner", there, **stock)
+    assert plan("hetzner", there, managers=1, generators=0, **stock)["errors"] == []
+    assert "choose warren_load_machine_types from cx23" in refusal("hetzner", warren_load_machine_types="cx99")
+    before_6_9 = server_type("cx23") | {"locations": [{"name": "fsn1"}]}
+    assert plan("hetzner", account={"types": [before_6_9]})["errors"] == []
+    assert "stock       not checked" in plan("hetzner", account={"types": []})["text"]
+
+
+def test_each_role_gets_the_newest_image_of_its_architecture():
+    images = [
+        {"image_id": name, "architecture": architecture, "creation_date": year}
+        for name, architecture, year in [("new", "x86_64", "2026"), ("old", "x86_64", "2025"), ("arm", "arm64", "2024")]
+    ]
+    arm: dict[str, Any] = {"warren_load_machine_types": {"workers": "t4g.medium"}}
+    found = plan(account={"images": images}, **arm)
+    assert [found["images"][role]["image_id"] for role in ("manager", "worker")] == ["new", "arm"]
+    assert "image       new, arm" in found["text"]
+    assert "is for amd64, but t4g.medium needs arm64" in refusal(account={"images": images[:2]}, **arm)
 
 
 def test_a_binary_that_cannot_run_on_the_hosts_is_refused(tmp_path):

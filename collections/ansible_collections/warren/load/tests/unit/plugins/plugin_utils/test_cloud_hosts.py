@@ -134,6 +134,32 @@ def test_wrong_settings_are_a_sentence_each(provider: str, values: dict[str, Any
     assert error.startswith(sentence)
 
 
+def test_the_default_key_is_one_that_the_cloud_accepts(tmp_path: Path) -> None:
+    (tmp_path / ".ssh").mkdir()
+    environment = {"HOME": str(tmp_path), "HCLOUD_TOKEN": "x"}
+    (tmp_path / ".ssh/id_ecdsa.pub").write_text("ecdsa-sha2-nistp256 AAAA", encoding="utf-8")
+    assert "AWS accepts only ed25519 and rsa keys" in facts(environment=environment)["errors"][0]
+    (tmp_path / ".ssh/id_rsa.pub").write_text("ssh-rsa AAAA", encoding="utf-8")
+    for provider, name in (("aws", "id_rsa.pub"), ("hetzner", "id_ecdsa.pub")):
+        found = facts(provider, environment=environment)
+        assert (found["errors"], Path(found["ssh_public_key"]).name) == ([], name)
+
+
+@pytest.mark.parametrize(
+    ("provider", "text", "flaw"),
+    [
+        ("aws", "ecdsa-sha2-nistp256 AAAA", "has the type ecdsa-sha2-nistp256, but AWS accepts only ed25519 and rsa"),
+        ("aws", "sk-ssh-ed25519@openssh.com AAAA", "has the type sk-ssh-ed25519@openssh.com"),
+        ("aws", "", "is not an SSH public key"),
+        ("hetzner", "-----BEGIN OPENSSH PRIVATE KEY-----", "is a private key"),
+    ],
+)
+def test_a_key_that_must_not_be_uploaded_is_refused(provider: str, text: str, flaw: str, tmp_path: Path) -> None:
+    (tmp_path / "key").write_text(text, encoding="utf-8")
+    (error,) = facts(provider, warren_load_ssh_public_key=str(tmp_path / "key"))["errors"]
+    assert f"which {flaw}" in error
+
+
 def test_an_inventory_without_its_file_is_a_sentence() -> None:
     around = cloud_hosts.Around(
         ["/nowhere"], {"HOME": "/home/me"}, "me", NOW, lambda path: {}, lambda path: path == KEY
@@ -200,6 +226,8 @@ def test_the_table_marks_what_has_expired() -> None:
         ),
         ("An error occurred (InsufficientInstanceCapacity) when", "the location has no capacity for that machine type"),
         ("An error occurred (AuthFailure) when calling", "the credentials were rejected: 1 of 6"),
+        ("An error occurred (AuthFailure.ServiceLinkedRoleCreationNotPermitted) when", "iam:CreateServiceLinkedRole"),
+        ("An error occurred (AuthFailure.Other) when calling: Because.", "when calling: Because'"),
         ("An error occurred (UnauthorizedOperation) when", "the credentials lack permission: 1 of 6"),
         ("Unable to locate credentials", "there are no credentials: 1 of 6"),
         ('Could not connect to the endpoint URL: "http', "the API cannot be reached: 1 of 6"),
@@ -321,3 +349,19 @@ def test_a_failed_listing_is_not_reported_as_nothing_left(there: Any, volumes: A
     assert not report["complete"]
     assert "Cannot list all resources that still cost money" in report["text"]
     assert "Nothing" not in report["text"]
+
+
+@pytest.mark.parametrize(
+    ("known", "complete", "line"),
+    [
+        ({"elsewhere": [row("worker", region="us-east-1")]}, False, "cluster-1 of me.laptop has 1 host in us-east-1"),
+        ({"elsewhere": [row("worker", region="us-east-1", owner="you")]}, True, "cluster-1 of you has 1 host"),
+        ({"unsearched": {"us-east-1": "Denied"}}, True, "Could not search for hosts in us-east-1 (Denied)."),
+        ({"everywhere": False}, True, ""),
+    ],
+)
+def test_the_removal_report_claims_nothing_about_other_regions(known: Any, complete: bool, line: str) -> None:
+    report = failures.removal_report(facts() | known, [], {"results": []})
+    assert report["complete"] == complete
+    assert report["text"].startswith("Nothing of cluster-1 in eu-central-1 costs money any more.")
+    assert line in report["text"]

@@ -1,0 +1,58 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Reports the hosts of a cluster that are outside the inventory's AWS region. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clean
+
+from .provider import Facts, Row
+
+
+def own_hosts(facts: Facts) -> list[Row]:
+    """Return the hosts in other regions that have this cluster's name and owner."""
+    return [row for row in facts["elsewhere"] if (row["run"], row["owner"]) == (facts["name"], facts["owner"])]
+
+
+def refusal(facts: Facts) -> list[str]:
+    """Return the error that stops hosts-up from creating the cluster a second time, if there is one."""
+    if not (hosts := own_hosts(facts)):
+        return []
+    return [
+        f"{facts['name']} already has {_by_region(hosts)}, which you still pay for, but the inventory names "
+        f"{facts['place']}: set regions in aws_ec2.yml back to {hosts[0]['region']} to use them or to run hosts-down, "
+        "or give the new cluster another name."
+    ]
+
+
+def notes(facts: Facts) -> list[str]:
+    """Return a line for each owner of hosts with this cluster's name in other regions, and for unsearched regions."""
+    same_name = [row for row in facts["elsewhere"] if row["run"] == facts["name"]]
+    lines = []
+    for owner in sorted({row["owner"] for row in same_name}):
+        hosts = [row for row in same_name if row["owner"] == owner]
+        lines.append(
+            f"Still costing money outside {facts['place']}: {facts['name']} of {clean(owner)} has {_by_region(hosts)}. "
+            f"To remove those, set regions in aws_ec2.yml to {hosts[0]['region']} and run hosts-down."
+        )
+    return lines + unsearched(facts)
+
+
+def unsearched(facts: Facts) -> list[str]:
+    """Return a line that names the regions that could not be searched, if there are any."""
+    errors = facts["unsearched"]
+    groups = [
+        f"{', '.join(region for region in errors if errors[region] == code)} ({clean(code)})"
+        for code in sorted(set(errors.values()))
+    ]
+    return [f"Could not search for hosts in {'; '.join(groups)}."] if groups else []
+
+
+def _by_region(hosts: t.Sequence[Row]) -> str:
+    regions = [row["region"] for row in hosts]
+    return " and ".join(f"{many(regions.count(region), 'host')} in {region}" for region in sorted(set(regions)))
