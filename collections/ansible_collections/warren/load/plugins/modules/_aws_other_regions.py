@@ -52,6 +52,7 @@ instances:
   returned: success
   type: list
   elements: dict
+  sample: [{instance_id: i-0abc, instance_type: t3.medium, region: eu-west-1, tags: {warren-load-run: cluster-1}}]
 unsearched:
   description: The error code for each region that could not be searched.
   returned: success

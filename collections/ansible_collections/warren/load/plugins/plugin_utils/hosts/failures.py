@@ -95,7 +95,11 @@ def login_failure(facts: Facts, login: Facts) -> str:
     key = facts["ssh_public_key"]
     if re.search(r"Permission denied \(|Too many authentication failures|Please login as", error):
         private = private_key(key)
-        unlock = f"unlock the key with ssh-add {shlex.quote(private)}" if private else f"add the private key of {key} to ssh-agent"
+        unlock = (
+            f"unlock the key with ssh-add {shlex.quote(private)}"
+            if private
+            else f"add the private key of {key} to ssh-agent"
+        )
         cause = "it rejects the user or the SSH key"
         remedy = (
             f"set ansible_user to the image's user, or {unlock} (a host keeps the key that it was created with, so run "
