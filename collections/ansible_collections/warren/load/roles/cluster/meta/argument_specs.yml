@@ -96,7 +96,9 @@ argument_specs:
         type: path
       # Creating hosts
       warren_load_manager_hosts:
-        description: Number of manager hosts that the playbook C(hosts_up) creates. Integer, 1 or more. Short name C(managers).
+        description: >-
+          Number of manager hosts that the playbook C(hosts_up) creates. In a cloud, the default is 1 if C(warren_load_binary) is Warren v1.1 or later.
+          Integer, 1 or more. Short name C(managers).
         type: raw
         default: 3
       warren_load_worker_hosts:
