@@ -37,8 +37,8 @@ PLAY = """
 """
 
 
-def play(folder: Path, playbook: str, **settings: object) -> float:
-    """Run a playbook on the inventory of namespaces; seconds. What fails ends the benchmark."""
+def play(folder: Path, playbook: str, exit_codes: tuple[int, ...] = (0,), **settings: object) -> float:
+    """Run a playbook on the inventory of namespaces; seconds. Any other exit code ends the benchmark."""
     words = ["ansible-playbook", "-i", "inventories/netns", playbook]
     words += ["-e", json.dumps({"warren_load_netns_range": RANGE, "confirm": True, **settings})]
     environment = os.environ | {
@@ -48,7 +48,7 @@ def play(folder: Path, playbook: str, **settings: object) -> float:
     }
     began = time.monotonic()
     done = subprocess.run(words, cwd=ROOT, env=environment, capture_output=True, text=True, check=False)
-    if done.returncode:
+    if done.returncode not in exit_codes:
         sys.exit(f"{playbook} ended with {done.returncode}:\n{done.stdout[-3000:]}{done.stderr[-1000:]}")
     return time.monotonic() - began
 

@@ -1,0 +1,105 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run load-medium.yml with real workers and nginx containers, then with hollow workers, in network namespaces.
+
+Figure to hold: while the API calls are timed, the manager's CPU time, allocations and Raft writes differ by at most
+15 %. Needs root, Linux, WARREN_BINARY (v1.1 or later), and Debian's containerd, runc and nginx, else it is skipped
+(exit code 77); exit code 1 if the figure is missed. An argument names a folder in which to keep the results.
+"""
+
+from __future__ import annotations
+
+import csv
+import gzip
+import json
+import os
+import shutil
+import sys
+import tempfile
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[5]))  # the folder that holds ansible_collections
+
+from ansible_collections.warren.load.tests.benchmark.bench_netns_hosts import play
+from ansible_collections.warren.load.tests.benchmark.playbooks import machine
+from ansible_collections.warren.load.tests.support import nginx_image
+
+TOLERANCE = 15.0  # percent
+COUNTERS = {  # label: the manager's metric, and the factor to the label's unit
+    "manager CPU (% of a core)": ("process_cpu_seconds_total", 100.0),
+    "manager allocations (MB/s)": ("go_memstats_alloc_bytes_total", 2.0**-20),
+    "Raft writes (1/s)": ("warren_raft_apply_duration_seconds_count", 1.0),
+}
+
+
+def read_csv(path: Path) -> list[dict[str, str]]:
+    with gzip.open(path, "rt", encoding="utf-8", newline="") as stream:
+        return list(csv.DictReader(stream))
+
+
+def manager_rates(run: Path) -> dict[str, float]:
+    """Return the growth per second of each counter while the API calls were timed."""
+    calls = read_csv(run / "samples/latency-samples.csv.gz")
+    times = [float(call["origin_unix_s"]) + float(call["intended_s"]) for call in calls]
+    start, end = min(times), max(times)
+    rows = read_csv(run / "samples/metrics-manager-1.csv.gz")
+    rates = {}
+    for label, (metric, factor) in COUNTERS.items():
+        readings = [(float(row["time"]), float(row["value"])) for row in rows if row["metric"] == metric]
+        first, *_between, last = (reading for reading in readings if start <= reading[0] <= end)
+        rates[label] = factor * (last[1] - first[1]) / (last[0] - first[0])
+    return rates
+
+
+def print_run(run: Path) -> None:
+    """Print the verdict, and the value of every objective that has one."""
+    judgement = json.loads((run / "results.json").read_text(encoding="utf-8"))["judgement"]
+    print(f"verdict: {judgement['verdict']}")
+    for row in judgement["objectives"]:
+        if row["value"] is not None:
+            print(f"  {row['label']}: {row['value']:g} {row['unit']} ({row['verdict']})")
+
+
+def load_test(folder: Path, results: Path, **settings: str) -> dict[str, float]:
+    """Run load-medium.yml on fresh hosts, and return the manager's rates. A red verdict is a result too."""
+    try:
+        play(folder, "playbooks/hosts-up.yml", managers=1, workers=5)
+        seconds = play(
+            folder,
+            "playbooks/load-medium.yml",
+            exit_codes=(0, 2),
+            warren_load_binary=os.environ["WARREN_BINARY"],
+            warren_load_results_dir=str(results),
+            **settings,
+        )
+    finally:
+        play(folder, "playbooks/hosts-down.yml")
+    print(f"\n{settings['warren_load_worker_kind']} workers, {seconds:.0f} s")
+    print_run(results / "latest")
+    return manager_rates(results / "latest")
+
+
+def main() -> int:
+    missing = [tool for tool in ("containerd", "runc", "nginx") if not shutil.which(tool)]
+    if sys.platform != "linux" or os.geteuid() or missing or not os.environ.get("WARREN_BINARY"):
+        print("skipped: this needs root, Linux, WARREN_BINARY, containerd, runc and nginx")
+        return 77
+    print(machine())
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        results = Path(sys.argv[1]).resolve() if sys.argv[1:] else folder
+        os.environ["XDG_STATE_HOME"] = str(folder / "state")
+        archive = str(nginx_image.write(folder / "nginx.tar"))
+        real = load_test(folder, results / "real", warren_load_worker_kind="real", warren_load_image_archive=archive)
+        hollow = load_test(folder, results / "hollow", warren_load_worker_kind="hollow")
+    print()
+    differences = {label: 100 * (hollow[label] / real[label] - 1) for label in COUNTERS}
+    for label, difference in differences.items():
+        outcome = "holds" if abs(difference) <= TOLERANCE else "MISSED"
+        print(f"{label}: real {real[label]:.1f}, hollow {hollow[label]:.1f} ({difference:+.1f} %): {outcome}")
+    return 0 if max(map(abs, differences.values())) <= TOLERANCE else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
