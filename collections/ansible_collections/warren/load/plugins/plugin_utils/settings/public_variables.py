@@ -12,6 +12,7 @@ import typing as t
 from ansible import constants
 from ansible.errors import AnsibleError
 
+from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils.actions.ansible_compat import load_extra_vars
 
 from .declarations import PREFIX, SETTINGS, SHORT_NAMES
@@ -53,12 +54,15 @@ def public_variables(
 
     A scenario's ``defaults`` yield to all variables, and a step's ``changes`` win over them. Neither has the prefix.
     """
-    given = {
-        name: templar.template(value)
-        for name, value in variables.items()
-        if name.startswith("warren_load_") or name in SHORT_NAMES
-    }
     said = typed_variables(loader, variables)
+    given, unresolved = {}, []
+    # A short name counts only with -e. In an inventory it is somebody else's variable, which may not resolve here.
+    for name in (one for one in variables if one.startswith(PREFIX) or (one in SHORT_NAMES and one in said)):
+        try:
+            given[name] = templar.template(variables[name])
+        except AnsibleError as error:
+            reason = untrusted.line(error.message).rstrip(".")
+            unresolved.append(f"{name} cannot be resolved ({reason}): correct its value, or leave it out.")
     layers = [
         {f"warren_load_{name}": value for name, value in (defaults or {}).items()},
         given,
@@ -69,6 +73,7 @@ def public_variables(
         replaced = LATENCY_PLAN if LATENCY_PLAN & layer.keys() else ()
         values = {name: value for name, value in values.items() if name not in replaced} | layer
     public = Public(values, known(), frozenset(name for name in said if SHORT_NAMES.get(name) not in layers[-1]))
+    public.errors += unresolved
     python = said.get(PYTHON)
     if python is not None and templar.template(python) != variables.get("ansible_playbook_python"):
         public.errors.append(

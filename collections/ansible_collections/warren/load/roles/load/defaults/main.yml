@@ -24,7 +24,7 @@ load_objectives_file: "{{ load_cluster.objectives_file or load_built_in_objectiv
 load_objective_changes: "{{ lookup('warren.load._run', 'objective_changes') }}"
 load_marks: "{{ lookup('warren.load._run', 'marks') }}"
 # The environment of the user's own services. Reports hide these values like those of secret variables.
-load_kinds_secrets: "{{ load_cluster.kinds_secrets if warren_load_services_file | default(services_file | default(not load_scenario)) else [] }}"
+load_kinds_secrets: "{{ load_cluster.kinds_secrets if query('ansible.builtin.varnames', '^(warren_load_)?services_file$') or not load_scenario else [] }}"
 # Of a cluster that is only an address, assume that its workers run containers.
 load_containers_real: "{{ load_cluster.container_hosts | length > 0 or 'hollow' not in load_marks }}"
 load_hollow: "{{ load_cluster.generator in load_cluster.fleets }}"

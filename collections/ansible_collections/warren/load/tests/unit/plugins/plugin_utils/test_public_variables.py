@@ -37,3 +37,19 @@ def test_settings_of_ansible_that_no_play_can_change(monkeypatch: pytest.MonkeyP
         "Ansible's setting task_timeout is 20, but a task timeout could interrupt a phase or the cleanup"
     )
     assert error.endswith(": remove the setting (ANSIBLE_TASK_TIMEOUT in the environment).")
+
+
+@pytest.mark.parametrize("template", ["{{ stage }}-admin", "{{ 1 / 0 }}", "{{ lookup('file', '/no/such/file') }}"])
+def test_foreign_variables_with_short_names_are_not_resolved(monkeypatch: pytest.MonkeyPatch, template: str) -> None:
+    monkeypatch.setattr(public_variables, "load_extra_vars", lambda _loader: {})
+    loader, variables = DataLoader(), dict.fromkeys(public_variables.SHORT_NAMES, trust_as_template(template))
+    public = public_variables.public_variables(Templar(loader, variables), loader, variables)
+    assert (public.errors, public.given("profile")) == ([], None)
+
+
+@pytest.mark.parametrize("name", ["warren_load_services", "services"])
+def test_a_setting_that_cannot_be_resolved_is_named(monkeypatch: pytest.MonkeyPatch, name: str) -> None:
+    loader, variables = DataLoader(), {name: trust_as_template("{{ count }}")}
+    monkeypatch.setattr(public_variables, "load_extra_vars", lambda _loader: variables)
+    (error,) = public_variables.public_variables(Templar(loader, variables), loader, variables).errors
+    assert error == f"{name} cannot be resolved ('count' is undefined): correct its value, or leave it out."
