@@ -14,11 +14,10 @@ from ansible_collections.warren.load.plugins.module_utils.units import duration_
 
 from . import capacity
 from .estimates import replaced
-from .files import ROUNDS, Entry, Scenario, ScenarioError, built_in, suggest
+from .files import MOST_STEPS, ROUNDS, Entry, Scenario, ScenarioError, built_in, suggest
 from .phases import PHASES, phase_of
 from .rollouts import METHODS, Replicas, RolloutError, conflict
 
-MOST_STEPS = 2000
 TIMEOUT = 600.0  # seconds for a step with the user's tasks
 FAULT_PHASES = ("probe", "faults", "recovery")  # they signal each other, and time the fault from the first create
 
@@ -58,8 +57,9 @@ def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None)
     """
     _check_beside(scenario)
     order: list[tuple[Entry, Entry | None]] = []
+    companions = [one for one in scenario.each_step() if one.beside]
     for entry in _unrolled(scenario, scenario.steps, int(settings.get(ROUNDS) or 1)):
-        order += [(entry, None), *((one, entry) for one in scenario.each_step() if one.beside == entry.id)]
+        order += [(entry, None), *((one, entry) for one in companions if one.beside == entry.id)]
         if len(order) > MOST_STEPS:
             raise scenario.error(
                 entry.source, None, f"the scenario expands to more than {MOST_STEPS} steps: repeat less often."
@@ -88,7 +88,7 @@ def built_in_steps(name: str, settings: Settings | None = None) -> list[Step]:
 
 
 def _unrolled(scenario: Scenario, entries: list[Entry], rounds: int) -> Iterator[Entry]:
-    for entry in (one for one in entries if not one.beside):
+    for entry in (one for one in entries if not all(step.beside for step in scenario.each_step([one]))):
         repeat = entry.source.get("repeat", 1)
         for _round in range(min(rounds if repeat == ROUNDS else repeat, MOST_STEPS + 1)):
             yield from _unrolled(scenario, entry.steps, rounds) if entry.steps else [entry]
@@ -172,6 +172,7 @@ def _check_beside(scenario: Scenario) -> None:
     entries = list(scenario.each_step())
     anchors = [one.id for one in entries if not one.beside and not phase_of({"phase": one.phase}).after_failure]
     first_create = next((one.id for one in entries if one.phase == "create"), "create")
+    together = sorted(one.phase for one in entries if one.phase in FAULT_PHASES) == sorted(FAULT_PHASES)
     for entry in entries:
         may, item = phase_of({"phase": entry.phase}).beside, entry.source
         if entry.beside and may == "never":
@@ -185,7 +186,6 @@ def _check_beside(scenario: Scenario) -> None:
             raise scenario.error(
                 item, "repeat", f"this step runs whenever {entry.beside} runs: put `repeat` on that step instead."
             )
-        together = sorted(one.phase for one in entries if one.phase in FAULT_PHASES) == sorted(FAULT_PHASES)
         if entry.phase in FAULT_PHASES and not (together and entry.beside == first_create):
             raise scenario.error(
                 item,

@@ -10,6 +10,7 @@ import difflib
 import os
 import re
 import typing as t
+from collections import Counter
 from collections.abc import Callable, Collection, Iterator
 from pathlib import Path
 
@@ -37,6 +38,7 @@ SETTINGS = sorted(
     | {"profile", "profile_seconds", "profile_interval", "memory_profile_rate"}
 )
 DEEPEST = 3  # groups within groups
+MOST_STEPS = 2000
 
 
 class ScenarioError(Exception):
@@ -218,6 +220,10 @@ def _match_case(settings: dict[str, t.Any], known: Collection[str]) -> None:
 def _assign_ids(scenario: Scenario) -> None:
     """Check the ids that are given, and name the other steps after their phase or file: await, await_2, ..."""
     steps, taken = list(scenario.each_step()), set[str]()
+    if len(steps) > MOST_STEPS:
+        raise scenario.error(
+            steps[MOST_STEPS].source, None, f"the scenario has more than {MOST_STEPS} steps: split it into several."
+        )
     for step in (one for one in steps if one.id):
         if not STEP_ID.fullmatch(step.id):
             problem = "use at most 24 lower-case letters, digits and underscores, starting with a letter."
@@ -227,10 +233,13 @@ def _assign_ids(scenario: Scenario) -> None:
             taken.add(step.id)
             continue
         raise scenario.error(step.source, "id", f"the id is {step.id!r}: {problem}")
+    uses = Counter[str]()
     for step in (one for one in steps if not one.id):
         stem = re.sub(r"[^a-z0-9]+", "_", Path(step.tasks).stem.lower())[:20]
         base = stem if STEP_ID.fullmatch(stem) and stem not in (*RESERVED, *PHASES) else step.phase
-        step.id = next(name for name in (base, *(f"{base}_{n}" for n in range(2, len(steps) + 2))) if name not in taken)
+        while not step.id or step.id in taken:
+            uses[base] += 1
+            step.id = base if uses[base] == 1 else f"{base}_{uses[base]}"
         taken.add(step.id)
 
 

@@ -44,7 +44,8 @@ def prepare(
 
 
 def unused(scenario: Scenario, typed: t.Collection[str], *, from_file: bool) -> Iterator[str]:
-    """A warning for each typed setting, without its prefix, that only steps read and no step of this scenario does."""
+    """Yield a warning for each `repeat`, and each typed setting (without its prefix), that has no effect on a step."""
+    yield from _ignored_repeats(scenario, scenario.steps)
     steps = [one for one in scenario.each_step() if one.phase != TASKS]
     for name in sorted(typed):
         phases = [phase for phase, one in PHASES.items() if name in (*one.settings, *one.run_settings)]
@@ -58,6 +59,19 @@ def unused(scenario: Scenario, typed: t.Collection[str], *, from_file: bool) -> 
             yield f"warren_load_{name} has no effect: scenario {scenario.name} has no {' or '.join(phases)} step."
         elif readers and all(group & set(one.given) for one in readers):
             yield f"warren_load_{name} has no effect: {scenario.place(readers[0].source)} sets it in `with`."
+
+
+def _ignored_repeats(scenario: Scenario, entries: list[files.Entry]) -> Iterator[str]:
+    """A step with `beside` repeats with the step that it names, not with the group that lists it."""
+    for group in (one for one in entries if one.steps):
+        steps = {step.id: step for step in scenario.each_step(group.steps)}
+        for step in steps.values() if group.source.get("repeat", 1) != 1 else ():
+            if step.beside and step.beside not in steps:
+                yield (
+                    f"{scenario.place(group.source, 'repeat')}: `repeat` has no effect on step {step.id}, which runs "
+                    f"whenever {step.beside} runs: move {step.beside} into this group."
+                )
+        yield from _ignored_repeats(scenario, group.steps)
 
 
 def _repeats(entries: list[files.Entry]) -> bool:

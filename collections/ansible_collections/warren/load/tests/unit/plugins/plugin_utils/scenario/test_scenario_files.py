@@ -131,3 +131,35 @@ def test_a_typed_setting_that_no_step_reads_is_named(typed, said):
     scenario = files.parse("steps:\n- {phase: create, with: {services: 5}}\n", "mine.yml")
     warnings = list(selection.unused(scenario, {typed}, from_file=False))
     assert [said in one and f"warren_load_{typed}" in one for one in warnings] == ([True] if said else [])
+
+
+BESIDE = "{id: reads, phase: latency, beside: create}"
+
+
+@pytest.mark.parametrize(
+    ("steps", "warned"),
+    [
+        (f"[{{phase: create}}, {{repeat: 3, steps: [{BESIDE}]}}]", True),
+        (f"[{{phase: create}}, {{repeat: rounds, steps: [{{phase: await}}, {BESIDE}]}}]", True),
+        (f"[{{phase: create}}, {{repeat: 2000, steps: [{{repeat: 2000, steps: [{BESIDE}]}}]}}]", True),
+        (f"[{{repeat: 3, steps: [{{phase: create}}, {BESIDE}]}}]", False),
+        (f"[{{phase: create}}, {{repeat: 1, steps: [{BESIDE}]}}]", False),
+    ],
+)
+def test_a_repeat_that_does_not_reach_a_step_with_beside_is_named(run, steps, warned):
+    text = f"steps: {steps}"
+    assert "reads" in [step["id"] for step in run(text).scenario["steps"]]
+    warnings = set(selection.unused(files.parse(text, "mine.yml"), (), from_file=True))
+    expected = (
+        "mine.yml, line 1: `repeat` has no effect on step reads, which runs whenever create runs: move create into "
+        "this group."
+    )
+    assert warnings == ({expected} if warned else set())
+
+
+def test_too_many_steps_are_refused_when_the_file_is_read():
+    with pytest.raises(files.ScenarioError, match=r"mine.yml, line 2002: the scenario has more than 2000 steps"):
+        files.parse("steps:\n" + "- phase: latency\n" * 2001, "mine.yml")
+    longest = files.parse("steps:\n- {id: latency_3, phase: latency}\n" + "- phase: latency\n" * 1999, "mine.yml")
+    assert [step.id for step in longest.steps[:4]] == ["latency_3", "latency", "latency_2", "latency_4"]
+    assert len({step.id for step in longest.steps}) == 2000
