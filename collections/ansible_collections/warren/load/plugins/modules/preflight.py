@@ -98,7 +98,7 @@ options:
     type: float
     default: 0.0
   outstanding:
-    description: Maximum number of concurrent calls.
+    description: Has no effect, because concurrent calls share one connection.
     type: int
     default: 1
   hold:

@@ -68,7 +68,7 @@ def refusals(found: dict[str, t.Any], wanted: Wanted) -> list[str]:
         *_workers(found, wanted),
         *_members(found, wanted),
         *_services(found, wanted),
-        *_hosts(wanted),
+        *_hosts(found, wanted),
         *_memory(found, wanted),
     ]
 
@@ -189,19 +189,20 @@ def _services(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
         yield wrong
 
 
-def _hosts(wanted: Wanted) -> Iterator[str]:
-    """What hosts lack for the run to end well."""
+def _hosts(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
+    """Yield a refusal for each host that has too little disk space or too few open files for the run."""
+    # Concurrent calls share a connection, and so do the hollow workers of one process.
+    connected = wanted.workers - sum(_is_hollow(name, wanted) for name in found["workers_ready"])
     needed = round(disk_needed(wanted.containers, wanted.workers, wanted.hold))
     for answer in wanted.hosts:
         if "host" not in answer:
             continue
         host = answer["host"]
         limit = host["open_files_limit"]
-        calls = FILES + 2 * wanted.outstanding
-        if host["kind"] == "generator" and limit is not None and limit < calls:
+        if host["kind"] == "generator" and limit is not None and limit < FILES:
             yield (
-                f"The generator {host['name']} is limited to {limit} open files, but {wanted.outstanding} calls at a "
-                f"time need about {calls}: raise its limit (ulimit -n), or lower warren_load_create_concurrency."
+                f"The generator {host['name']} is limited to {limit} open files, but needs about {FILES}: raise its "
+                "limit (ulimit -n)."
             )
         for process in answer["processes"]:
             if process["kind"] != "manager":
@@ -219,10 +220,10 @@ def _hosts(wanted: Wanted) -> Iterator[str]:
                     f"{wanted.containers} containers may need {needed} MB there: free some space, or lower "
                     "warren_load_services or warren_load_replicas."
                 )
-            limit, files = process["open_files_limit"], FILES + 2 * wanted.workers
+            limit, files = process["open_files_limit"], FILES + 2 * max(0, connected)
             if limit is not None and limit < files:
                 yield (
-                    f"{process['name']} is limited to {limit} open files, but {many(wanted.workers, 'worker')} need "
+                    f"{process['name']} is limited to {limit} open files, but {many(connected, 'worker')} need "
                     f"about {files}: restart it with a higher limit (ulimit -n, or LimitNOFILE of its systemd unit)."
                 )
 

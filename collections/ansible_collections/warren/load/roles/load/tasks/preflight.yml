@@ -14,7 +14,6 @@
     containers: "{{ 0 if load_cluster.resume else load_most_containers }}"
     hold: "{{ load_hold_seconds }}"
     container_memory: "{{ load_cluster.container_memory }}"
-    outstanding: "{{ load_sizes.outstanding }}"
     hosts: "{{ load_tested.reports }}"
     allow_foreign: "{{ load_cluster.allow_foreign }}"
     pin_file: "{{ '' if ansible_check_mode else load_cluster.connection.pin_file }}"

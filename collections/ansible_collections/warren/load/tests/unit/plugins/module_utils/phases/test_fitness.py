@@ -126,8 +126,8 @@ def test_a_fit_cluster() -> None:
         ),
         (
             {},
-            {"hosts": [host("here", "generator", own_files=70)], "outstanding": 16},
-            "The generator here is limited to 70 open files, but 16 calls at a time need about 96: raise its limit",
+            {"hosts": [host("here", "generator", own_files=50)]},
+            "The generator here is limited to 50 open files, but needs about 64: raise its limit",
         ),
     ],
 )
@@ -136,6 +136,15 @@ def test_a_cluster_that_is_not_fit(seen: dict[str, Any], wanted: dict[str, Any],
     assert found.startswith(sentence)
     assert found.endswith(".")
     assert "\n" not in found
+
+
+def test_calls_and_workers_that_share_a_connection_need_no_files() -> None:
+    hosts = [host("here", "generator", own_files=256), host("manager-1", files=256)]
+    wanted = dataclasses.replace(WANTED, hosts=hosts, outstanding=1000, workers=100, hollow_prefix="worker-")
+    ready = cluster(workers_ready=[f"worker-{number}" for number in range(1, 101)])
+    assert refusals(ready, wanted) == []
+    (found,) = refusals(ready, dataclasses.replace(wanted, hollow_prefix=""))
+    assert found.startswith("manager-1 is limited to 256 open files, but 100 workers need about 264")
 
 
 def test_some_workers_may_be_missing() -> None:
