@@ -3,6 +3,7 @@ requires_ansible: ">=2.19.0"
 action_groups:
   # One `module_defaults: {group/warren.load.load: {...}}` sets managers, TLS and timeouts for all of them.
   load:
+    - _join_token
     - cleanup
     - cluster_info
     - fault_target

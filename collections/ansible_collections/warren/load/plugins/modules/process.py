@@ -35,6 +35,13 @@ options:
     description: Program and arguments. Required for V(started).
     type: list
     elements: str
+  compared_argv:
+    description: >-
+      The arguments to compare with those of a running program, in place of O(argv). Use it if O(argv) has a value that
+      changes each time and is no reason for a restart, such as a new join token.
+    type: list
+    elements: str
+    version_added: 0.3.0
   secrets:
     description: Arguments in O(argv) that must be hidden in all output, such as join tokens.
     type: list
@@ -250,6 +257,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "name": {"type": "str", "required": True},
     "state": {"type": "str", "choices": ["started", "stopped", "queried", "signalled"], "default": "started"},
     "argv": {"type": "list", "elements": "str"},
+    "compared_argv": {"type": "list", "elements": "str"},
     "secrets": {"type": "list", "elements": "str", "default": [], "no_log": True},
     "environment": {"type": "dict", "default": {}},
     "chdir": {"type": "path"},
@@ -300,6 +308,7 @@ def program_of(params: dict[str, t.Any]) -> supervision.Program:
         ready_pattern=params["ready_pattern"],
         ready_ports=params["ready_ports"],
         ready_timeout=params["ready_timeout"],
+        compared_argv=params["compared_argv"],
     )
 
 

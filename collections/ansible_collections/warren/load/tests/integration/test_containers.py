@@ -110,6 +110,17 @@ def test_the_containers_of_probes_are_not_counted_and_do_not_stay(plays: Plays, 
 
 
 @pytest.mark.long
+def test_a_worker_starts_after_the_printed_token_has_expired(hosts: Hosts, tmp_path: Path) -> None:
+    plays = Plays(hosts, tmp_path, os.environ.get("WARREN_BINARY", ""))
+    with plays.up():
+        (log,) = (tmp_path / "state").rglob("manager-1/log")
+        log.write_text(re.sub(r"[0-9a-f]{64}", "0" * 64, log.read_text()))  # a token that the manager refuses
+        hosts.run("worker-1", "pkill -KILL -f 'worker star[t]'")
+        assert "changed worker-1: Start the worker" in plays.run("cluster-up")
+        assert "changed worker-1: Start the worker" not in plays.run("cluster-up")
+
+
+@pytest.mark.long
 def test_what_runs_on_without_its_worker_or_its_containerd(hosts: Hosts, tmp_path: Path) -> None:
     plays = Plays(hosts, tmp_path)
     plays.settings["workers"] = 2

@@ -76,10 +76,11 @@ class Program:
     ready_pattern: str | None = None
     ready_ports: list[str] = field(default_factory=list)
     ready_timeout: float = 30.0
+    compared_argv: list[str] | None = None
 
     def fingerprint(self) -> str:
         """Names argv and identity without giving them away."""
-        told = json.dumps([self.argv, self.identity])
+        told = json.dumps([self.compared_argv or self.argv, self.identity])
         return hashlib.sha256(told.encode()).hexdigest()
 
 
@@ -207,8 +208,8 @@ def check_rights(program: Program) -> None:
     if refused:
         user = state_folder.user_name(os.geteuid())
         raise SupervisionError(
-            f"{program.name} cannot start: it needs to {refused}, which {user} is not allowed to do; set "
-            "ansible_become to true for this host."
+            f"{program.name} cannot start: it needs to {refused}, which {user} is not allowed to do; run the "
+            "playbook with sudo, or set ansible_become to true if this is a remote host."
         )
 
 

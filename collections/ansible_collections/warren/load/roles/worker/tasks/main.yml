@@ -7,10 +7,11 @@
 # A worker keeps to one manager, which must be the leader.
 - name: Find the leader
   warren.load.cluster_info:
-    managers: "{{ worker_cluster.connection.managers }}"
-    dialect: "{{ worker_cluster.dialect }}"
-    tls: "{{ worker_cluster.tls }}"
-    ca_file: "{{ worker_cluster.ca_file | default(omit, true) }}"
+    <<: &connection
+      managers: "{{ worker_cluster.connection.managers }}"
+      dialect: "{{ worker_cluster.dialect }}"
+      tls: "{{ worker_cluster.tls }}"
+      ca_file: "{{ worker_cluster.ca_file | default(omit, true) }}"
     wait_for: {leader: true}
     timeout: 30
   register: worker_info
@@ -31,15 +32,28 @@
     - worker_program.dialect == 'containers'
     - not ansible_check_mode
 
+# The printed token expires after a day. It is still the fallback, for a Warren that refuses this call.
+- name: Get a new join token
+  warren.load._join_token:
+    <<: *connection
+  register: worker_issued
+  failed_when: false
+  run_once: true
+  no_log: true
+  delegate_to: "{{ worker_cluster.generator }}"
+  vars:
+    ansible_python_interpreter: "{{ worker_cluster.python }}"
+  when:
+    - worker_program.dialect == 'containers'
+    - not ansible_check_mode
+
 - name: Start the worker
   warren.load.process:
     name: "{{ inventory_hostname }}"
-    argv: >-
-      {{ [worker_program.path, 'worker', 'start', '--node-id', inventory_hostname, '--manager', worker_leader.api_address,
-          '--data-dir', worker_data_dir, '--cpu', worker_cpu | string, '--memory', worker_memory | string, '--enable-pprof']
-         + (['--external-containerd'] if '--external-containerd' in worker_program.flags else [])
-         + (['--token', worker_token] if worker_program.dialect == 'containers' else []) }}
-    secrets: "{{ [worker_token] if worker_program.dialect == 'containers' else [] }}"
+    argv: "{{ worker_argv + (['--token', worker_new_token] if worker_program.dialect == 'containers' else []) }}"
+    # The printed token identifies the cluster, so a worker is restarted for a new cluster but not for a new token.
+    compared_argv: "{{ worker_argv + (['--token', worker_token] if worker_program.dialect == 'containers' else []) }}"
+    secrets: "{{ [worker_token, worker_new_token] if worker_program.dialect == 'containers' else [] }}"
     environment: "{{ {'HOME': worker_home} | combine(worker_cluster.environment) }}"
     directories: ["{{ worker_home }}"]
     chdir: "{{ worker_cluster.worker_dir }}"
@@ -65,6 +79,11 @@
   retries: 4
   delay: "{{ range(1, 10) | random }}"
   vars:
+    worker_argv: >-
+      {{ [worker_program.path, 'worker', 'start', '--node-id', inventory_hostname, '--manager', worker_leader.api_address,
+          '--data-dir', worker_data_dir, '--cpu', worker_cpu | string, '--memory', worker_memory | string, '--enable-pprof']
+         + (['--external-containerd'] if '--external-containerd' in worker_program.flags else []) }}
+    worker_new_token: "{{ worker_issued.token | default(worker_token, true) }}"
     worker_leader: >-
       {{ worker_cluster.managers | selectattr('name', 'equalto', worker_info.leader | default(worker_first_manager, true)) | first }}
     worker_token: >-

@@ -72,6 +72,15 @@ def test_check_mode_starts_and_stops_nothing(run: Run, tmp_path: Path) -> None:
     assert run(state="queried")["pid"] == pid
 
 
+def test_an_argument_that_changes_with_each_start_causes_no_restart(run: Run) -> None:
+    argv = [sys.executable, "-c", CODE]
+    pid = run(argv=argv)["pid"]
+    assert run(argv=[*argv, "token"], compared_argv=argv, on_change="restart")["pid"] == pid
+    other = run(argv=[*argv, "token"], compared_argv=[*argv, "other"], on_change="restart")
+    assert other["started"] is True
+    assert run(argv=[*argv, "new token"], compared_argv=[*argv, "other"], on_change="restart")["pid"] == other["pid"]
+
+
 def test_other_arguments_are_refused_kept_or_applied(run: Run) -> None:
     pid = run()["pid"]
     other = [sys.executable, "-c", CODE + "  # other"]

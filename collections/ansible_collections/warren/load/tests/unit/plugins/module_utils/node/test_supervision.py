@@ -295,7 +295,7 @@ def test_what_only_root_may_do_is_refused_before_anything_starts(
         supervision.check_rights(program(folder, **needs))
     assert str(caught.value) == (
         f"node cannot start: it needs to {said}, which {state_folder.user_name(os.geteuid())} is not allowed to do; "
-        "set ansible_become to true for this host."
+        "run the playbook with sudo, or set ansible_become to true if this is a remote host."
     )
 
 
