@@ -15,6 +15,14 @@
         name: warren.load.generator
         rolespec_validate: false
 
+    # Once the sandbox runs, its pid files record the ports.
+    - name: Choose free ports for the sandbox
+      ansible.builtin.set_fact:
+        bring_up_port_base: "{{ lookup('warren.load._run', 'free_port_base') }}"
+      when:
+        - warren_load_port_base | default('', true) == ''
+        - bring_up_cluster.sandbox and not bring_up_cluster.found and bring_up_cluster.lost_nodes | length == 0
+
     - name: Install the simulator
       ansible.builtin.import_role:
         name: warren.load.simulator

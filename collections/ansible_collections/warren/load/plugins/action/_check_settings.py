@@ -128,6 +128,8 @@ class _Check:
             steps = cluster_lookup.scenario(*self.context).each_step() if self.playbook == "run" else ()
             churns = [step.given.get("churn", cluster["churn"]) for step in steps if step.phase == "hold"]
             reasons += unused.by_cluster(cluster, self.playbook, bool(churns) and not any(churns))
+            if self.playbook == "cluster-up":  # a run has these in its plan
+                yield from cluster["_notes"]
         yield from unused.warnings(typed, reasons)
         for name, value in self.hosts["localhost"].items():
             if name in self.used and name not in typed and value != self.public.given(name):

@@ -33,6 +33,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.series.driver import D
 from ansible_collections.warren.load.plugins.plugin_utils.series.inputs import inputs
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import MOST_RUNS, RUNS, SIDES, Series
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
@@ -69,6 +70,10 @@ class ActionModule(ControllerAction):
         series = _series(kind, cluster, runs, identity)
         display = SeriesDisplay(kind)
         display.say(_plan(series, variables.get("warren_load_scenario_file") or cluster["scenario_file"] or playbook))
+        managers = public_variables(self._templar, self._loader, task_vars).given("managers")
+        if limit := request.same_managers(programs.values(), managers, Path(cluster["programs_dir"])):
+            variables |= limit
+            display.say("both programs get 1 manager, because one of them cannot have more")
         if self._task.check_mode:
             return {"changed": False, "green": True}
 

@@ -26,6 +26,7 @@ ELF_FREEBSD = b"\x09"
 PATIENCE = 20.0  # seconds for the program to say what it can do
 SOCKET = "/var/run/warren.sock"  # v1.4 and later end where they cannot make it, and no flag changes that
 FLAGS = ("--manager-only", "--external-containerd")
+LIST_RPCS = {"containers": b"WarrenAPI/ListContainers", "tasks": b"WarrenAPI/ListTasks"}
 
 
 class ProgramError(Exception):
@@ -120,6 +121,16 @@ def features(path: str) -> dict[str, Any]:
     }
 
 
+def dialect_in(path: str) -> str:
+    """Return the dialect whose RPC names the file contains, or "" for a script or a compressed program.
+
+    Unlike features(), this works for a program that was built for another system.
+    """
+    return next((dialect for dialect, name in LIST_RPCS.items() if _holds(path, name)), "")
+
+
 def _holds(path: str, text: bytes) -> bool:
+    if not os.path.getsize(path):  # mmap refuses an empty file
+        return False
     with open(path, "rb") as stream, mmap.mmap(stream.fileno(), 0, access=mmap.ACCESS_READ) as content:
         return content.find(text) >= 0

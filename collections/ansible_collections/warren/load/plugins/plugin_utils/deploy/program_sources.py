@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import functools
 import lzma
 import os
 import re
@@ -18,7 +19,7 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.files import locked
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
-from ansible_collections.warren.load.plugins.module_utils.node.programs import ANY, architecture, sha256
+from ansible_collections.warren.load.plugins.module_utils.node.programs import ANY, architecture, dialect_in, sha256
 
 ARCHITECTURES = ("amd64", "arm64")
 PLACE = "{arch}"
@@ -45,7 +46,7 @@ def find(source: str, digests: t.Any, folder: Path, opener: Opener, only_look: b
         return _loaded(source, known, folder, opener, only_look)
     found = {}
     for name in ARCHITECTURES if PLACE in source else [ANY]:
-        path = Path(os.path.abspath(os.path.expanduser(source.replace(PLACE, name))))
+        path = _local_path(source, name)
         if not path.is_file():
             continue
         built, digest = architecture(str(path)), sha256(str(path))
@@ -61,6 +62,31 @@ def find(source: str, digests: t.Any, folder: Path, opener: Opener, only_look: b
             "path of a Warren program on this machine, or a URL with warren_load_binary_sha256."
         )
     return found
+
+
+def dialect_of(source: str, digests: object, folder: Path) -> str:
+    """Return the dialect of the program that ``source`` names, or "" if it is unknown. Downloads and runs nothing."""
+    try:
+        if is_url(source):
+            paths = [_download_path(folder, digest) for digest in _digests(source, digests).values()]
+        else:
+            paths = [_local_path(source, name) for name in ARCHITECTURES]
+        return next((_cached_dialect(path, path.stat().st_mtime_ns) for path in paths if path.is_file()), "")
+    except (SourceError, OSError):  # find() reports these
+        return ""
+
+
+@functools.cache
+def _cached_dialect(path: Path, _modified: int) -> str:
+    return dialect_in(str(path))
+
+
+def _local_path(source: str, name: str) -> Path:
+    return Path(os.path.abspath(os.path.expanduser(source.replace(PLACE, name))))
+
+
+def _download_path(folder: Path, digest: str) -> Path:
+    return folder / digest[:16] / "warren"
 
 
 def _digests(source: str, given: t.Any) -> dict[str, str]:
@@ -107,7 +133,7 @@ def _loaded(
     for name, wanted in digests.items():
         url = source.replace(PLACE, name)
         shown = untrusted.address(url)  # its query may be a signature that lets whoever has it load the file
-        path = folder / wanted[:16] / "warren"
+        path = _download_path(folder, wanted)
         if not (there and path.is_file()):
             if only_look:
                 continue

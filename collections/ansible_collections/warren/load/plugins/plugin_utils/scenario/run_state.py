@@ -20,7 +20,12 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.merging imp
 from ansible_collections.warren.load.plugins.plugin_utils.findings import run_notes
 from ansible_collections.warren.load.plugins.plugin_utils.results import fleets, fold, sampled
 from ansible_collections.warren.load.plugins.plugin_utils.results.tested_hosts import tested_hosts
-from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup, objectives_file, services_file
+from ansible_collections.warren.load.plugins.plugin_utils.settings import (
+    addresses,
+    cluster_lookup,
+    objectives_file,
+    services_file,
+)
 
 from . import capacity, selection
 from .phases import PHASES, phase_of
@@ -62,6 +67,12 @@ class RunState:
     @cached
     def run_id(self) -> str:
         return str(self._own("load_run_id"))
+
+    @cached
+    def free_port_base(self) -> int:
+        """The first port for a sandbox that is about to start."""
+        cluster = cluster_lookup.derive(self._variables, self._templar, self._loader)
+        return addresses.free_port_base(cluster["port_base"], len(cluster["managers"]))
 
     # The scenario
 

@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.places import 
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import built_in_names
 
 if t.TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Iterable, Mapping
 
 MOST_RUNS = 1000
 QUICK, QUICK_SERVICES = "quick", 50  # the scenario's rate is too much for longer lists
@@ -49,6 +49,12 @@ class Program:
         except (program_sources.SourceError, OSError) as error:
             raise ResultsError(str(error).replace("warren_load_binary", self.option)) from error
         return ",".join(file["sha256"] for file in found.values())
+
+
+def same_managers(programs: Iterable[Program], typed: object, downloads: Path) -> dict[str, int]:
+    """Return the variables that give both programs one manager if only one of them could have more."""
+    limited = {program_sources.dialect_of(one.source, one.sha256, downloads) == "containers" for one in programs}
+    return {"warren_load_managers": 1} if typed is None and len(limited) > 1 else {}
 
 
 def runs_of(given: t.Any) -> int | None:

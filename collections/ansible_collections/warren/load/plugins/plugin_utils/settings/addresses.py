@@ -44,6 +44,16 @@ def of_manager(public: Public, around: Surroundings, host: str, port: int | None
     return found
 
 
+def free_port_base(first: int, nodes: int) -> int:
+    """Return the first base, in steps of 100, whose loopback ports are all free, or ``first`` if there is none."""
+    count = PORTS * nodes
+    bases = range(first, 65536 - count, 100)
+    return next(
+        (base for base in bases if not any(ports.taken(f"127.0.0.1:{base + n}") for n in range(count))),
+        first,
+    )
+
+
 def names_for_addresses(around: Surroundings, hosts: list[str]) -> t.Iterator[str]:
     """A sentence for each manager that would listen on a name: its certificate and its leader status need an IP."""
     for host in hosts:

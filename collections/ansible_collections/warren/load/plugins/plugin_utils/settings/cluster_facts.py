@@ -32,7 +32,7 @@ def derive(public: Public, around: Surroundings) -> Facts:
     facts = {name: public.get(name) for name in PLAIN if name != "port_base"}  # whose limit depends on the cluster
     facts |= _nodes(cluster) | _hosts(cluster) | _folders(cluster) | _connection(cluster) | _processes(cluster)
     facts |= _load(cluster, facts["samplers"])
-    facts["_flags"] = _flags(facts)
+    facts["_flags"], facts["_notes"] = _flags(facts), cluster.notes()
     return facts | {"errors": list(dict.fromkeys(public.errors))}
 
 
@@ -195,7 +195,8 @@ def _fault(cluster: Cluster, samplers: list[Facts], services: int) -> Facts:
     if role == "worker":
         nodes = {cluster.worker(host): host for host in cluster.workers} | {name: name for name in cluster.apart}
         count = len(cluster.workers) or cluster.hollow
-    fault = fault_plans.fault_plan(public, role, count, services, public.get("create_rate"), cluster.endpoint)
+    rate = public.get("create_rate")
+    fault = fault_plans.fault_plan(public, role, count, services, rate, cluster.endpoint, cluster.single_manager)
     fault["candidates"] = fault_plans.candidates(fault, samplers, nodes, cluster.managers, cluster.around.shares_kernel)
     if not cluster.sandbox:  # where all is one host
         public.errors.extend(fault_plans.unfair(fault, cluster.generator))

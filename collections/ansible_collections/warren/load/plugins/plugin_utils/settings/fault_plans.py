@@ -36,7 +36,13 @@ ANYWAY = "set warren_load_fault_anyway to true to inject the fault anyway"
 
 
 def fault_plan(
-    public: Public, role: str, there: int, services: int, create_rate: float, endpoint: str
+    public: Public,
+    role: str,
+    there: int,
+    services: int,
+    create_rate: float,
+    endpoint: str,
+    single_manager: bool = False,
 ) -> dict[str, t.Any]:
     """``{role, kind, after, seconds, count, noticed, together, anyway, ask, last, span, create_rate, probe_rate}``.
 
@@ -44,6 +50,7 @@ def fault_plan(
     ``create_rate`` as asked for, 0 for what fits. ``noticed``: whether a worker is silent for long enough to be taken
     for down; ``ask``: the options of M(fault) that only some kinds have; ``last``: when the last fault is over, and
     ``span`` when the creates are, in s after the first one. Wrong settings become sentences in ``public.errors``.
+    ``single_manager``: the program cannot have more than one manager.
     """
     kind = public.get("fault")
     seconds, count = public.get("fault_seconds"), public.get("fault_count")
@@ -61,7 +68,7 @@ def fault_plan(
             "with the managers and workers."
         )
     elif kind in SILENCING and not anyway:
-        public.errors.extend(_refusals(role, kind, there, count))
+        public.errors.extend(_refusals(role, kind, there, count, single_manager))
     if seconds > LONGEST:
         public.errors.append(
             f"warren_load_fault_seconds is {seconds:g}, but a fault can last at most {LONGEST:g} s: use a shorter time."
@@ -196,7 +203,7 @@ def unfair(fault: dict[str, t.Any], generator: str) -> t.Iterator[str]:
         )
 
 
-def _refusals(role: str, kind: str, there: int, count: int) -> t.Iterator[str]:
+def _refusals(role: str, kind: str, there: int, count: int, single_manager: bool) -> t.Iterator[str]:
     if role == "worker":
         if there <= count:
             yield (
@@ -205,9 +212,12 @@ def _refusals(role: str, kind: str, there: int, count: int) -> t.Iterator[str]:
                 f"{ANYWAY}."
             )
     elif there == 1:
+        remedy = "start 3 managers (-e managers=3, or warren_load_managers in the sandbox)"
+        if single_manager:
+            remedy = "use a Warren before v1.1 (dialect `tasks`), which can have several managers"
         yield (
-            f"The cluster has one manager, so no other manager can take over after the fault `{kind}`: start 3 "
-            f"managers (-e managers=3, or warren_load_managers in the sandbox), or {ANYWAY}."
+            f"The cluster has one manager, so no other manager can take over after the fault `{kind}`: {remedy}, or "
+            f"{ANYWAY}."
         )
     elif kind in FATAL and there - count < there // 2 + 1:
         yield (

@@ -8,10 +8,12 @@ from __future__ import annotations
 import os
 import re
 import typing as t
+from dataclasses import replace
+from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.module_utils.untrusted import address
-from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import PLACE, is_url
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import PLACE, dialect_of, is_url
 
 from . import addresses, folders
 from .inventory import FLEETS, NEAR, Surroundings, machine_of
@@ -50,13 +52,16 @@ class Cluster:
         self.scale = SCALES[public.get("scale")]
         if public.get("fault_target") and self.sandbox:  # the leader needs a successor
             self.scale = {**self.scale, "managers": max(3, self.scale["managers"]), "dialect": "tasks"}
+        self.single_manager = self._limited_to_one_manager()
+        self.default_managers: int = self.scale["managers"] if self.sandbox else len(self.inventory)
         self.hosts = self.inventory[: self._manager_count()]
         self.dialect = self._dialect()
         self.tls: str = public.get("tls")
         if self.tls == "auto" and self.ours:
             self.tls = {"containers": "tls", "tasks": "plaintext"}.get(self.dialect, "auto")
         highest = 65536 - addresses.PORTS * max(5, len(self.hosts))
-        self.port_base = int(public.get("port_base", self.found.get("port_base"), maximum=highest))
+        chosen = around.of(self.generator).get("bring_up_port_base") if self.sandbox and not self.found else None
+        self.port_base = int(public.get("port_base", self.found.get("port_base", chosen), maximum=highest))
         self.managers = self._managers()
         self.generators = self._generators()
         self.hollow = int(
@@ -86,6 +91,12 @@ class Cluster:
         """The cluster's folder on a host."""
         return folders.cluster_dir_on(self.public, self.around, self.name, host)
 
+    def notes(self) -> list[str]:
+        """Return a sentence for each default that was adapted to the program."""
+        adapted = self.single_manager and self.public.given("managers") is None and self.default_managers > 1
+        note = f"Using 1 manager instead of {self.default_managers}: Warren v1.1 and later can have only one."
+        return [note] if adapted else []
+
     def _name(self) -> str:
         network = self.public.get("netns_name", "") if self.public.get("provider") == "netns" else ""
         name = "sandbox" if self.sandbox else WORDS.sub("_", self.endpoint or next(iter(self.inventory), "")) or "none"
@@ -114,11 +125,26 @@ class Cluster:
         fleet: dict[str, t.Any] = next((one for one in labels if "workers" in one), {})
         return manager | {name: fleet[name] for name in ("workers", "workers_apart") if name in fleet}
 
+    def _limited_to_one_manager(self) -> bool:
+        """Whether we start a program of the dialect `containers`, in which `manager join` never succeeds."""
+        if not self.ours:
+            return False
+        dialect = self.public.get("dialect")
+        if dialect == "auto" and self.binary:
+            downloads = Path(folders.state_dir(self.public, replace(self.around, local=True)), "programs")
+            dialect = self._detected_dialect() or dialect_of(self.binary, self.public.get("binary_sha256"), downloads)
+        return bool(dialect == "containers")
+
+    def _detected_dialect(self) -> str:
+        """Return the dialect that role binary found on the first manager, or "" before that."""
+        program = self.around.of(self.inventory[0]).get("binary_program") if self.inventory else None
+        return str((program or {}).get("dialect", ""))
+
     def _manager_count(self) -> int:
         there = len(self.inventory)
         if not self.ours:
             return there
-        default = int(self.found.get("managers", self.scale["managers"])) if self.sandbox else there
+        default = int(self.found.get("managers", 1 if self.single_manager else self.default_managers))
         count = self.public.get("managers", max(1, default))
         if count > there > 0:
             self.public.errors.append(
@@ -131,8 +157,7 @@ class Cluster:
         if dialect != "auto" or not self.ours:
             return dialect
         if self.binary:
-            program = self.around.of(self.hosts[0]).get("binary_program") if self.hosts else None
-            return self.found.get("dialect", (program or {}).get("dialect", "auto"))
+            return self.found.get("dialect", self._detected_dialect() or "auto")
         return self.found.get("dialect", "tasks" if len(self.hosts) > 1 else self.scale["dialect"])
 
     def _managers(self) -> list[dict[str, t.Any]]:
@@ -202,7 +227,7 @@ class Cluster:
                 "warren_load_binary is simulator, but the simulator runs only in the sandbox and in network "
                 "namespaces: give the path of a Warren program for other hosts."
             )
-        if self.dialect == "containers" and len(self.hosts) > 1:
+        if (self.single_manager or self.dialect == "containers") and len(self.hosts) > 1:
             yield (
                 f"A cluster of {len(self.hosts)} managers cannot be started in the dialect `containers`: in that "
                 "dialect `manager join` never succeeds and can make the first manager lose its quorum. Set "

@@ -69,7 +69,8 @@ argument_specs:
       warren_load_managers:
         description: >-
           Number of managers, V(1), V(3) or V(5). In the sandbox the default is the number of managers already running. If none are running,
-          C(warren_load_scale) sets the default. Outside the sandbox, the default is the number of managers in the inventory. Integer, 1 or more.
+          C(warren_load_scale) sets the default. Outside the sandbox, the default is the number of managers in the inventory. With Warren v1.1 or later,
+          which can have only one manager, the default is 1. Integer, 1 or more.
         type: raw
       warren_load_workers:
         description: >-
@@ -259,8 +260,8 @@ argument_specs:
         type: str
       warren_load_port_base:
         description: >-
-          First port of the sandbox. Node I(i) uses ten ports, starting at this port plus 10 times I(i). Integer, 1024
-          to 65486.
+          First port of the sandbox. Node I(i) uses ten ports, starting at this port plus 10 times I(i). If the default ports
+          are in use, the sandbox takes the next free ones. Integer, 1024 to 65486.
         type: raw
         default: 17000
       warren_load_state_dir:

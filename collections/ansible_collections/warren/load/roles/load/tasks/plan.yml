@@ -55,7 +55,7 @@
          {'managers': load_profiled_kinds | select('equalto', 'manager') | length, 'workers': load_profiled_kinds | select('equalto', 'worker') | length,
           'seconds': load_cluster.profile_seconds, 'interval': load_profile_interval | float} }}
     notes: >-
-      {{ load_resumed_notes + load_preflight.findings | default([])
+      {{ load_cluster['_notes'] | default([]) + load_resumed_notes + load_preflight.findings | default([])
          + ([load_cluster.profile_note] if load_cluster.profile and load_cluster.profile_note != '' else [])
          + (['A run would be refused now: ' ~ load_preflight.msg] if load_preflight.msg is defined else []) }}
   register: load_planned
