@@ -3,6 +3,6 @@
 #
 #   sudo .venv/bin/ansible-playbook -i inventories/netns playbooks/hosts-up.yml -e managers=3 -e workers=10
 #
-# Two inventories on one machine need different names here, and different ranges in group_vars/all.yml.
+# Two inventories on one machine need different names here.
 plugin: warren.load.netns
 # name: blue

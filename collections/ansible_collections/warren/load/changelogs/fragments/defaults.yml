@@ -1,7 +1,7 @@
 ---
 minor_changes:
   - The default number of managers is 1 if the program is Warren v1.1 or later, so every scale runs on it with no other setting.
-  - The sandbox takes the next free ports if its default ports are in use.
+  - The sandbox takes the next free ports if its default ports are in use, and network namespaces take the next free address range.
   - process - add the option ``compared_argv``.
   - A scenario gets a warning if the ``repeat`` of a group has no effect on a step with ``beside``.
 bugfixes:

@@ -55,7 +55,7 @@ options:
   range:
     description: >-
       The address range of the hosts, in CIDR notation. The machine that runs the module gets the last address of the
-      range.
+      range. V(auto) keeps the range of existing hosts, or takes the first free /16 network from 10.213.0.0 on.
     type: str
     default: 10.213.0.0/16
   managers:

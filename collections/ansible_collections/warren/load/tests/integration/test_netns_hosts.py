@@ -256,6 +256,7 @@ def test_another_range_for_hosts_that_are_there(hosts: Hosts) -> None:
     hosts.up()
     with pytest.raises(netns_hosts.NetnsError, match=r"is 10\.252\.0\.0/24, but the existing hosts use"):
         hosts.up(range="10.252.0.0/24")
+    assert not hosts.up(range=netns_hosts.AUTO).changed
 
 
 def test_an_interface_of_somebody_else(hosts: Hosts) -> None:

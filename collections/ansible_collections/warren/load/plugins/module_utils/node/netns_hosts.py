@@ -24,7 +24,7 @@ import subprocess
 import time
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ansible_collections.warren.load.plugins.module_utils.node import namespaces, process_table, state_folder
@@ -36,6 +36,8 @@ SWITCH = "switch"
 BRIDGE = "br0"
 CONTROLLER = "controller"  # the name of this machine in each host's /etc/hosts
 GROUPS = ("managers", "workers", "generators")
+AUTO = "auto"  # in place of a range: that of the existing hosts, or else the first free one of DEFAULT_RANGES
+DEFAULT_RANGES = tuple(f"10.{number}.0.0/16" for number in range(213, 229))
 
 
 class NetnsError(Exception):
@@ -238,6 +240,11 @@ def overlap(wanted: str, interfaces: list[dict[str, Any]], routes: list[dict[str
     return ""
 
 
+def free_range(interfaces: list[dict[str, Any]], routes: list[dict[str, Any]], own: str) -> str:
+    """Return the first default range that has no overlap(), or the first one if they all have."""
+    return next((one for one in DEFAULT_RANGES if not overlap(one, interfaces, routes, own)), DEFAULT_RANGES[0])
+
+
 def hosts_file(network: Network) -> str:
     """Return the content of /etc/hosts for the network's hosts."""
     lines = ["127.0.0.1 localhost", "::1 localhost ip6-localhost", f"{network.gateway} {CONTROLLER}"]
@@ -303,12 +310,15 @@ class _NetworkResources:
         network = read(self.directory, self.name)
         if network:
             _check_owner(network, wanted.owner, self.name)
+        interfaces, routes = _ip_json("address"), _ip_json("route", "show", "table", "all")
+        if wanted.range == AUTO:
+            wanted = replace(wanted, range=network.range if network else free_range(interfaces, routes, self.interface))
         if network and network.range != wanted.range:
             raise NetnsError(
                 f"warren_load_netns_range is {wanted.range}, but the existing hosts use {network.range}: take them "
                 "down first (playbook hosts-down), or leave the range as it is."
             )
-        used = overlap(wanted.range, _ip_json("address"), _ip_json("route", "show", "table", "all"), self.interface)
+        used = overlap(wanted.range, interfaces, routes, self.interface)
         if used:
             raise NetnsError(
                 f"warren_load_netns_range is {wanted.range}, which {used} uses on this machine: choose another range."
@@ -564,7 +574,7 @@ def _check_request(name: str, wanted: Wanted) -> None:
     """Raise NetnsError if the machine is unsuitable, or if the name, range, latency or loss is invalid."""
     _check_machine(name)
     try:
-        network = ipaddress.ip_network(wanted.range)
+        network = ipaddress.ip_network(DEFAULT_RANGES[0] if wanted.range == AUTO else wanted.range)
     except ValueError:
         network = None
     if network is None or network.version != 4 or not network.is_private or network.prefixlen > 29:

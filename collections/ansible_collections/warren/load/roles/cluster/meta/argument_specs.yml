@@ -109,7 +109,7 @@ argument_specs:
       warren_load_netns_range:
         description: >-
           Private network for hosts in network namespaces. The range must not already be in use on the controller. The
-          controller gets the last address in the range. By default 10.213.0.0/16.
+          controller gets the last address in the range. By default the first free /16 network from 10.213.0.0 on.
         type: str
       warren_load_netns_latency:
         description: >-

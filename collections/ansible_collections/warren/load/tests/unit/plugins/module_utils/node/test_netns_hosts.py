@@ -67,6 +67,14 @@ def test_a_range_is_in_use(interfaces: list[tuple[str, str, int]], routes: list[
     assert netns_hosts.overlap("10.9.0.0/16", shown, routes, "wl-us") == said
 
 
+@pytest.mark.parametrize(
+    ("used", "chosen"),
+    [("10.8.0.0/16", "10.213.0.0/16"), ("10.213.4.0/24", "10.214.0.0/16"), ("10.0.0.0/8", "10.213.0.0/16")],
+)
+def test_the_default_range_yields_to_the_machine(used: str, chosen: str) -> None:
+    assert netns_hosts.free_range([], [{"dst": used, "dev": "tun0"}], "wl-us") == chosen
+
+
 def test_every_host_knows_every_name() -> None:
     lines = netns_hosts.hosts_file(network("worker-1", "worker-2")).splitlines()
     assert lines[0] == "127.0.0.1 localhost"
