@@ -23,8 +23,7 @@
       # The play's connection and Python are those of the controller.
       connection: ssh
       vars:
-        ansible_python_interpreter: >-
-          {{ hostvars[cluster_first_host].ansible_python_interpreter | default(lookup('ansible.builtin.config', 'INTERPRETER_PYTHON')) }}
+        ansible_python_interpreter: "{{ hostvars[cluster_first_host].ansible_python_interpreter | default('auto_silent') }}"
       register: cluster_login_result
       failed_when: false
 
