@@ -13,6 +13,7 @@ A subject is a kind and a name, such as ``module latency``. Its items are words,
 from __future__ import annotations
 
 import ast
+import enum
 import importlib
 import inspect
 import os
@@ -264,6 +265,8 @@ def _defined(tree):
 def _signature(found):
     """None for what cannot be called, is not ours, or does not tell."""
     if not (inspect.isroutine(found) or inspect.isclass(found)):
+        return None
+    if isinstance(found, enum.EnumMeta):  # its signature differs between Python versions
         return None
     try:
         return inspect.signature(found) if str(getattr(found, "__module__", "")).startswith(PACKAGE) else None

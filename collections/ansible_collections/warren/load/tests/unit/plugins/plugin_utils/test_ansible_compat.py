@@ -68,7 +68,7 @@ def violations(source):
         found += (defined | on_self) & private_methods_of_base_classes()
     for node in attributes:
         owner = ast.unparse(node.value)
-        if isinstance(node.ctx, ast.Store) and (owner.split(".")[0] in imports or owner.endswith("._display")):
+        if isinstance(node.ctx, ast.Store) and (owner.partition(".")[0] in imports or owner.endswith("._display")):
             found.append(ast.unparse(node))
     return sorted(found)
 
