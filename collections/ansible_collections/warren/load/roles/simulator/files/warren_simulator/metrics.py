@@ -143,8 +143,8 @@ class Metrics:
             "process_max_fds": ("gauge", resource.getrlimit(resource.RLIMIT_NOFILE)[0]),
             "promhttp_metric_handler_requests_in_flight": ("gauge", 1),
         }
-        if os.path.isdir("/proc/self/fd"):
-            values["process_open_fds"] = ("gauge", len(os.listdir("/proc/self/fd")))
+        if os.path.isdir("/dev/fd"):
+            values["process_open_fds"] = ("gauge", len(os.listdir("/dev/fd")))
         return values
 
 
