@@ -1,59 +1,52 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A controller as macOS is one: it has `ps`, but no /proc, no `ip` and no GNU tools.
-
-BusyBox stands in for the BSD tools: it lacks most of GNU's options too. The rest is this machine's Linux.
-"""
+"""A load test and a sample of the other tests, in the stand-in for macOS. `make test ONLY=macos` runs more there."""
 
 from __future__ import annotations
 
 import json
 import os
-import shutil
 import subprocess
 import sys
+import xml.etree.ElementTree as ET
 from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.tests.support.netns import usable
+from ansible_collections.warren.load.tests.support.macos import stand_in
 
 from .conftest import ROOT, Sandbox
 from .test_lima_hosts import TWO, VMS, Lima
 
-pytestmark = [
-    pytest.mark.skipif(not usable(), reason="needs root on Linux, and namespaces"),
-    pytest.mark.skipif(not shutil.which("busybox"), reason="busybox not installed"),
-]
-TOOLS = "awk cat chmod cp date df du find grep head id ln ls mkdir mktemp mv readlink rm sed stat tail tar touch xargs"
-
-# In a mount namespace; $0 is a folder with the programs.
-HIDE = """set -e
-mount --rbind /proc "$0/proc"
-mount --bind "$0/ps" "$(command -v ps)"
-mount --bind /dev/null "$(command -v ip)"
-mount -t tmpfs none /proc
-PATH="$0/tools:$PATH" exec "$@"
-"""
-# Each call sees /proc, in a namespace that it makes for itself.
-PS = """#!/bin/sh
-exec unshare --mount sh -c 'mount --rbind "$0/proc" /proc; exec "$0/real-ps" "$@"' {folder} "$@"
-"""
+TESTS = Path(__file__).parents[1]
+# Together these use each test helper that starts or finds processes.
+MUST_PASS = (
+    TESTS / "contract/test_life.py::test_signals_end_a_manager_with_0_and_its_data_cannot_be_used_again",
+    TESTS / "survival/test_controller.py::test_nothing_is_stopped_while_a_run_goes_on",
+    TESTS / "unit/plugins/module_utils/node/test_process_table.py",
+    ROOT / "scripts/test_makefile.py",
+    ROOT / "scripts/test_run_sessions.py::test_a_run_stops_what_it_started_and_nothing_else[None-sessions2]",
+)
+MUST_SKIP = (TESTS / "contract/test_strangers.py", TESTS / "survival/test_disk.py")
 
 
 @pytest.fixture
 def hidden(tmp_path: Path) -> list[str]:
-    """What a command begins with that is to see no /proc and no `ip`."""
-    folder = tmp_path / "hidden"
-    (folder / "proc").mkdir(parents=True)
-    shutil.copy(str(shutil.which("ps")), folder / "real-ps")
-    (folder / "ps").write_text(PS.format(folder=folder))
-    (folder / "ps").chmod(0o755)
-    (folder / "tools").mkdir()
-    for tool in TOOLS.split():
-        (folder / "tools" / tool).symlink_to(str(shutil.which("busybox")))
-    return ["unshare", "--mount", "sh", "-c", HIDE, str(folder)]
+    """The prefix that runs a command in the stand-in."""
+    if reason := stand_in.missing():
+        pytest.skip(reason)
+    return stand_in.prepare(tmp_path / "macos")
+
+
+def test_a_sample_of_the_tests_passes_or_skips(tmp_path: Path, hidden: list[str]) -> None:
+    junit = tmp_path / "junit.xml"
+    options = ["-q", "--tb=short", "-m=not long", "-pno:cacheprovider", f"--junitxml={junit}", "-ojunit_family=xunit1"]
+    environment = {name: value for name, value in os.environ.items() if not name.startswith(("PYTEST_", "WARREN_"))}
+    command = [*hidden, sys.executable, "-m", "pytest", *options, *MUST_PASS, *MUST_SKIP]
+    assert subprocess.run(command, cwd=ROOT, env=environment, check=False).returncode == 0
+    passed = {ROOT / case.get("file") for case in ET.parse(junit).iter("testcase") if case.find("skipped") is None}
+    assert passed == {Path(str(test).partition("::")[0]) for test in MUST_PASS}
 
 
 def test_a_load_test_without_proc_and_ip(sandbox: Sandbox, hidden: list[str]) -> None:
