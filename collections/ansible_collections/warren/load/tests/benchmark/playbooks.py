@@ -15,6 +15,8 @@ import time
 import typing as t
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.module_utils.node import process_table
+
 ROOT = Path(__file__).resolve().parents[6]
 PORT_BASE = 29500
 
@@ -63,13 +65,5 @@ def measured(state: Path) -> dict[str, t.Any]:
 
 
 def processes(state: Path) -> list[str]:
-    """Command lines of what runs out of the sandbox; where there is no /proc, none is found."""
-    found = []
-    for entry in Path("/proc").glob("[0-9]*/cmdline"):
-        try:
-            command = entry.read_bytes().replace(b"\0", b" ").decode(errors="replace")
-        except OSError:
-            continue  # it has ended meanwhile
-        if f"{state}/" in command:
-            found.append(command.strip())
-    return found
+    """Command lines of what runs out of the sandbox."""
+    return [command for command in process_table.command_lines().values() if f"{state}/" in command]

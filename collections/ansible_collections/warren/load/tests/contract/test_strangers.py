@@ -22,6 +22,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.channel import split_address
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
+from ansible_collections.warren.load.plugins.module_utils.node import process_table
 from ansible_collections.warren.load.tests.support import image_archives, stranger
 from ansible_collections.warren.load.tests.support.worlds import (
     Process,
@@ -33,6 +34,8 @@ from ansible_collections.warren.load.tests.support.worlds import (
 )
 from warren_simulator.raft import network, read_key
 from warren_simulator.raft.messages import Snapshot, encode
+
+pytestmark = pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc for open ports and peak memory")
 
 MESSAGES = 1000  # a port
 MEMORY = 48 << 20  # bytes that a manager may take more at any moment

@@ -31,10 +31,15 @@ SHOWN = 2000  # characters of an error, and of the smallest input that shows it
 PHASES = (Phase.generate, Phase.shrink)  # another run has other inputs
 
 
+def peak_memory() -> int:
+    """This process's peak memory in MB. macOS reports it in bytes, Linux in KiB."""
+    return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss >> (20 if sys.platform == "darwin" else 10)
+
+
 def attack(parser: Parser, examples: int) -> bool:
     """Give it so many inputs, and print a line. Whether all went well."""
     told = {True: 0, False: 0}
-    before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss >> 10
+    before = peak_memory()
 
     wild: list[object] = []
 
@@ -54,7 +59,7 @@ def attack(parser: Parser, examples: int) -> bool:
             error = error.exceptions[-1]
         frames = "".join(traceback.format_tb(error.__traceback__, -6))
         defect = f"{frames}{type(error).__name__}: {str(error)[:SHOWN]}\n{repr(*wild)[:SHOWN]}"
-    memory = (resource.getrusage(resource.RUSAGE_SELF).ru_maxrss >> 10) - before
+    memory = peak_memory() - before
     print(
         f"{parser.name:12} {sum(told.values()):7} inputs: {told[True]:6} read, {told[False]:6} refused, "
         f"{'a defect' if defect else '0 defects'}, {memory:4} MB, {time.monotonic() - started:4.0f} s"

@@ -19,6 +19,7 @@ from typing import Any
 import ansible_runner
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.node import process_table
 from ansible_collections.warren.load.tests.support import executions
 from ansible_collections.warren.load.tests.support.results_rules import results_problems
 from ansible_collections.warren.load.tests.support.worlds import free_ports
@@ -146,16 +147,12 @@ class Sandbox:
         return done
 
     def processes(self) -> dict[int, str]:
-        """The processes that run out of the state directory, with their command lines. Linux only: elsewhere none."""
-        found: dict[int, str] = {}
-        for entry in Path("/proc").glob("[0-9]*"):
-            try:
-                command = (entry / "cmdline").read_bytes().replace(b"\0", b" ").decode(errors="replace")
-            except OSError:
-                continue  # it has ended meanwhile
-            if f"{self.state}/" in command and "ansible-playbook" not in command:
-                found[int(entry.name)] = command.strip()
-        return found
+        """The processes that run out of the state directory, with their command lines."""
+        return {
+            pid: command
+            for pid, command in process_table.command_lines().items()
+            if f"{self.state}/" in command and "ansible-playbook" not in command
+        }
 
 
 @contextlib.contextmanager

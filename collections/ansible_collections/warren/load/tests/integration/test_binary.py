@@ -8,6 +8,7 @@ from __future__ import annotations
 import hashlib
 import json
 import os
+import sys
 from collections.abc import Callable
 from pathlib import Path
 
@@ -26,7 +27,7 @@ case "$*" in
 *) touch "$0.started"; exit 1;;
 esac
 """
-OTHER = {"x86_64": 183, "aarch64": 62}.get(os.uname().machine, 183)  # of ELF headers
+OTHER = 62 if os.uname().machine in ("aarch64", "arm64") else 183  # of ELF headers
 
 
 @pytest.fixture
@@ -101,9 +102,12 @@ def test_a_host_gets_it_once_and_one_that_lets_nobody_in_is_named(
         assert "worker-1: the host cannot be reached (" in done.stdout
         assert "unreachable=1" not in done.stdout
         assert kept.read_bytes() == program.read_bytes()
-    program.with_name("mac").write_bytes(b"\xcf\xfa\xed\xfe" + bytes(64))
-    refused = " ".join(hosts.run(*words[:-1], f"warren_load_binary={program.with_name('mac')}").stdout.split())
-    assert "was built for macOS, and this host is Linux: run `make build-linux-" in refused
+    header, sentence = b"\xcf\xfa\xed\xfe", "was built for macOS, and this host is Linux: run `make build-linux-"
+    if sys.platform == "darwin":
+        header, sentence = b"MZ", "was built for Windows, and this host is macOS: run `GOOS=darwin "
+    foreign = program.with_name("foreign")
+    foreign.write_bytes(header + bytes(64))
+    assert sentence in " ".join(hosts.run(*words[:-1], f"warren_load_binary={foreign}").stdout.split())
     assert list(kept.parent.glob("warren-*")) == [kept]
     kept.write_bytes(b"torn")
     assert "manager-1                  : ok=4    changed=1" in hosts.run(*words).stdout

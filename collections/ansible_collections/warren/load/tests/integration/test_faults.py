@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import json
-import os
 import re
 import signal
 import subprocess
@@ -18,7 +17,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import netns_hosts, process_table, supervision
+from ansible_collections.warren.load.plugins.module_utils.node import commands, netns_hosts, process_table, supervision
 from ansible_collections.warren.load.tests.support.netns import Hosts, hosts, usable
 from ansible_collections.warren.load.tests.support.plays import ROOT, Place, eventually
 from ansible_collections.warren.load.tests.support.worlds import free_ports
@@ -63,11 +62,9 @@ def up(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sandbox]:
 
 def test_no_other_user_can_read_a_join_token(up: Sandbox) -> None:
     """The command lines of processes are open to all users of a machine."""
-    files = [f"/proc/{pid}/cmdline" for pid in up.processes()]
-    another = None if os.geteuid() else 65534
-    seen = subprocess.run(["cat", *files], user=another, stdout=subprocess.PIPE, text=True, check=True).stdout
-    assert "\0manager\0join\0" in seen
-    assert "\0hollow-workers\0start\0" in seen
+    seen = "\n".join(up.processes().values())
+    assert " manager join " in seen
+    assert " hollow-workers start " in seen
     assert re.search(r"[0-9a-f]{64}", seen) is None  # as tokens look
 
 
@@ -226,6 +223,8 @@ def test_a_fault_is_undone_though_its_controller_is_gone(place: Place, number: s
 
 
 def stopped(pid: int) -> bool:
+    if not process_table.has_proc():
+        return commands.output(["ps", "-o", "stat=", "-p", str(pid)]).strip().startswith("T")
     return process_table.read_text(f"/proc/{pid}/stat").rpartition(")")[2].split()[:1] == ["T"]
 
 

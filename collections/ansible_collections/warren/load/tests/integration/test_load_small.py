@@ -18,7 +18,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import ports
+from ansible_collections.warren.load.plugins.module_utils.node import ports, process_table
 from ansible_collections.warren.load.plugins.module_utils.ownership import lock
 
 from .conftest import Sandbox, new_sandbox
@@ -198,7 +198,7 @@ def test_a_cluster_that_does_not_come_up(sandbox: Sandbox) -> None:
         f"manager-1 cannot start: {owner} listens on {address} already; stop it, or choose other ports "
         "with warren_load_port_base."
     )
-    assert re.fullmatch(r"\S+ \(process \d+\)", owner)
+    assert re.fullmatch(r"\S+ \(process \d+\)" if process_table.has_proc() else "another program", owner)
     latest = (sandbox.results / "latest").resolve()
     results = json.loads((latest / "results.json").read_text(encoding="utf-8"))
     assert results["judgement"]["verdict"] == "error"

@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import shutil
 import signal
 import socket
 import subprocess
@@ -138,6 +139,7 @@ def lose_a_worker(plays: Plays) -> None:
 
 
 @pytest.mark.long
+@pytest.mark.skipif(not shutil.which("pgrep"), reason="pgrep not installed")
 def test_three_managers_and_what_is_wrong_with_them(there: Hosts, tmp_path: Path) -> None:
     plays = Plays(there, tmp_path, "simulator")
     plays("hosts-up", managers=3, workers=2)

@@ -376,7 +376,7 @@ def test_from_hosts_up_to_hosts_down(hosts: Hosts, tmp_path: Path) -> None:
             netns_hosts.down(hosts.directory, hosts.name, str(ROOT / "inventories/netns"))
 
 
-CONTAINERS = [tool for tool in ("containerd", "runc", "ctr") if shutil.which(tool) is None]
+CONTAINERS = [tool for tool in ("containerd", "runc", "ctr", "pgrep") if shutil.which(tool) is None]
 
 
 def image(path: Path) -> Path:

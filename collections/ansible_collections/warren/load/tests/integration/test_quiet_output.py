@@ -130,7 +130,8 @@ def test_a_step_has_one_line_on_a_terminal(tmp_path: Path, ending: str) -> None:
     play, log = tmp_path / "play.yml", tmp_path / "log"
     play.write_text(f"- {{hosts: localhost, gather_facts: false, tasks: [step: {{work_dir: {tmp_path}}}]}}")
     environment = {name: value for name, value in os.environ.items() if not re.match("ANSIBLE_|CI$|NO_COLOR", name)}
-    environment |= {"TERM": "xterm", "LC_ALL": "C.UTF-8", "ANSIBLE_LOG_PATH": str(log)}
+    utf8 = "en_US.UTF-8" if sys.platform == "darwin" else "C.UTF-8"
+    environment |= {"TERM": "xterm", "LC_ALL": utf8, "ANSIBLE_LOG_PATH": str(log)}
     with pexpect.spawn(
         "ansible-playbook", [str(play)], cwd=ROOT, env=environment, encoding="utf-8", timeout=120
     ) as run:

@@ -12,7 +12,11 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.node import process_table
+
 from .conftest import Sandbox
+
+pytestmark = pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc to count open files")
 
 COUNTS = Path(__file__).with_name("counts.yml")
 SHORT: dict[str, Any] = {

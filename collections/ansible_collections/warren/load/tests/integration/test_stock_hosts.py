@@ -56,6 +56,8 @@ def test_a_host_with_python_3_10_sends_load_and_gets_no_packages(tmp_path):
     prefix = subprocess.run(ask, capture_output=True, text=True, check=False).stdout.strip()
     if not prefix:
         pytest.skip("no older Python: python3.10 is not on PATH")
+    if prefix in ("/usr", "/usr/local"):
+        pytest.skip(f"no older Python: python3.10 shares {prefix} with other programs, so it cannot be copied to hosts")
     groups = {"manager-1": "managers", "worker-1": "workers"}
     python = {"ansible_python_interpreter": "/run/host/old/bin/python3.10"}
     with ssh_hosts.made(tmp_path, groups, **python) as hosts:

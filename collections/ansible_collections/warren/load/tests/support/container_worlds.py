@@ -26,7 +26,7 @@ from .netns import Hosts
 from .plays import ROOT, eventually
 from .worlds import COLLECTION, python_environment
 
-TOOLS = [tool for tool in ("busybox", "containerd", "ctr", "runc") if shutil.which(tool) is None]
+TOOLS = [tool for tool in ("busybox", "containerd", "ctr", "pkill", "runc") if shutil.which(tool) is None]
 WHY_NOT = f"{', '.join(TOOLS)} not installed" if TOOLS else ""
 PATIENCE = 240.0  # seconds for a phase to begin
 CTR = "CONTAINERD_SUPPRESS_DEPRECATION_WARNINGS=1 ctr"  # for a shell; 2.2 warns of cgroup v1 at each call

@@ -24,6 +24,8 @@ import uuid
 import xml.etree.ElementTree as ET
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.module_utils.node import process_table
+
 from .worlds import COLLECTION
 
 if t.TYPE_CHECKING:
@@ -70,6 +72,15 @@ SLOWLY: dict[str, dict[str, t.Any]] = {
     "create": {"services": 2000, "replicas": 1},
     "latency": {"warren_load_latency_rate": 5},
 }
+
+
+def processes_with(variable: str) -> set[int]:
+    """The pids of the processes that have ``variable`` (NAME=value) in their environment."""
+    if not process_table.has_proc():
+        rows = subprocess.check_output(["ps", "-axwwE", "-o", "pid=,command="], text=True, errors="replace")
+        return {int(row.split()[0]) for row in rows.splitlines() if f" {variable} " in f"{row} "}
+    environments = {pid: process_table.read_text(f"/proc/{pid}/environ") for pid in process_table.pids()}
+    return {pid for pid, environment in environments.items() if variable in environment.split("\0")}
 
 
 def eventually(check: Callable[[], t.Any], within: float, what: Callable[[], str]) -> t.Any:
@@ -279,17 +290,8 @@ class Place:
 
     def left(self) -> dict[int, str]:
         """The processes that the place's plays started and that still run, with their command lines."""
-        mark = f"{MARK}={self.folder}".encode()
-        found: dict[int, str] = {}
-        for entry in Path("/proc").glob("[0-9]*"):
-            try:
-                if mark in (entry / "environ").read_bytes().split(b"\0"):
-                    command = (entry / "cmdline").read_bytes().replace(b"\0", b" ").decode(errors="replace").strip()
-                    if command:  # else it is a zombie
-                        found[int(entry.name)] = command
-            except OSError:
-                continue  # it has ended meanwhile
-        return found
+        marked = processes_with(f"{MARK}={self.folder}")
+        return {pid: command for pid, command in process_table.command_lines().items() if pid in marked and command}
 
     def engines(self) -> dict[int, str]:
         """Those of them that are a module under way."""

@@ -285,7 +285,8 @@ def made(
     """
     if not netns.usable():
         pytest.skip("needs root on Linux, and network namespaces")
-    if missing := [tool for tool in ("ssh", "sudo", PYTHON) if not shutil.which(tool)] + ([] if SSHD else ["sshd"]):
+    tools = ("pgrep", "ssh", "sudo", PYTHON)
+    if missing := [tool for tool in tools if not shutil.which(tool)] + ([] if SSHD else ["sshd"]):
         pytest.skip(f"{', '.join(missing)} not installed")
     with contextlib.ExitStack() as undo:
         with netns.alone():

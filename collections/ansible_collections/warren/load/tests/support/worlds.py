@@ -277,8 +277,12 @@ def free_port() -> int:
 
 
 def _die_with_parent() -> None:
-    """In a child: be killed when the test process dies, however it dies (prctl PR_SET_PDEATHSIG)."""
-    _libc.prctl(1, signal.SIGKILL)
+    """In a child: be killed when the test process dies, however it dies (prctl PR_SET_PDEATHSIG).
+
+    Only Linux can do this. Elsewhere, `make test` kills orphans when it ends.
+    """
+    if sys.platform == "linux":
+        _libc.prctl(1, signal.SIGKILL)
 
 
 # --- processes --------------------------------------------------------------------------------------------------------

@@ -8,6 +8,7 @@ from __future__ import annotations
 import ctypes
 import os
 import subprocess
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -32,8 +33,8 @@ def world() -> Iterator[World]:
 def _own_mounts() -> None:
     """What this process and its children mount from here on, nobody else sees, and it goes with them."""
     libc = ctypes.CDLL(None, use_errno=True)
-    if os.geteuid() or libc.unshare(CLONE_NEWNS):
-        pytest.skip("mounting a small disk needs root")
+    if sys.platform != "linux" or os.geteuid() or libc.unshare(CLONE_NEWNS):
+        pytest.skip("mounting a small disk needs root on Linux")
     subprocess.run(["mount", "--make-rprivate", "/"], check=True)
 
 

@@ -126,7 +126,7 @@ def test_the_documented_step_repeats_an_invalid_run_alone(
     double = tmp_path / ".venv/bin/ansible-playbook"
     double.parent.mkdir(parents=True)
     double.write_text(
-        "#!/bin/sh\nread -r verdict < verdicts\nsed -i 1d verdicts\n"
+        "#!/bin/sh\nread -r verdict < verdicts\nsed 1d verdicts > rest\nmv rest verdicts\n"
         'echo "warren.load verdict: $verdict"\n[ "$verdict" = pass ] || exit 2\n'
     )
     double.chmod(0o755)

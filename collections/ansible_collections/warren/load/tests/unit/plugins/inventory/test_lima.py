@@ -11,7 +11,9 @@ import os
 import shlex
 import subprocess
 import sys
+import tempfile
 import threading
+from collections.abc import Iterator
 from dataclasses import dataclass
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
@@ -323,8 +325,14 @@ def test_the_cache_keeps_hosts_and_reads_their_ports_again(stub: Stub) -> None:
     assert inventory(stub, names=["nothing"], **cache).hosts == {}
 
 
-def test_addresses_on_user_v2(stub: Stub) -> None:
-    home = stub.folder / "l"
+@pytest.fixture
+def home() -> Iterator[Path]:
+    """A LIMA_HOME with a short path. On macOS, tmp_path is too long for a Unix socket."""
+    with tempfile.TemporaryDirectory(prefix="lima", dir="/tmp") as folder:
+        yield Path(folder).resolve()
+
+
+def test_addresses_on_user_v2(stub: Stub, home: Path) -> None:
     (home / "_networks/user-v2").mkdir(parents=True)
     record = json.loads((RECORDED / "v2.2.0/list-one-running.stdout").read_text(encoding="utf-8").splitlines()[0])
     record |= {"LimaHome": str(home), "dir": str(home / "warren-manager-1")}

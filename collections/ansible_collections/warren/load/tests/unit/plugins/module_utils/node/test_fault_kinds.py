@@ -23,6 +23,8 @@ from ansible_collections.warren.load.plugins.module_utils.faults import process 
 from ansible_collections.warren.load.plugins.module_utils.faults.kind import Ask, FaultError
 from ansible_collections.warren.load.plugins.module_utils.node import commands, process_table, supervision
 
+linux_only = pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")
+
 PYTHON = sys.executable
 SERVER = """
 import socket, sys, threading
@@ -179,12 +181,14 @@ def test_a_cut_that_cannot_be_is_a_sentence(addresses, sentence, monkeypatch):
 
 
 @pytest.mark.parametrize("kind", ["cut", "packet_loss", "clock_step"])
+@linux_only
 def test_who_is_not_root_is_told(kind, monkeypatch):
     monkeypatch.setattr(os, "geteuid", lambda: 1000)
     told = refusal(kind, addresses=["10.0.0.1:8080"], loss=5, offset=5)
     assert "root on the host: set ansible_become to true" in told
 
 
+@linux_only
 def test_packet_loss_says_what_it_lacks(monkeypatch):
     assert refusal("packet_loss", loss=0).startswith("loss is 0: ")
     monkeypatch.setattr(os, "geteuid", lambda: 0)
@@ -235,6 +239,7 @@ NO_SUCH_RULE = "echo RTNETLINK answers: No such file or directory >&2; exit 2"
 
 
 @pytest.mark.parametrize("family", ["-4", "-6"])
+@linux_only
 def test_a_cut_of_a_host_that_cannot_be_asked_is_not_undone(family, program, monkeypatch):
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     program("ip", f'case "$*" in *del*) {NO_SUCH_RULE};; {SHOWN[family]}) echo Killed >&2; exit 1;; esac')
@@ -252,6 +257,7 @@ def test_rules_that_stay_are_noticed(family, program):
         network_faults.Cut().undo(PLAN)
 
 
+@linux_only
 def test_a_kernel_without_ipv6_can_be_cut_off(program, monkeypatch, tmp_path):
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.delenv("SSH_CONNECTION", raising=False)
@@ -313,6 +319,7 @@ def test_a_clock_that_a_time_service_put_right_is_left_alone(clock):
     assert clock["off"] == 0.4
 
 
+@linux_only
 def test_what_is_shared_with_other_hosts_is_refused(monkeypatch):
     monkeypatch.setattr(os, "geteuid", lambda: 0)
     monkeypatch.setattr(host_faults, "_memory_free", lambda: 500)

@@ -10,7 +10,7 @@ import sys
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import containers, footprint
+from ansible_collections.warren.load.plugins.module_utils.node import containers, footprint, process_table
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import metrics_page, sampling
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Target
 
@@ -59,6 +59,7 @@ def test_a_page_that_is_half_written(tmp_path):
     assert footprint.database(bolt(tmp_path / "a", [meta(9, 8, 1 << 63), meta(8, 9, 2)])) is None
 
 
+@pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
 def test_what_a_process_holds(tmp_path, monkeypatch):
     path = bolt(tmp_path / "warren.db", [meta(6, 8, 2), meta(7, 9, 2)])
     asked = []
@@ -91,6 +92,7 @@ def test_what_a_process_holds(tmp_path, monkeypatch):
     assert [url.rpartition("/")[2] for url in asked].count("heap?gc=1") == 2
 
 
+@pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
 def test_without_pages_the_rest_is_told():
     row = footprint.look([Target("worker-1", kind="worker", pid=1)])["rows"][0]
     assert (row["heap"], row["goroutines"]) == (None, None)

@@ -9,6 +9,7 @@ import json
 import os
 import signal
 import subprocess
+import sys
 import time
 from pathlib import Path
 
@@ -127,8 +128,8 @@ def test_a_clock_that_is_set_takes_no_lock_from_an_owner_that_lives(path: str, t
     lease = tmp_path / "runs/one/lease"
     lease.parent.mkdir(parents=True)
     lease.touch()
-    step = "+ 1 hour" if clock > 0 else "- 1 hour"
-    owner = subprocess.Popen(["sh", "-c", f"while touch -d 'now {step}' {lease}; do sleep 0.2; done"])
+    renew = f"import os, time\nwhile True: os.utime({str(lease)!r}, (time.time() + {clock},) * 2); time.sleep(0.2)"
+    owner = subprocess.Popen([sys.executable, "-c", renew])
     try:
         eventually(lambda: abs(lease.stat().st_mtime - time.time()) > 1800, 30, lambda: "the lease is renewed")
         with pytest.raises(locks.Locked):
@@ -180,7 +181,8 @@ def test_a_lock_that_may_not_be_read_is_not_taken_over(path: str, monkeypatch: p
 
 
 def test_engines_that_nobody_waits_for_lose_their_lease(tmp_path: Path) -> None:
-    engine = subprocess.Popen(["sleep", "0.5"])
+    until_revoked = 'for _ in $(seq 300); do [ -L "$0" ] && exit; sleep 0.1; done'
+    engine = subprocess.Popen(["sh", "-c", until_revoked, tmp_path / "alive/lease"])
     for run_id, pid in (("alive", engine.pid), ("dead", 4_000_000)):
         (tmp_path / run_id).mkdir()
         (tmp_path / run_id / "status.json").write_text(

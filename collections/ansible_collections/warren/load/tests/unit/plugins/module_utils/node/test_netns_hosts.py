@@ -9,6 +9,7 @@ import dataclasses
 import json
 import os
 import shutil
+import sys
 from pathlib import Path
 from typing import Any
 
@@ -16,6 +17,8 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import netns_hosts, process_table
 from ansible_collections.warren.load.plugins.module_utils.node.netns_hosts import Host, NetnsError, Network, Wanted
+
+linux_only = pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")
 
 
 def network(*names: str) -> Network:
@@ -102,6 +105,7 @@ def test_latency_and_loss_as_tc_wants_them() -> None:
         ("blue", {"loss": 101}, "warren_load_netns_loss is 101: give percent from 0 to 100"),
     ],
 )
+@linux_only
 def test_wrong_settings_are_a_sentence(tmp_path: Path, name: str, values: dict[str, Any], sentence: str) -> None:
     with pytest.raises(NetnsError, match=sentence):
         netns_hosts.up(str(tmp_path / "there"), name, wanted(**values))
@@ -109,6 +113,7 @@ def test_wrong_settings_are_a_sentence(tmp_path: Path, name: str, values: dict[s
 
 
 @pytest.mark.parametrize(("do", "what"), [(netns_hosts.up, wanted()), (netns_hosts.down, "/inventory")])
+@linux_only
 def test_without_root_nothing_is_done(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, do: Any, what: Any) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 1000)
     with pytest.raises(NetnsError, match="need root: run the playbook as root"):
@@ -117,6 +122,7 @@ def test_without_root_nothing_is_done(monkeypatch: pytest.MonkeyPatch, tmp_path:
 
 
 @pytest.mark.usefixtures("as_root")
+@linux_only
 def test_real_workers_where_control_groups_are_hidden(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     # What `ip netns exec` leaves of /sys.
     mounts = "61 50 0:21 / /sys rw,nosuid - sysfs sysfs rw\n62 50 0:30 / /tmp/cgroup rw - cgroup2 cgroup2 rw\n"

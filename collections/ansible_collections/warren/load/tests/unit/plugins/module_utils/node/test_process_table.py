@@ -14,6 +14,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
+from ansible_collections.warren.load.tests.support.plays import eventually
 
 
 @pytest.mark.parametrize(
@@ -39,13 +40,17 @@ def test_ps_says_the_same_as_proc(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_a_process_is_told_from_the_next_one_with_its_number() -> None:
     own = process_table.usage(os.getpid())
     assert own.start == process_table.start_time(os.getpid())
-    assert own.rss > own.private > 0
+    assert own.rss > 0
     assert own.cpu > 0
-    assert own.threads >= 1
+    if process_table.has_proc():
+        assert own.rss > own.private > 0
+        assert own.threads >= 1
+    else:
+        assert (own.private, own.threads) == (None, None)
     child = subprocess.Popen([sys.executable, "-c", "pass"])
     child_pid = child.pid
-    os.waitid(os.P_PID, child_pid, os.WEXITED | os.WNOWAIT)
-    assert process_table.usage(child_pid) is None  # a zombie
+    eventually(lambda: process_table.usage(child_pid) is None, 60, lambda: "the child has exited")
+    assert child_pid in process_table.pids()  # as a zombie
     child.wait()
     assert process_table.usage(child_pid) is None
 

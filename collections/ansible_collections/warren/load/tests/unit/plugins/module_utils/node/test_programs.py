@@ -56,6 +56,7 @@ def test_features_are_asked_for(tmp_path: Path) -> None:
 
 
 def test_another_architecture_is_refused_before_it_runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(programs, "own_system", lambda: "linux")
     monkeypatch.setattr(programs, "own_architecture", lambda: "amd64")
     monkeypatch.setattr(commands, "output", lambda *_: pytest.fail("it was run"))
     with pytest.raises(programs.ProgramError, match="was built for arm64, and this host is amd64"):

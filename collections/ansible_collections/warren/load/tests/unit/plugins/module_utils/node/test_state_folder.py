@@ -137,6 +137,8 @@ def test_the_owners_own_group_may_write(tmp_path: Path, monkeypatch: pytest.Monk
     """Systems that give each user a group of that name make folders writable to it."""
     (tmp_path / "state").mkdir()
     (tmp_path / "state").chmod(0o775)
+    user = state_folder.user_name(os.geteuid())
+    monkeypatch.setattr(grp, "getgrgid", lambda _gid: type("", (), {"gr_name": user, "gr_mem": []}))
     assert state_folder.check(str(tmp_path / "state"))
     monkeypatch.setattr(grp, "getgrgid", lambda _gid: type("", (), {"gr_name": "staff", "gr_mem": ["eve"]}))
     with pytest.raises(StateFolderError, match="can be written to by other users"):
@@ -336,6 +338,7 @@ def serving(folder: Path, *more: str) -> tuple[supervision.Program, str]:
     return program, "127.0.0.1:" + (folder / "log").read_text().split()[1]
 
 
+@pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
 def test_a_program_is_stopped_though_its_pid_file_is_gone(tmp_path: Path) -> None:
     program, address = serving(tmp_path / "node")
     os.unlink(program.pid_file)
@@ -346,6 +349,7 @@ def test_a_program_is_stopped_though_its_pid_file_is_gone(tmp_path: Path) -> Non
     assert not ports.taken(address)
 
 
+@pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
 def test_one_without_our_mark_is_known_by_its_address_and_folder(tmp_path: Path) -> None:
     """As an older version started it; and a stranger on the same port stays."""
     node = tmp_path / "node"
