@@ -1,7 +1,7 @@
 # `make load-small` shows what this is; `make test` proves it. Everything lands in .venv, .cache and results.
 
+# macOS ships make 3.81, which has no .SHELLFLAGS: recipes chain their commands with && instead.
 SHELL := /bin/sh
-.SHELLFLAGS := -eu -c
 .DEFAULT_GOAL := help
 
 COLLECTION := collections/ansible_collections/warren/load
@@ -41,6 +41,8 @@ help:
 	@echo "make contract WARREN_BINARY=PATH   the contract suite against the real Warren program"
 	@echo "make test-long    what takes too long for make test"
 	@echo "make test-second-leg       all tests on the oldest Python at hand"
+	@echo "make test-pythons lint and sanity on the oldest and the newest supported Python, pylint on those between"
+	@echo "make test ONLY=macos           unit, contract and survival tests in a stand-in for macOS; needs root on Linux"
 	@echo "make benchmark    the figures of tests/benchmark"
 	@echo "make confusion    how often verdicts are right, with and without defects: the table of docs/trust.md"
 	@echo "make constraints  put the newest versions of all packages and their hashes into constraints.txt"
@@ -60,8 +62,8 @@ ifneq ($(shell cat $(VENV)/.made 2>/dev/null),$(CURDIR))
 endif
 $(VENV)/.made:
 	@rm -rf $(VENV)
-	@python="$(PYTHON)"; [ -n "$$python" ] || python=$$(PATH="$$CALLERS_PATH" scripts/find-python); \
-	echo "==> making $(VENV) with $$python"; \
+	@python="$(PYTHON)"; [ -n "$$python" ] || python=$$(PATH="$$CALLERS_PATH" scripts/find-python) && \
+	echo "==> making $(VENV) with $$python" && \
 	"$$python" -m venv $(VENV)
 	@pwd -P >$@
 
@@ -99,7 +101,7 @@ ONLY ?= test
 # The recipes use exec so that a SIGTERM to make reaches the script, which then stops everything that the tests started.
 AREAS := lint sanity unit contract integration survival molecule
 
-.PHONY: test check $(AREAS) benchmark confusion fuzz test-long test-kills test-second-leg
+.PHONY: test check $(AREAS) benchmark confusion fuzz test-long test-kills test-second-leg test-pythons
 test: $(TEST_READY)
 	@exec $(BIN)/python $(RUN_SESSIONS) $(ONLY)
 
@@ -115,9 +117,12 @@ test-kills: $(TEST_READY)
 test-second-leg: $(TEST_READY)
 	@exec scripts/second-leg $(RUN_SESSIONS) $(filter-out lint,$(AREAS))
 
+test-pythons: $(TEST_READY)
+	@exec $(BIN)/python $(RUN_SESSIONS) lint sanity other-pythons
+
 .PHONY: format
 format: $(TEST_READY)
-	@$(BIN)/ruff check --fix && $(BIN)/ruff format && for script in phase_files doc_tables starter; do $(BIN)/python scripts/$$script.py; done
+	@$(BIN)/ruff check --fix && $(BIN)/ruff format && for script in phase_files doc_tables starter; do $(BIN)/python scripts/$$script.py || exit; done
 
 .PHONY: constraints
 constraints: $(TEST_READY)

@@ -9,12 +9,15 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
+from collections.abc import Sequence
 from pathlib import Path
 
 import nox
 
 nox.needs_version = ">=2026.10"  # runs sessions side by side
-nox.options.envdir = ".cache/nox"
+PYTHON = f"{sys.version_info.major}.{sys.version_info.minor}"
+ENVDIR = f".cache/nox/{PYTHON}"
+nox.options.envdir = ENVDIR
 nox.options.sessions = ["ruff", "yamllint", "mypy", "unit"]
 
 ROOT = Path(__file__).parent
@@ -23,16 +26,17 @@ TESTS = f"{COLLECTION}/tests"
 HUNG = 900  # seconds after which a test fails with its stack, and does not hold up the run for ever
 # These integration tests start first. One that started last would run on while the other cores are idle.
 SLOW_FILES = ("test_containers", "test_faults", "test_soak", "test_ssh_hosts", "test_ssh_journey", "test_standalone")
-NOT_AT_HAND = 77  # exit code of scripts/second-leg
+NOT_AT_HAND = 77  # exit code of scripts/second-leg and scripts/with-python
+SUPPORTED_PYTHONS = ("3.11", "3.12", "3.13", "3.14")  # as in scripts/find-python and .ci/run
 
 
-def pytest(session: nox.Session, *arguments: str) -> None:
+def pytest(session: nox.Session, *arguments: str, prefix: Sequence[str] = ()) -> None:
     """Runs tests. What failed ones printed is in the JUnit file; scripts/run_sessions.py shows the end of it."""
     name = os.environ.get("JUNIT_NAME", session.name)
     junit = [f"--junitxml={ROOT}/.cache/logs/{name}.xml", "-ojunit_family=xunit1", "-ojunit_logging=all"]
     quiet = ["-q", "-rfE", "--tb=short", "--show-capture=no", "-ojunit_log_passing_tests=false"]
     hung = [] if session.name == "long" else [f"-ofaulthandler_timeout={HUNG}", "-ofaulthandler_exit_on_timeout=true"]
-    session.run("python", "-m", "pytest", *junit, *quiet, *hung, *arguments, *session.posargs)
+    session.run(*prefix, "python", "-m", "pytest", *junit, *quiet, *hung, *arguments, *session.posargs)
 
 
 @nox.session(python=False, tags=["test"], allow_parallel=False)
@@ -60,8 +64,7 @@ def integration(session: nox.Session) -> None:
 def sanity(session: nox.Session) -> None:
     """ansible-test sanity, without containers."""
     session.chdir(COLLECTION)
-    version = f"{sys.version_info.major}.{sys.version_info.minor}"
-    session.run("ansible-test", "sanity", "--python", version, "--color", "no", *session.posargs)
+    session.run("ansible-test", "sanity", "--python", PYTHON, "--color", "no", *session.posargs)
 
 
 # Whole runs, one after another. Tests of survival and integration hold the same, a fault at a time.
@@ -92,6 +95,41 @@ def second_leg(session: nox.Session) -> None:
     session.run(python, "-m", "nox", "-s", "unit", "molecule-load-small", "--", *session.posargs, env=apart)
 
 
+def on_other_python(version: str, part: str, *selection: str) -> None:
+    """Defines the session PART-VERSION, which runs nox with ``selection`` on that Python.
+
+    Results can differ: each Python gets the newest ansible-core that supports it, with that release's sanity checks,
+    and pylint infers types from the source of the standard library.
+    """
+
+    # Not in parallel: runs of ansible-test share tests/output, and those of galaxy-importer the tarball.
+    @nox.session(name=f"{part}-{version}", python=False, tags=["other-pythons"], allow_parallel=False)
+    def session_on_python(session: nox.Session) -> None:
+        python = ["scripts/with-python", version]
+        if subprocess.call([*python, "-c", ""]) == NOT_AT_HAND:
+            session.skip(f"Python {version} is not installed")
+        session.run(*python, "scripts/clean_environment.py", "nox", *selection)
+
+
+for other in SUPPORTED_PYTHONS:
+    if other == PYTHON:
+        continue
+    if other in (SUPPORTED_PYTHONS[0], SUPPORTED_PYTHONS[-1]):
+        on_other_python(other, "sanity", "-s", "sanity")
+        on_other_python(other, "lint", "-t", "lint", "--parallel", "2", "--allow-parallel")
+    else:
+        on_other_python(other, "sanity", "-s", "sanity", "--", "--test", "pylint")
+
+
+@nox.session(python=False, allow_parallel=False)
+def macos(session: nox.Session) -> None:
+    """Unit, contract and survival tests in the stand-in for macOS. The integration tests run a sample of them there."""
+    stand_in = ["python", "-m", "ansible_collections.warren.load.tests.support.macos.stand_in"]
+    folders = ["scripts", *(f"{TESTS}/{name}" for name in ("unit", "contract", "survival"))]
+    prefix = ["env", f"PYTHONPATH={ROOT}/collections", *stand_in, "env", "-u", "PYTHONPATH"]
+    pytest(session, "-n2", "--dist=loadfile", *folders, "-m=not long", prefix=prefix)
+
+
 @nox.session(python=False, tags=["test", "check"])
 def unit(session: nox.Session) -> None:
     """Unit tests; with `-- --cov` their coverage."""
@@ -111,7 +149,7 @@ def mypy(session: nox.Session) -> None:
 @nox.session(name="collection-checks", python=False, tags=["test", "lint"])
 def collection_checks(session: nox.Session) -> None:
     """Documentation, action groups and unwanted files, by antsibull-nox."""
-    command = ["nox", "-f", f"{COLLECTION}/noxfile.py", "--envdir", str(ROOT / ".cache/nox"), "-R"]
+    command = ["nox", "-f", f"{COLLECTION}/noxfile.py", "--envdir", str(ROOT / ENVDIR), "-R"]
     said = session.run(*command, silent=True) or ""
     session.log(said)
     if "Skip" in said:  # antsibull-nox is green where it skips a check

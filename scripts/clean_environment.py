@@ -1,4 +1,9 @@
-"""The environment of all tests: the caller's, with a home that no person's settings are in."""
+"""The environment of all tests: the caller's, with a home that no person's settings are in.
+
+    python scripts/clean_environment.py COMMAND...
+
+runs a command in it.
+"""
 
 from __future__ import annotations
 
@@ -86,3 +91,7 @@ def variables() -> dict[str, str]:
             "PYTHONUNBUFFERED": "1",
         }
     )
+
+
+if __name__ == "__main__":
+    os.execvpe(sys.argv[1], sys.argv[1:], variables())

@@ -49,6 +49,18 @@ def test_the_virtual_environment_is_made_once(checkout: Path) -> None:
     assert "asked: -m venv .venv" in make(moved, "setup", "PYTHON=./python")
 
 
+def test_make_stops_if_there_is_no_python(checkout: Path) -> None:
+    """Also make 3.81, which macOS ships and which ignores .SHELLFLAGS."""
+    finder = checkout / "scripts/find-python"
+    finder.parent.mkdir()
+    finder.write_text("#!/bin/sh\necho No Python >&2\nexit 1\n", encoding="utf-8")
+    finder.chmod(0o755)
+    with pytest.raises(subprocess.CalledProcessError) as failed:
+        make(checkout, "setup", "PYTHON=", ".SHELLFLAGS=-c")
+    assert "making .venv" not in failed.value.stdout
+    assert [line for line in failed.value.stderr.splitlines() if not line.startswith("make")] == ["No Python"]
+
+
 def test_the_callers_environment_is_not_that_of_a_run(checkout: Path) -> None:
     others = {"ANSIBLE_INVENTORY": "/other", "ANSIBLE_CONFIG": "/other", "PYTHONPATH": "/other", "LC_ALL": "POSIX"}
     lines = make(checkout, "-f", "Makefile", "-f", "environment.mk", "environment", HOME="/proc", **others).splitlines()

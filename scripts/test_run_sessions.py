@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -102,6 +103,19 @@ def test_every_part_that_make_names_exists() -> None:
         assert run_sessions.chosen([name], known), name
     assert "second-leg" not in run_sessions.chosen(["test"], known)
     assert run_sessions.chosen(["second-leg"], known) == ["second-leg"]
+
+
+def test_ci_checks_every_supported_python() -> None:
+    root = Path(run_sessions.__file__).parents[1]
+    supported = set(re.findall(r"python(3\.\d+)", (root / "scripts/find-python").read_text(encoding="utf-8")))
+    script = (root / ".ci/run").read_text(encoding="utf-8")
+    assert supported <= set(re.findall(r"for version in (.*); do", script)[0].split())
+    parts = re.findall(r"exec make test ONLY=(\S+)", script)[0].split(",")
+    sessions = run_sessions.chosen(parts, run_sessions.known_sessions())
+    others = supported - {f"{sys.version_info.major}.{sys.version_info.minor}"}
+    ends = others & {min(supported), max(supported)}
+    expected = {"sanity", *(f"sanity-{version}" for version in others), *(f"lint-{version}" for version in ends)}
+    assert {name for name in sessions if name.startswith(("sanity", "lint"))} == expected
 
 
 def test_what_each_session_printed_is_known(logs: Path, monkeypatch: pytest.MonkeyPatch) -> None:
