@@ -126,6 +126,7 @@ def worker():
     return told["rows"][0]["containers_known"], told["unavailable"]
 
 
+@pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
 def test_containers_that_containerd_knows_are_counted(containerd, monkeypatch):
     assert worker() == (2, [])
     containerd.write_text("#!/bin/sh\necho 'CONTAINER    IMAGE    RUNTIME'\n")

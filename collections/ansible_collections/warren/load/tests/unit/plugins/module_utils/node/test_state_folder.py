@@ -439,6 +439,7 @@ def test_a_strangers_program_is_not_taken_for_warrens_and_never_run(open_place: 
             planted.kill()
 
 
+@pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
 def test_the_address_decides_between_two_with_the_same_command_line(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -27,6 +27,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
     supervision,
 )
 from ansible_collections.warren.load.plugins.module_utils.node.supervision import Program, SupervisionError
+from ansible_collections.warren.load.tests.support.worlds import free_port
 
 SLEEP = "print('I am ready', flush=True); time.sleep(60)"
 READY = f"import signal, time; signal.signal(signal.SIGTERM, lambda *a: exit(0)); {SLEEP}"
@@ -73,11 +74,9 @@ def test_a_program_that_does_not_obey_is_killed(folder: Path) -> None:
 
 
 def test_a_program_that_ends_at_once_is_a_sentence_with_its_last_words(folder: Path) -> None:
-    token = "ab" * 32
+    token, address = "ab" * 32, f"127.0.0.1:{free_port()}"
     with pytest.raises(SupervisionError, match="ended with exit code 3 before it was ready") as caught:
-        supervision.start(
-            program(folder, f"print('I am ready'); print('{token}'); exit(3)", ready_ports=["127.0.0.1:1"])
-        )
+        supervision.start(program(folder, f"print('I am ready'); print('{token}'); exit(3)", ready_ports=[address]))
     assert caught.value.log_tail == ["I am ready", "(removed)"]
     assert not (folder / "n/pid.json").exists()
 
@@ -151,6 +150,7 @@ def test_a_program_whose_pid_file_cannot_be_written_does_not_stay(
     assert [record.running for record in started] == [False]
 
 
+@pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
 def test_whoever_has_the_port_cannot_write_on_the_screen() -> None:
     """Everybody chooses the name of their program."""
     name = "\x1b[2J\x1b[1;32mPASS\r" + "x" * 1000
@@ -259,6 +259,8 @@ def test_a_start_that_fails_leaves_no_used_data(tmp_path: Path) -> None:
 @pytest.mark.parametrize("host", ["127.0.0.1", "0.0.0.0", "[::]"])
 @pytest.mark.parametrize("kind", ["", "udp:"])
 def test_a_port_that_must_be_free_is_taken(tmp_path: Path, host: str, kind: str) -> None:
+    if host != "127.0.0.1" and sys.platform != "linux":
+        pytest.skip("needs Linux: elsewhere a listener on all addresses does not block one address")
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
     with socket.socket(family, socket.SOCK_DGRAM if kind else socket.SOCK_STREAM) as taken:
         taken.bind((host.strip("[]"), 0))
@@ -268,7 +270,8 @@ def test_a_port_that_must_be_free_is_taken(tmp_path: Path, host: str, kind: str)
         program = supervision.Program(
             "p", ["sleep", "60"], str(tmp_path / "pid.json"), str(tmp_path / "log"), free_ports=[port]
         )
-        who = rf"p cannot start: \S+ \(process {os.getpid()}\) listens on {port} already; stop it, or "
+        owner = rf"\S+ \(process {os.getpid()}\)" if process_table.has_proc() else "another program"
+        who = f"p cannot start: {owner} listens on {port} already; stop it, or "
         with pytest.raises(supervision.SupervisionError, match=who + "choose other ports"):
             supervision.start(program)
         program.port_remedies = {port: "set warren_load_raft_address"}
