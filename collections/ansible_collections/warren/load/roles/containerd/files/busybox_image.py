@@ -1,13 +1,13 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Make a container image out of Debian's busybox-static, without a registry and without docker.
+"""Build a container image from Debian's busybox-static, without a registry or Docker.
 
     python3 busybox_image.py busybox.tar
     python3 busybox_image.py broken.tar --command 'exit 1'
 
-Give the archive to `warren_load_image_archive`, or to `ctr images import`. It has the form that `docker save` wrote
-before version 25. Standard library only.
+Pass the archive to `warren_load_image_archive` or to `ctr images import`. The archive has the format that `docker save`
+wrote before version 25. This script needs only the standard library.
 """
 
 from __future__ import annotations
@@ -28,11 +28,11 @@ INTERPRETER = 3  # the type of the ELF program header that names the dynamic lin
 
 
 class ImageError(Exception):
-    """Why there is no image, as a sentence."""
+    """The image cannot be built. The message gives the reason."""
 
 
 def is_static(program: bytes) -> bool:
-    """Whether a 64-bit little-endian ELF program runs without libraries, which the image does not have."""
+    """Return whether ``program`` is a statically linked 64-bit little-endian ELF binary. The image has no libraries."""
     if len(program) < 64 or program[:6] != b"\x7fELF\x02\x01":
         return False
     (table,) = struct.unpack_from("<Q", program, 32)
@@ -41,7 +41,7 @@ def is_static(program: bytes) -> bool:
 
 
 def write_image(path: str, command: str = COMMAND, program: str = PROGRAM) -> None:
-    """Write an image whose only process is ``command``, run by busybox's shell. Raises ImageError."""
+    """Write an image archive that runs ``command`` in busybox's shell. Raises ImageError on failure."""
     try:
         with open(program, "rb") as stream:
             busybox = stream.read()
@@ -70,7 +70,7 @@ def write_image(path: str, command: str = COMMAND, program: str = PROGRAM) -> No
 
 
 def _tar(files: dict[str, bytes], links: dict[str, str] | None = None) -> bytes:
-    """An archive that is the same each time, so that the image's digest is."""
+    """Return a reproducible tar archive, so that the image's digest is the same in every build."""
     packed = io.BytesIO()
     with tarfile.open(fileobj=packed, mode="w") as archive:
         for name, content in files.items():
@@ -85,7 +85,7 @@ def _tar(files: dict[str, bytes], links: dict[str, str] | None = None) -> bytes:
 
 
 def main() -> int:
-    """Write the image that the command line asks for."""
+    """Parse the command line and write the image archive. Return the exit code."""
     parser = argparse.ArgumentParser(description="Make a container image of busybox.")
     parser.add_argument("archive")
     parser.add_argument("--command", default=COMMAND, help="what the container runs (default: %(default)s)")
