@@ -106,12 +106,12 @@ PHASE_OF = {
     "judge": "judge",
     "report": "report",
 }
-"""Module of this collection -> phase."""
+"""Maps the short name of each of this collection's modules to the phase that it belongs to."""
 
 LOAD_ROLE = "warren.load.load"
 _VERDICT_ACTIONS = ("ansible.builtin.fail", "ansible.builtin.assert", "fail", "assert", "_fail")
-_MASKED = "$REDACTED$"  # what ansible-core 2.22 puts for a vaulted value in any text, key or number of a result
-_LONG = 10_000  # characters of one text
+_MASKED = "$REDACTED$"  # ansible-core 2.22 substitutes this for vaulted values in a result's strings, keys and numbers
+_MAX_TEXT_LENGTH = 10_000  # maximum characters of a test case's message or details
 
 
 class CallbackModule(CallbackBase):
@@ -123,7 +123,7 @@ class CallbackModule(CallbackBase):
     def __init__(self, *args: t.Any, **kwargs: t.Any) -> None:
         super().__init__(*args, **kwargs)
         self._cases: dict[tuple[str, str], Case] = {}
-        self._begun: dict[tuple[str, str], float] = {}
+        self._task_start_times: dict[tuple[str, str], float] = {}
         self._properties: dict[str, str] = {}
         self._suite = "warren.load"
         self._green: bool | None = None
@@ -135,36 +135,36 @@ class CallbackModule(CallbackBase):
         self._play: t.Any = None
         self._load_test = False
         self._secrets = Gathered()
-        self._looked = False
+        self._default_path_checked = False
 
-    # What Ansible calls. None of them may raise: a callback that does is only a warning, and the report would be lost.
+    # Ansible's hooks. They must not raise: Ansible would only print a warning, and the report would be lost.
 
     def v2_playbook_on_start(self, playbook: t.Any) -> None:
-        self._safely(self._start, playbook)
+        self._safely(self._on_playbook_start, playbook)
 
     def v2_playbook_on_play_start(self, play: t.Any) -> None:
         self._play = play
 
     def v2_playbook_on_no_hosts_matched(self) -> None:
-        self._safely(self._find_folder)
+        self._safely(self._set_default_path)
 
     def v2_runner_on_start(self, host: t.Any, task: t.Any) -> None:
-        self._safely(self._task_begins, host, task)
+        self._safely(self._on_task_start, host, task)
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
-        self._safely(self._ok, result)
+        self._safely(self._on_ok, result)
 
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
-        self._safely(self._failed, result, ignore_errors)
+        self._safely(self._on_failed, result, ignore_errors)
 
     def v2_runner_on_unreachable(self, result: t.Any) -> None:
-        self._safely(self._unreachable, result)
+        self._safely(self._on_unreachable, result)
 
     def v2_runner_on_skipped(self, result: t.Any) -> None:
-        self._safely(self._skipped, result)
+        self._safely(self._on_skipped, result)
 
     def v2_playbook_on_stats(self, stats: t.Any) -> None:
-        self._safely(self._end, stats)
+        self._safely(self._on_playbook_end, stats)
 
     def _safely(self, handler: t.Callable[..., None], *args: t.Any) -> None:
         try:
@@ -173,7 +173,7 @@ class CallbackModule(CallbackBase):
             self.disabled = True
             self._display.warning(f"warren.load.junit stopped writing: {type(error).__name__}: {error}")
 
-    def _start(self, playbook: t.Any) -> None:
+    def _on_playbook_start(self, playbook: t.Any) -> None:
         if MISSING:
             self.disabled = True
             self._display.warning(MISSING)
@@ -194,97 +194,98 @@ class CallbackModule(CallbackBase):
         )
         plays = playbook.get_plays()
         self._load_test = any(_has_plan(play.tasks) or LOAD_ROLE in map(str, play.roles) for play in plays)
-        self._put(self._playbook)
+        self._add_case(self._playbook)
 
-    def _task_begins(self, host: t.Any, task: t.Any) -> None:
-        self._begun[ansible_compat.task_id(task), host.get_name()] = time.monotonic()
-        self._find_folder(host)
+    def _on_task_start(self, host: t.Any, task: t.Any) -> None:
+        self._task_start_times[ansible_compat.task_id(task), host.get_name()] = time.monotonic()
+        self._set_default_path(host)
 
-    def _find_folder(self, host: t.Any = None) -> None:
-        """Once, at the first task, or in the end where there was none: where results go unless the plan says."""
-        if self._looked or self._play is None:
+    def _set_default_path(self, host: t.Any = None) -> None:
+        """Set the default report path from warren_load_results_dir. Runs once, at the first task or at the end."""
+        if self._default_path_checked or self._play is None:
             return
-        self._looked = True
+        self._default_path_checked = True
         if self._load_test and not self._path:
             manager = self._play.get_variable_manager()
-            host = host or ansible_compat.first_host(manager)  # whose groups may say where
+            host = host or ansible_compat.first_host(manager)  # the host's group variables may set the results folder
             variables = manager.get_vars(play=self._play, host=host)
             templar = Templar(loader=self._play.get_loader(), variables=variables)
             folder = str(templar.template(variables.get("warren_load_results_dir")) or results_home())
             self._path = os.path.join(folder, "junit.xml")
             self._write()
 
-    def _data(self, result: t.Any) -> dict[str, t.Any]:
-        """What a result says, without secrets: these are found as long as the texts are whole, and have their lines."""
+    def _masked_result(self, result: t.Any) -> dict[str, t.Any]:
+        """Return the task result with secrets masked. Mask first: truncating or joining lines could hide a secret."""
         self._secrets.learn(self._play, result)
         return dict(untrusted.clean(result.result, lambda text: self._secrets.out_of(untrusted.lines(text))))
 
-    def _ok(self, result: t.Any) -> None:
+    def _on_ok(self, result: t.Any) -> None:
         data = result.result
         if constants.DEFAULT_STDOUT_CALLBACK.rpartition(".")[2] == "default" and (line := masked_verdict(result)):
             sys.stdout.write(f"{line}\n")
-        action, phase = _action_of(result)
+        action, phase = _action_and_phase(result)
         if action == "_series" and "cases" in data:
             self._green, self._properties["verdict"] = data["green"], str(data["verdict"])
             for case in data["cases"]:
-                self._put(Case(**case), write=False)
+                self._add_case(Case(**case), write=False)
             self._write()
         if phase is None:
             return
         if action == "judge" and "judgements" not in data:
             if not data.get("msg"):
-                return  # it only checked the objectives
-            # The role goes on without a judgement, to write the results; it is none the less an error.
-            self._phase(result, phase, "error", _message(self._data(result)))
+                return  # this call only validated the objectives
+            # Judging failed. The role continues so that it can write the results, but this is still an error.
+            self._record_phase(result, phase, "error", _message(self._masked_result(result)))
             return
-        self._phase(result, phase, "passed")
+        self._record_phase(result, phase, "passed")
         if action == "judge" and isinstance(data.get("judgements"), list):
             self._green = data.get("green")
             self._properties["verdict"] = str(data.get("verdict"))
             for judgement in data["judgements"]:
-                if _MASKED not in str(judgement):  # the others follow from results.json
-                    self._put(objective_case(judgement), write=False)
+                if _MASKED not in str(judgement):  # masked judgements are read from results.json later
+                    self._add_case(objective_case(judgement), write=False)
         if action in ("plan", "report"):
-            self._learn(action, {**data, **_run_of(result)})
+            self._record_run(action, {**data, **_run_from_arguments(result)})
         self._write()
 
-    def _failed(self, result: t.Any, ignore_errors: bool) -> None:
-        data = self._data(result)
+    def _on_failed(self, result: t.Any, ignore_errors: bool) -> None:
+        data = self._masked_result(result)
         message = _message(data)
-        action, phase = _action_of(result)
+        action, phase = _action_and_phase(result)
         if phase is not None:
-            self._phase(result, phase, "error", message)
+            self._record_phase(result, phase, "error", message)
             if action == "report":
-                run = _run_of(result)  # if templating the arguments failed, they name no folder
-                self._learn(action, {**data, **run} if os.path.isdir(run.get("results_path", "")) else data)
+                # if templating the arguments failed, the folder they name does not exist
+                run = _run_from_arguments(result)
+                self._record_run(action, {**data, **run} if os.path.isdir(run.get("results_path", "")) else data)
                 self._write()
             return
         if ignore_errors or data.get("reraised"):
             return
         red = [case.message for case in self._cases.values() if case.state in RED and case is not self._playbook]
         if action in _VERDICT_ACTIONS and red and (self._green is False or message in red):
-            return  # the task that fails the run: what it says is in the cases of objectives and phases
+            return  # this task only fails the run, for reasons already in the objective and phase cases
         task = str(result.task.get_name())
         name = f"[{host_of(result)}] {task}"
-        self._put(Case(TASKS, name, "error", self._seconds(result), "task-failed", message, _details(data)))
+        self._add_case(Case(TASKS, name, "error", self._seconds(result), "task-failed", message, _details(data)))
 
-    def _unreachable(self, result: t.Any) -> None:
-        message = _message(self._data(result))
-        phase = _action_of(result)[1]
+    def _on_unreachable(self, result: t.Any) -> None:
+        message = _message(self._masked_result(result))
+        phase = _action_and_phase(result)[1]
         ignored = bool(getattr(result.task, "ignore_unreachable", False))
         if phase is not None:
-            self._phase(result, phase, "skipped" if ignored else "error", message)
+            self._record_phase(result, phase, "skipped" if ignored else "error", message)
         if ignored:
             return
         name = f"[{host_of(result)}] is reachable"
-        self._put(Case(HOSTS, name, "error", self._seconds(result), "unreachable", message))
+        self._add_case(Case(HOSTS, name, "error", self._seconds(result), "unreachable", message))
 
-    def _skipped(self, result: t.Any) -> None:
-        phase = _action_of(result)[1]
+    def _on_skipped(self, result: t.Any) -> None:
+        phase = _action_and_phase(result)[1]
         if phase is not None and (PHASES, phase) not in self._cases:
-            self._phase(result, phase, "skipped", "the phase was skipped")
+            self._record_phase(result, phase, "skipped", "the phase was skipped")
 
-    def _end(self, stats: t.Any) -> None:
+    def _on_playbook_end(self, stats: t.Any) -> None:
         if self._playbook is None:
             return
         summaries = {host: stats.summarize(host) for host in stats.processed}
@@ -293,27 +294,27 @@ class CallbackModule(CallbackBase):
         if bad and not red:
             self._playbook.kind, self._playbook.message = "failed", f"Failed on {', '.join(sorted(bad))}."
         elif self._load_test and self._green is None and not red:
-            self._find_folder()
-            self._playbook.kind, self._playbook.message = "no-verdict", _without_verdict()
+            self._set_default_path()
+            self._playbook.kind, self._playbook.message = "no-verdict", _no_verdict_message()
         else:
             self._playbook.state, self._playbook.kind, self._playbook.message = "passed", "", ""
         self._write()
 
-    def _phase(self, result: t.Any, phase: str, state: str, message: str = "") -> None:
-        """One case a phase, whatever number of tasks and hosts it has: the worst of them counts."""
+    def _record_phase(self, result: t.Any, phase: str, state: str, message: str = "") -> None:
+        """Update the phase's test case. A phase has one case for all its tasks and hosts, and the worst state wins."""
         before = self._cases.get((PHASES, phase))
         if before is not None:
             before.seconds = max(before.seconds, self._seconds(result))
             if before.state in RED or (state == "skipped"):
                 return
-        text = _details(self._data(result)) if state == "error" else ""
+        text = _details(self._masked_result(result)) if state == "error" else ""
         case = Case(PHASES, phase, state, self._seconds(result), "phase-failed", message, text)
         if before is not None:
             case.seconds = before.seconds
-        self._put(case)
+        self._add_case(case)
 
-    def _learn(self, action: str, data: t.Mapping[str, t.Any]) -> None:
-        """Where the results of the run go, and what it is called; when they are written, all that they say."""
+    def _record_run(self, action: str, data: t.Mapping[str, t.Any]) -> None:
+        """Record the run's results folder and names. After the `report` action, also merge in results.json."""
         if data.get("results_path") and _MASKED not in data["results_path"]:
             self._folder = str(data["results_path"])
             self._properties["results"] = self._folder
@@ -327,34 +328,34 @@ class CallbackModule(CallbackBase):
         try:
             document = load(Path(self._folder) / "results.json")
         except ResultsError:
-            return  # it could not be written, and the task says so
+            return  # results.json could not be written, which the report task already reports
         self._green = document["judgement"]["green"]
         self._suite = suite_name(document["run"])
         self._properties = suite_properties(document, self._folder)
         cases = document_cases(document, self._folder)
-        # A phase that was skipped because this scenario has none such is no phase of it.
+        # Drop skipped phases that are not part of this scenario.
         known = {case.name for case in cases if case.classname == PHASES}
         for key, case in list(self._cases.items()):
             if case.classname == PHASES and case.state == "skipped" and case.name not in known:
                 del self._cases[key]
         for case in cases:
-            own = self._cases.get((case.classname, case.name))
-            if own is None:
-                self._cases[case.classname, case.name] = case  # masked already, except for the paths of attachments
-            elif own.state not in RED:
-                # A phase that stopped early is no failed task.
+            existing = self._cases.get((case.classname, case.name))
+            if existing is None:
+                self._cases[case.classname, case.name] = case  # already masked, except for the paths of attachments
+            elif existing.state not in RED:
+                # A phase can stop early without failing its task, so take the failure from results.json.
                 if case.state in RED:
-                    own.state, own.kind, own.message = case.state, case.kind, case.message
-                own.output = case.output
+                    existing.state, existing.kind, existing.message = case.state, case.kind, case.message
+                existing.output = case.output
 
     def _seconds(self, result: t.Any) -> float:
-        begun = self._begun.get((ansible_compat.task_id(result.task), result.host.get_name()))
-        return time.monotonic() - begun if begun is not None else 0.0
+        started = self._task_start_times.get((ansible_compat.task_id(result.task), result.host.get_name()))
+        return time.monotonic() - started if started is not None else 0.0
 
-    def _put(self, case: Case, *, write: bool = True) -> None:
+    def _add_case(self, case: Case, *, write: bool = True) -> None:
         for name in ("message", "text", "output"):
             setattr(case, name, self._secrets.out_of(getattr(case, name)))
-        if case.classname == TASKS:  # the other names are ours, or those of hosts
+        if case.classname == TASKS:  # only task names can contain secrets; other cases are named by us or after hosts
             case.name = self._secrets.out_of(case.name)
         self._cases[(case.classname, case.name)] = case
         if write:
@@ -380,8 +381,8 @@ class CallbackModule(CallbackBase):
             write_whole(path, content)
 
 
-def _without_verdict() -> str:
-    """Why a load test that did not fail has no verdict."""
+def _no_verdict_message() -> str:
+    """Return the message for a load test that ended without a failure or a verdict."""
     options = {"subset": "--limit", "tags": "--tags", "skip_tags": "--skip-tags", "start_at_task": "--start-at-task"}
     given = [
         option for name, option in options.items() if context.CLIARGS.get(name) not in (None, [], (), ["all"], ("all",))
@@ -391,7 +392,7 @@ def _without_verdict() -> str:
 
 
 def _has_plan(blocks: t.Iterable[t.Any]) -> bool:
-    """Whether a task that plans a load test, or runs several, is among these tasks and blocks."""
+    """Return whether ``blocks`` contain, at any depth, a task that plans a load test or runs a series of them."""
     for entry in blocks:
         if hasattr(entry, "block"):
             if _has_plan((*entry.block, *entry.rescue, *entry.always)):
@@ -401,8 +402,8 @@ def _has_plan(blocks: t.Iterable[t.Any]) -> bool:
     return False
 
 
-def _action_of(result: t.Any) -> tuple[str, str | None]:
-    """The module of a result, by its short name if it is ours, and the phase that it is, if it is one."""
+def _action_and_phase(result: t.Any) -> tuple[str, str | None]:
+    """Return a result's action name, without the `warren.load.` prefix, and its phase (None if it has none)."""
     task = result.task
     action = str(getattr(task, "resolved_action", None) or task.action)
     name = action.removeprefix("warren.load.")
@@ -412,8 +413,8 @@ def _action_of(result: t.Any) -> tuple[str, str | None]:
     return name, str(step["id"]) if isinstance(step, dict) else PHASE_OF.get(name)
 
 
-def _run_of(result: t.Any) -> dict[str, str]:
-    """The folder and the names of the run from the arguments of plan or report, which Ansible does not mask."""
+def _run_from_arguments(result: t.Any) -> dict[str, str]:
+    """Return the run's results folder and names from the arguments of `plan` or `report`, which are not masked."""
     arguments = getattr(result.task, "args", {})
     run = arguments["run"] if isinstance(arguments.get("run"), dict) else {**arguments, "id": arguments.get("run_id")}
     if not (arguments.get("results_dir") and run.get("id")):
@@ -424,15 +425,15 @@ def _run_of(result: t.Any) -> dict[str, str]:
 
 
 def _message(data: t.Mapping[str, t.Any]) -> str:
-    """The message of a result in one line; of a loop, that of its first failed item."""
+    """Return a task result's message on one line. For a loop, return the message of the first failed item."""
     for item in data.get("results") or []:
         if isinstance(item, dict) and (item.get("failed") or item.get("unreachable")):
             return _message(item)
     text = data.get("msg") or data.get("censored") or data.get("stderr") or "failed without a message"
-    return " ".join(str(text).split())[:_LONG]
+    return " ".join(str(text).split())[:_MAX_TEXT_LENGTH]
 
 
 def _details(data: t.Mapping[str, t.Any]) -> str:
-    """What else a failed result says: its streams, and no more, because it could be anything."""
+    """Return a failed result's message, stdout, stderr and log tail. Other keys could hold anything, so skip them."""
     parts = [f"{key}:\n{data[key]}" for key in ("msg", "stdout", "stderr", "log_tail") if data.get(key)]
-    return "\n\n".join(parts)[:_LONG]
+    return "\n\n".join(parts)[:_MAX_TEXT_LENGTH]

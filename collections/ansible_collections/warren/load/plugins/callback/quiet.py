@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Show what a person reads of a playbook."""
+"""A stdout callback that hides Ansible's routine output and shows only changes, failures and messages."""
 
 from __future__ import annotations
 
@@ -73,7 +73,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-from ansible import constants as C  # noqa: N812, Ansible's own name for it
+from ansible import constants as C  # noqa: N812, Ansible's conventional alias
 from ansible.errors import AnsibleError
 from ansible.plugins.callback.default import CallbackModule as Default
 
@@ -85,9 +85,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.redaction impo
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASE_OF_MODULE
 
 SAYING = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
-# These end with a progress line, which says more than "changed".
+# These actions end with a progress line, so they need no "changed" line.
 STEPS = tuple(f"warren.load.{name}" for name in (*PHASE_OF_MODULE, "_phase", "cleanup"))
-# These have progress lines of their own, or run beside others that have.
+# These actions print progress lines, or run alongside actions that do, so they need no "still running" line.
 TALKING = (
     *STEPS,
     *(f"warren.load.{name}" for name in ("_step", "_share", "_series", "lima_vms", "fault", "fault_target")),
@@ -95,9 +95,9 @@ TALKING = (
 COLOURS = re.compile(r"\x1b\[[\d;]*m")
 # Without `interpreter_python = auto_silent`, Ansible prints this once for every host.
 DISCOVERED = re.compile(r"\[WARNING\]: Host \S+ is using the discovered Python interpreter")
-SIGNS = (3.0, 10.0, 30.0)  # seconds after which a waiting task is named; then each minute
-FEW = 3  # hosts that are named; of more only the number is
-# What Ansible keeps beside a failure's own words, and what our tasks return for each other.
+SIGNS = (3.0, 10.0, 30.0)  # a task is reported as still running after these seconds, then once a minute
+FEW = 3  # maximum hosts to list by name; beyond this, only the count is shown
+# Result keys to hide when a task fails: Ansible's bookkeeping, and data that our tasks pass to each other.
 BESIDE = (
     *("changed", "exception", "failed", "failed_when_result", "invocation", "msg", "warnings", "deprecations"),
     *("unreached", "holder", "claims", "ansible_facts", "attempts"),
@@ -105,12 +105,12 @@ BESIDE = (
 
 
 def next_sign(age: float) -> float:
-    """The age in seconds at which a task that is ``age`` s old is named next."""
+    """Return the age in seconds at which a task that is now ``age`` seconds old is next reported as still running."""
     return next((sign for sign in SIGNS if sign > age), 60.0 * (max(age, 0.0) // 60 + 1))
 
 
 class FilteredStream:
-    """A text stream that passes each write through ``edit``, and keeps it clear of the progress lines."""
+    """A text stream wrapper that passes each write through ``edit`` and prints it above the live progress lines."""
 
     def __init__(self, stream: Any, edit: Callable[[str], str]) -> None:
         self._stream, self._edit = stream, edit
@@ -137,7 +137,7 @@ class CallbackModule(Default):
 
     def __init__(self) -> None:
         super().__init__()
-        # Ansible does not flush within a task, so a pipe or a CI log would show progress only after the phase.
+        # Ansible does not flush during a task, so a pipe or a CI log would show progress only after the phase ends.
         if isinstance(sys.stdout, io.TextIOWrapper):
             sys.stdout.reconfigure(line_buffering=True)
         self._secrets = Gathered()
@@ -146,22 +146,22 @@ class CallbackModule(Default):
         sys.stdout, sys.stderr = FilteredStream(sys.stdout, self._filter), FilteredStream(sys.stderr, self._filter)
         logging.getLogger("ansible").addFilter(self._filter_log)
         self._play: Any = None
-        self._said: set[str] = set()
-        # Tasks under way, by host and task: when they began, and their line. A thread that printed would run in the
-        # process that forks the workers; an alarm does not.
-        self._under_way: dict[tuple[str, str], tuple[float, Any]] = {}
-        self._looked = 0.0  # when the alarm last rang
-        signal.signal(signal.SIGALRM, self._alarm)
-        # Ansible's own time limits of tasks want the alarm for themselves, in the workers that it forks.
+        self._already_shown: set[str] = set()
+        # The start time and task object of each running task, by (host, task id). A SIGALRM handler reports slow tasks,
+        # because a printing thread would be unsafe in the process that forks Ansible's workers.
+        self._running_tasks: dict[tuple[str, str], tuple[float, Any]] = {}
+        self._last_alarm = 0.0  # when the SIGALRM handler last ran
+        signal.signal(signal.SIGALRM, self._on_alarm)
+        # Ansible's forked workers use SIGALRM for task timeouts, so restore the default handler in them.
         os.register_at_fork(after_in_child=partial(signal.signal, signal.SIGALRM, signal.SIG_DFL))
-        # On its way out Python gives signals back their own effect: an alarm that is still set would kill it.
+        # Python restores the default signal handlers at exit, so a pending alarm would kill the process.
         atexit.register(signal.setitimer, signal.ITIMER_REAL, 0)
 
     def _filter(self, text: str) -> str:
-        """Remove secrets, terminal controls other than colours, and the warning about a discovered Python."""
+        """Remove secrets, terminal control codes other than colours, and the interpreter discovery warning."""
         if DISCOVERED.search(text) and not self._display.verbosity:
             return ""
-        # Ansible colours each line by itself, which would split a secret of several lines.
+        # Strip colours first: Ansible colours each line separately, which would hide a multi-line secret.
         plain = COLOURS.sub("", text)
         clean = self._clean(plain)
         return text if clean == plain else clean
@@ -170,57 +170,57 @@ class CallbackModule(Default):
         record.msg, record.args = self._filter(record.getMessage()), None
         return bool(record.msg)
 
-    def _alarm(self, *_signal: object) -> None:
-        """Name the tasks for which a sign of life is due, and set the alarm for the next."""
+    def _on_alarm(self, *_signal: object) -> None:
+        """Handle SIGALRM: print a "still running" line for each task that is due one, and set the next alarm."""
         now = time.monotonic()
         waiting: dict[str, list[tuple[float, str, Any]]] = {}
-        for (host, number), (began, task) in sorted(self._under_way.items(), key=lambda entry: entry[0]):
-            waiting.setdefault(number, []).append((began, host, task))
+        for (host, task_key), (began, task) in sorted(self._running_tasks.items(), key=lambda entry: entry[0]):
+            waiting.setdefault(task_key, []).append((began, host, task))
         for entries in waiting.values():
             began = min(entry[0] for entry in entries)
-            if now - began < next_sign(self._looked - began):
+            if now - began < next_sign(self._last_alarm - began):
                 continue
             hosts = ", ".join(host for _began, host, _task in entries)
             if len(entries) > FEW:
                 hosts = f"{len(entries)} hosts"
-            line = self._text(f"{now - began:.0f} s", hosts, entries[0][2])
-            # Not by way of the screen's own buffer: the alarm may have come in the middle of a write to it.
+            line = self._format_task_line(f"{now - began:.0f} s", hosts, entries[0][2])
+            # Bypass stdout's buffer, because the signal may have interrupted a write to that buffer.
             with Board.active.above("\n") if Board.active else contextlib.nullcontext():
                 os.write(sys.stdout.fileno(), f"{line}\n".encode())
-        self._looked = now
-        ages = [now - began for began, _task in self._under_way.values()]
+        self._last_alarm = now
+        ages = [now - began for began, _task in self._running_tasks.values()]
         if ages:
             signal.setitimer(signal.ITIMER_REAL, min(next_sign(age) - age for age in ages))
 
-    def _ended(self, result: Any) -> None:
-        self._under_way.pop((result.host.name, task_id(result.task)), None)
+    def _mark_finished(self, result: Any) -> None:
+        self._running_tasks.pop((result.host.name, task_id(result.task)), None)
 
-    def _learn(self, result: Any) -> None:
-        """Before a result is shown: what is secret in it."""
+    def _collect_secrets(self, result: Any) -> None:
+        """Collect the secrets in a task result, so that they are masked when the result is shown."""
         try:
             self._secrets.learn(self._play, result)
         except AnsibleError:
-            pass  # a variable that nobody set; what looks secret is taken out all the same
+            pass  # a variable is undefined; text that looks like a secret is still masked
 
     @staticmethod
     def host_label(result: Any) -> str:
-        """The host, and where a delegated task ran; what is inherited shows it too."""
+        """Return the host's name, plus the delegate of a delegated task. Inherited methods use this label too."""
         return host_of(result)
 
     @staticmethod
-    def _text(word: str, host: str, task: Any) -> str:
-        """`changed   manager-1: Start the first manager`; the role's name is left to -v."""
+    def _format_task_line(word: str, host: str, task: Any) -> str:
+        """Format a line like `changed   manager-1: Start the first manager`. The role name is shown only with -v."""
         return untrusted.line(f"{word:<9} {host}: {task.get_name().rpartition(' : ')[2].strip()}")
 
     def _clean(self, text: str) -> str:
         return self._secrets.out_of(untrusted.lines(text))
 
     def _dump_results(self, result: Any, *args: Any, **options: Any) -> str:
-        """Each text by itself: as YAML, a password may be folded over two lines."""
+        """Mask each string before dumping the result, because YAML output may fold a password across lines."""
         return str(super()._dump_results(untrusted.clean(result, self._clean), *args, **options))
 
-    def _line(self, word: str, host: str, task: Any, color: str | None = None) -> None:
-        self._display.display(self._text(word, host, task), color=color)
+    def _print_task_line(self, word: str, host: str, task: Any, color: str | None = None) -> None:
+        self._display.display(self._format_task_line(word, host, task), color=color)
 
     def v2_playbook_on_play_start(self, play: Any) -> None:
         if self._display.verbosity:
@@ -239,57 +239,59 @@ class CallbackModule(Default):
         if self._display.verbosity:
             super().v2_runner_on_start(host, task)
         elif task.action not in TALKING:
-            self._under_way[host.name, task_id(task)] = (time.monotonic(), task)
+            self._running_tasks[host.name, task_id(task)] = (time.monotonic(), task)
             if not 0 < signal.getitimer(signal.ITIMER_REAL)[0] < SIGNS[0]:
                 signal.setitimer(signal.ITIMER_REAL, SIGNS[0])
 
     def v2_runner_on_skipped(self, result: Any) -> None:
-        self._ended(result)
+        self._mark_finished(result)
         super().v2_runner_on_skipped(result)
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
-        self._ended(result)
-        self._learn(result)
+        self._mark_finished(result)
+        self._collect_secrets(result)
         if self._display.verbosity or not result.task.ignore_unreachable:
             super().v2_runner_on_unreachable(result)
 
     def v2_runner_item_on_failed(self, result: Any) -> None:
-        self._learn(result)
+        self._collect_secrets(result)
         if self._display.verbosity or not (result.task.ignore_unreachable and result.result.get("unreachable")):
             super().v2_runner_item_on_failed(result)
 
     def v2_runner_item_on_ok(self, result: Any) -> None:
         if self._display.verbosity:
-            self._learn(result)
+            self._collect_secrets(result)
             super().v2_runner_item_on_ok(result)
 
     def v2_runner_on_ok(self, result: Any) -> None:
-        self._ended(result)
+        self._mark_finished(result)
         if line := masked_verdict(result):
             sys.stdout.write(f"{line}\n")
             self._display.display(line, log_only=True)
             return
         if self._display.verbosity or result.task.action in SAYING:
-            self._learn(result)
+            self._collect_secrets(result)
         if self._display.verbosity:
             super().v2_runner_on_ok(result)
             return
         self._handle_warnings_and_exception(result)
         if result.task.action in SAYING:
-            said = result.result.get("msg")
+            message = result.result.get("msg")
             self._display.display(
-                untrusted.lines(said) if isinstance(said, str) else self._dump_results(result.result).strip()
+                untrusted.lines(message) if isinstance(message, str) else self._dump_results(result.result).strip()
             )
         elif result.result.get("changed") and (result.task.check_mode or result.task.action not in STEPS):
-            text = self._text("would" if result.task.check_mode else "changed", self.host_label(result), result.task)
-            if text not in self._said:
+            text = self._format_task_line(
+                "would" if result.task.check_mode else "changed", self.host_label(result), result.task
+            )
+            if text not in self._already_shown:
                 self._display.display(text, color=C.COLOR_CHANGED)
-            if result.task.check_mode:  # nothing changed, so a task that runs again would report the same change
-                self._said.add(text)
+            if result.task.check_mode:  # check mode changes nothing, so a repeated task would report this again
+                self._already_shown.add(text)
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
-        self._ended(result)
-        self._learn(result)
+        self._mark_finished(result)
+        self._collect_secrets(result)
         if result.result.get("reraised") and not self._display.verbosity:
             return
         if self._display.verbosity or (result.task.loop and "results" in result.result):
@@ -297,11 +299,13 @@ class CallbackModule(Default):
             return
         if ignore_errors:
             return
-        self._line("FAILED", self.host_label(result), result.task, C.COLOR_ERROR)
+        self._print_task_line("FAILED", self.host_label(result), result.task, C.COLOR_ERROR)
         message = untrusted.lines(str(result.result.get("msg", "")).strip()).replace("\n", "\n  ")
-        # A run that keeps a failure until it has cleaned up fails with the same words again: once is enough to read.
-        self._display.display(f"  {'as above' if message in self._said else message}", color=C.COLOR_ERROR)
-        self._said.add(message)
-        more = {name: value for name, value in result.result.items() if value and name not in BESIDE and name[0] != "_"}
-        if more:
-            self._display.display(self._dump_results(more).rstrip().lstrip("\n"), color=C.COLOR_ERROR)
+        # A run that defers a failure until after cleanup raises it again, so do not repeat the message.
+        self._display.display(f"  {'as above' if message in self._already_shown else message}", color=C.COLOR_ERROR)
+        self._already_shown.add(message)
+        extra = {
+            name: value for name, value in result.result.items() if value and name not in BESIDE and name[0] != "_"
+        }
+        if extra:
+            self._display.display(self._dump_results(extra).rstrip().lstrip("\n"), color=C.COLOR_ERROR)

@@ -90,7 +90,7 @@ def test_a_waiting_task_is_named_less_and_less_often(
     def wait(until: float) -> None:
         while clock.rings <= until:
             clock.now = clock.rings
-            shown._alarm()
+            shown._on_alarm()
         clock.now = until
 
     begin("Install")
@@ -113,7 +113,11 @@ def test_a_waiting_task_is_named_less_and_less_often(
 @pytest.mark.parametrize(("check_mode", "words"), [(True, ["would"]), (False, ["changed", "changed"])])
 def test_a_dry_run_names_each_change_once(capfd, check_mode, words):
     shown = quiet.CallbackModule()
-    shown.host_label, shown._learn, shown._handle_warnings_and_exception = Mock(return_value="node"), Mock(), Mock()
+    shown.host_label, shown._collect_secrets, shown._handle_warnings_and_exception = (
+        Mock(return_value="node"),
+        Mock(),
+        Mock(),
+    )
     task = Mock(action="ansible.builtin.copy", check_mode=check_mode, get_name=lambda: "Install")
     for _again in range(2):
         shown.v2_runner_on_ok(Mock(task=task, result={"changed": True}))
