@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reaches hosts that module netns made: runs Ansible's local connection in their namespaces."""
+"""A connection plugin for hosts created by the netns module: Ansible's local connection, run in their namespaces."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import netns_host
 class Connection(LocalConnection):
     transport = "warren.load.netns"
 
-    _holder: netns_hosts.Host
+    _netns_host: netns_hosts.Host
 
     def _connect(self) -> Connection:
         if not self._connected:
@@ -75,17 +75,17 @@ class Connection(LocalConnection):
                 raise AnsibleConnectionFailure(str(error)) from error
             if network is None or name not in network.hosts or not network.hosts[name].running:
                 raise AnsibleConnectionFailure(f"Host {name} does not exist: create it with the playbook hosts-up.")
-            self._holder = network.hosts[name]
+            self._netns_host = network.hosts[name]
         super()._connect()
         return self
 
     def exec_command(self, cmd: str, in_data: bytes | None = None, sudoable: bool = True) -> tuple[int, bytes, bytes]:
         self._connect()
-        inside = shlex.join([*self._enter(), "/bin/sh", "-c", str(cmd)])
+        inside = shlex.join([*self._nsenter_command(), "/bin/sh", "-c", str(cmd)])
         return t.cast("tuple[int, bytes, bytes]", super().exec_command(f"exec {inside}", in_data, sudoable))
 
     def put_file(self, in_path: str, out_path: str) -> None:
-        """Copy a file of the controller into the host, where other things may lie in the same place."""
+        """Copy a file from the controller into the host's mount namespace, where the same path may be another file."""
         self._connect()
         try:
             with open(in_path, "rb") as source:
@@ -94,15 +94,17 @@ class Connection(LocalConnection):
             raise AnsibleFileNotFound(f"There is no file {in_path} on the controller.") from error
 
     def fetch_file(self, in_path: str, out_path: str) -> None:
-        """Copy a file of the host to the controller."""
+        """Copy a file from the host to the controller."""
         self._connect()
         with open(out_path, "wb") as target:
             self._copy(f"cat < {shlex.quote(in_path)}", stdout=target)
 
     def _copy(self, command: str, **files: t.Any) -> None:
-        done = subprocess.run([*self._enter(), "/bin/sh", "-c", command], stderr=subprocess.PIPE, check=False, **files)
-        if done.returncode:
-            raise AnsibleError(f"Host {self._holder.name}: {done.stderr.decode(errors='replace').strip()}.")
+        process = subprocess.run(
+            [*self._nsenter_command(), "/bin/sh", "-c", command], stderr=subprocess.PIPE, check=False, **files
+        )
+        if process.returncode:
+            raise AnsibleError(f"Host {self._netns_host.name}: {process.stderr.decode(errors='replace').strip()}.")
 
-    def _enter(self) -> list[str]:
-        return ["nsenter", "--target", str(self._holder.pid), "--mount", "--uts", "--ipc", "--net", "--pid", "--"]
+    def _nsenter_command(self) -> list[str]:
+        return ["nsenter", "--target", str(self._netns_host.pid), "--mount", "--uts", "--ipc", "--net", "--pid", "--"]

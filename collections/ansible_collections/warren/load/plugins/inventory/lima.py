@@ -177,34 +177,34 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
     NAME = "warren.load.lima"
 
     def verify_file(self, path: str) -> bool:
-        """Whether the file is for this plugin, by its name."""
+        """Return whether ``path`` is a readable file whose name ends in lima.yml or lima.yaml."""
         return bool(super().verify_file(path)) and path.endswith(("lima.yml", "lima.yaml"))
 
     def parse(self, inventory: t.Any, loader: t.Any, path: str, cache: bool = True) -> None:
-        """Fill the inventory from the options in the file at ``path``."""
+        """Add Lima's instances to the inventory, using the options in the file at ``path``."""
         super().parse(inventory, loader, path, cache)
         self._read_config_data(path)
         try:
             for instance in self._instances(path, cache):
-                self._add(instance)
+                self._add_instance(instance)
         except LimactlError as error:
             raise AnsibleParserError(str(error)) from None
 
     def _instances(self, path: str, cache: bool) -> list[records.Instance]:
-        """From the cache, where that is wanted and has them, else from limactl."""
+        """Return the Lima instances from the inventory cache if it is enabled and has them, or else from limactl."""
         if not self.get_option("cache"):
-            return self._listed()
+            return self._list_instances()
         key = self.get_cache_key(path)
         if cache:
             try:
-                return [_with_its_port(t.cast("records.Instance", kept)) for kept in self._cache[key]]
+                return [_with_current_port(t.cast("records.Instance", cached)) for cached in self._cache[key]]
             except KeyError:
                 pass
-        found = self._listed()
+        found = self._list_instances()
         self._cache[key] = [{**instance, "ssh_port": None} for instance in found]
         return found
 
-    def _listed(self) -> list[records.Instance]:
+    def _list_instances(self) -> list[records.Instance]:
         program = find_limactl(str(self.get_option("limactl")))
         homes = [str(home) for home in self.get_option("lima_homes")] or [""]
         found: list[records.Instance] = []
@@ -220,38 +220,38 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
                 continue
             for warning in warnings:
                 self.display.warning(warning)
-            # Of a VM whose host agent is gone, the list says port 0.
-            found += [each if each["ssh_port"] else _with_its_port(each) for each in instances]
+            # `limactl list` reports port 0 for a VM whose host agent has died, so read the port from ssh.config.
+            found += [each if each["ssh_port"] else _with_current_port(each) for each in instances]
         if failed and (len(failed) == len(homes) or self.get_option("strict")):
             raise failed[0]
         for each in failed:
             self.display.warning(str(each))
         return found
 
-    def _add(self, instance: records.Instance) -> None:
-        """Make it a host, unless the options leave it out."""
+    def _add_instance(self, instance: records.Instance) -> None:
+        """Add the instance to the inventory as a host, unless the options exclude it."""
         if not records.named(instance, self.get_option("names")):
             return
         if instance["status"] not in self.get_option("statuses"):
-            self._say_what_is_wrong(instance)
+            self._warn_if_broken(instance)
             return
         prefix = str(self.get_option("hostvars_prefix"))
         facts = records.host_variables(instance, prefix)
-        more = records.expression_variables(instance, prefix)
+        extra = records.expression_variables(instance, prefix)
         if self.get_option("user_v2_addresses"):
-            address = self._address(instance)
+            address = self._user_v2_address(instance)
             facts |= {f"{prefix}address": address} if address else {}
-        facts |= more if self.get_option("with_config") else {}
+        facts |= extra if self.get_option("with_config") else {}
         login = records.connection_variables(instance, str(self.get_option("connect_with")))
         facts |= login
-        if not self._included(instance, facts | more):
+        if not self._passes_filters(instance, facts | extra):
             return
 
         naming = self.get_option("hostname")
-        host = str(self._evaluated("hostname", naming, facts | more, instance)) if naming else instance["name"]
+        host = str(self._evaluate("hostname", naming, facts | extra, instance)) if naming else instance["name"]
         known = self.inventory.get_host(host)
         other = known.get_vars().get(f"{prefix}dir") if known else None
-        if other not in (None, instance["dir"]):  # None: another file of the inventory names the host, too
+        if other not in (None, instance["dir"]):  # None: the host is new, or defined by another inventory source
             raise AnsibleParserError(
                 f"The instances in {other} and {instance['dir']} would both get the host name {host}: give them "
                 f"different names with the inventory option hostname, such as {prefix}name ~ '.' ~ ({prefix}home | "
@@ -270,17 +270,17 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         groups += [records.ROLES.get(records.role_of(instance), "")] if self.get_option("role_groups") else []
         for group in filter(None, groups):
             self.inventory.add_host(host, self.inventory.add_group(group))
-        self._construct(host, facts | more)
+        self._construct(host, facts | extra)
 
     def _construct(self, host: str, variables: dict[str, t.Any]) -> None:
-        """Variables and groups as the file wants them."""
+        """Apply the `compose`, `groups` and `keyed_groups` options to a host."""
         strict = self.get_option("strict")
         self._set_composite_vars(self.get_option("compose"), variables, host, strict=strict)
         self._add_host_to_composed_groups(self.get_option("groups"), variables, host, strict=strict)
         self._add_host_to_keyed_groups(self.get_option("keyed_groups"), variables, host, strict=strict)
 
-    def _included(self, instance: records.Instance, variables: dict[str, t.Any]) -> bool:
-        """What the first filter that fits says."""
+    def _passes_filters(self, instance: records.Instance, variables: dict[str, t.Any]) -> bool:
+        """Return whether the `filters` option includes the instance. The first match decides; no match includes it."""
         for entry in self.get_option("filters"):
             kinds = [kind for kind in ("include", "exclude") if entry.get(kind) is not None]
             if len(entry) != 1 or len(kinds) != 1:
@@ -288,11 +288,11 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
                     f"Option filters has the entry {entry!r}: use either include or exclude in each entry."
                 )
             (kind,) = kinds
-            if self._evaluated("filters", entry[kind], variables, instance):
+            if self._evaluate("filters", entry[kind], variables, instance):
                 return kind == "include"
         return True
 
-    def _evaluated(
+    def _evaluate(
         self, option: str, expression: t.Any, variables: dict[str, t.Any], instance: records.Instance
     ) -> t.Any:
         if isinstance(expression, bool):
@@ -305,8 +305,8 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
                 f"{instance['name']}: {error}"
             ) from None
 
-    def _address(self, instance: records.Instance) -> str:
-        """Where other VMs reach it, empty where that is not known."""
+    def _user_v2_address(self, instance: records.Instance) -> str:
+        """Return the instance's address on the user-v2 network, or "" if it is unknown."""
         if "user-v2" not in instance["networks"] or not records.reachable(instance):
             return ""
         home = instance["home"]
@@ -321,8 +321,8 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
                 )
         return records.address_of(instance, self._machine_id, self._leases[home])
 
-    def _say_what_is_wrong(self, instance: records.Instance) -> None:
-        """An instance that is left out and should not be as it is."""
+    def _warn_if_broken(self, instance: records.Instance) -> None:
+        """Warn about an excluded instance if it is Broken or its lima.yaml is unreadable."""
         if instance["status"] == records.NOT_KNOWN or not instance["config"]:
             self.display.warning(
                 f"Lima cannot read {instance['dir']}/lima.yaml: instance {instance['name']} was left out."
@@ -339,8 +339,8 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         self._machine_id = machine_id()
 
 
-def _with_its_port(instance: records.Instance) -> records.Instance:
-    """A kept one, with the port of its VM's latest start."""
+def _with_current_port(instance: records.Instance) -> records.Instance:
+    """Return a copy of the instance with the current SSH port, read from the ssh.config that Lima writes on start."""
     port = None
     try:
         with open(instance["ssh_config_file"], encoding="utf-8", errors="replace") as stream:

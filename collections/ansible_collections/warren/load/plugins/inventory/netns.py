@@ -64,11 +64,11 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
     NAME = "warren.load.netns"
 
     def verify_file(self, path: str) -> bool:
-        """Whether the file is one for this plugin."""
+        """Return whether ``path`` is a readable file whose name ends in netns.yml or netns.yaml."""
         return bool(super().verify_file(path)) and path.endswith(("netns.yml", "netns.yaml"))
 
     def parse(self, inventory: t.Any, loader: t.Any, path: str, cache: bool = True) -> None:
-        """Put the hosts into the inventory."""
+        """Add localhost and the network's namespace hosts to the inventory."""
         super().parse(inventory, loader, path, cache)
         self._read_config_data(path)
         name, directory = str(self.get_option("name") or "warren"), str(self.get_option("directory"))
@@ -77,11 +77,13 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
         inventory.set_variable("all", "warren_load_netns_name", name)
         inventory.set_variable("all", "warren_load_netns_directory", directory)
         inventory.add_host("localhost")
-        self._set("localhost", {"ansible_connection": "local", "ansible_python_interpreter": sys.executable})
+        self._set_host_variables(
+            "localhost", {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
+        )
         try:
             network = netns_hosts.read(directory, name)
         except netns_hosts.NetnsError as error:
-            self.display.warning(str(error))  # hosts-down must still get to work
+            self.display.warning(str(error))  # only warn, so that hosts-down can still run
             network = None
         hosts = list(network.hosts.values()) if network else []
         if not any(host.group == "generators" for host in hosts):
@@ -98,12 +100,12 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
                 "ansible_python_interpreter": sys.executable,
                 "warren_load_node_address": host.address,
             }
-            self._set(host.name, variables)
+            self._set_host_variables(host.name, variables)
             strict = self.get_option("strict")
             self._set_composite_vars(self.get_option("compose"), variables, host.name, strict=strict)
             self._add_host_to_composed_groups(self.get_option("groups"), variables, host.name, strict=strict)
             self._add_host_to_keyed_groups(self.get_option("keyed_groups"), variables, host.name, strict=strict)
 
-    def _set(self, host: str, variables: dict[str, t.Any]) -> None:
+    def _set_host_variables(self, host: str, variables: dict[str, t.Any]) -> None:
         for key, value in variables.items():
             self.inventory.set_variable(host, key, value)
