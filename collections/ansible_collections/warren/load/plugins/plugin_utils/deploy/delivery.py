@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Bring a file of the controller to a host whose module says that it is missing there."""
+"""Copies a file from the controller to a host when the host's module reports that the file is missing."""
 
 from __future__ import annotations
 
@@ -14,12 +14,15 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.progress impor
 
 
 class DeliveringAction(ReachingAction):
-    """Base of action plugins whose module takes a file, by the option ``arrived``, only where it lacks it."""
+    """Base class for action plugins that upload a file only if the host lacks it.
+
+    The module receives the path of the uploaded file in its ``arrived`` option.
+    """
 
     def deliver(
         self, source: str, what: str, arguments: dict[str, t.Any], task_vars: dict[str, t.Any]
     ) -> dict[str, t.Any]:
-        """Copy ``source`` to the host and run the module again; ``what`` begins the sentence if that fails."""
+        """Copy ``source`` to the host and rerun the module. ``what`` names the file in the error message."""
         folder = self._make_tmp_path()
         try:
             arrived = self._connection._shell.join_path(folder, "arrived")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Bring a file from a task's host to the controller, read by the user that the task runs as."""
+"""Copies a file from a task's host to the controller, reading it as the user that the task runs as."""
 
 from __future__ import annotations
 
@@ -19,24 +19,24 @@ if t.TYPE_CHECKING:
     from ansible.plugins.action import ActionBase
 
 MARK = "--warren.load--"
-LARGEST = 256 * untrusted.MEGABYTE  # bytes of a file
+LARGEST = 256 * untrusted.MEGABYTE  # default maximum file size in bytes
 
 
 def fetch(action: ActionBase, source: str, dest: Path, limit: int = LARGEST, task_vars: object = None) -> None:
-    """Copy one file of at most ``limit`` bytes. Raises AnsibleError, OSError.
+    """Copy a file of at most ``limit`` bytes from the host to ``dest``. Raises AnsibleError or OSError.
 
-    Ansible's own transfer reads as the user who logs in, who may not read what a task has written as root.
-    ``task_vars`` is deprecated and ignored, also in the place of ``limit``.
+    Ansible's own transfer reads as the login user, who may be unable to read a file that a task wrote as root.
+    ``task_vars`` is deprecated and ignored, even if passed positionally as ``limit``.
     """
     limit = limit if isinstance(limit, int) else LARGEST
     connection = action._connection
     too_large = AnsibleError(f"{source} has more than {untrusted.megabytes(limit)}")
     if connection.become:
         try:
-            dest.write_bytes(base64.b64decode(_piped(action, source, limit + 1, "base64"), validate=True))
+            dest.write_bytes(base64.b64decode(_pipe_through(action, source, limit + 1, "base64"), validate=True))
         except ValueError as error:
             raise AnsibleError(f"{source} arrived damaged") from error
-    elif _piped(action, source, limit + 1, "wc -c") == str(limit + 1):
+    elif _pipe_through(action, source, limit + 1, "wc -c") == str(limit + 1):
         raise too_large
     else:
         connection.fetch_file(source, str(dest))
@@ -45,16 +45,16 @@ def fetch(action: ActionBase, source: str, dest: Path, limit: int = LARGEST, tas
         raise too_large
 
 
-def _piped(action: ActionBase, source: str, most: int, command: str) -> str:
-    """What the command prints for the first ``most`` bytes of the file, without white space."""
+def _pipe_through(action: ActionBase, source: str, max_bytes: int, command: str) -> str:
+    """Pipe the first ``max_bytes`` of the remote file through ``command``, and return the output without whitespace."""
     quoted = action._connection._shell.quote(source)
-    readable = f"head -c 1 <{quoted} >/dev/null"  # a pipe would hide that error
-    # On a terminal, which sudo may ask for, errors and what else is said arrive on the same stream.
-    done = action._low_level_execute_command(
-        f"echo {MARK} && {readable} && head -c {most} <{quoted} | {command} && echo {MARK}"
+    readable = f"head -c 1 <{quoted} >/dev/null"  # check first, because the pipeline would hide a read error
+    # sudo may require a terminal, which mixes errors and other messages into stdout, so delimit the output.
+    result = action._low_level_execute_command(
+        f"echo {MARK} && {readable} && head -c {max_bytes} <{quoted} | {command} && echo {MARK}"
     )
-    parts = str(done.get("stdout") or "").split(MARK)
-    if done.get("rc") or len(parts) != 3:
-        said = untrusted.line(" ".join(f"{parts[-1]} {done.get('stderr') or ''}".split())[-200:])
-        raise AnsibleError(f"{source} cannot be read ({said or 'no reason was given'})")
+    parts = str(result.get("stdout") or "").split(MARK)
+    if result.get("rc") or len(parts) != 3:
+        reason = untrusted.line(" ".join(f"{parts[-1]} {result.get('stderr') or ''}".split())[-200:])
+        raise AnsibleError(f"{source} cannot be read ({reason or 'no reason was given'})")
     return "".join(parts[1].split())

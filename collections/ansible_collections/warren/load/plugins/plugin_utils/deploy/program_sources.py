@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Programs on the controller, found there or loaded from where they are released. PRIVATE to the collection."""
+"""Finds Warren binaries on the controller, or downloads them from a release URL. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -23,27 +23,27 @@ from ansible_collections.warren.load.plugins.module_utils.node.programs import A
 
 ARCHITECTURES = ("amd64", "arm64")
 PLACE = "{arch}"
-LARGEST = 1024 * untrusted.MEGABYTE  # bytes of a release: Warren's has 100 MB
-FILES = 1000  # in a release
+LARGEST = 1024 * untrusted.MEGABYTE  # maximum bytes of a release; Warren's is about 100 MB
+FILES = 1000  # maximum number of files in a release archive
 DIGEST = re.compile(r"[0-9a-f]{64}")
 
-Opener = t.Callable[[str], t.Any]  # a URL: what read() reads
+Opener = t.Callable[[str], t.Any]  # opens a URL and returns a readable stream
 
 
 class SourceError(Exception):
-    """A program that is not to be had; str() is one sentence."""
+    """The Warren binary cannot be found, downloaded or verified. The message is one sentence for the user."""
 
 
 def is_url(source: str) -> bool:
-    """Whether the source is to be loaded."""
+    """Return whether ``source`` is an HTTP or HTTPS URL rather than a local path."""
     return re.match(r"https?://", source) is not None
 
 
 def find(source: str, digests: t.Any, folder: Path, opener: Opener, only_look: bool = False) -> dict[str, t.Any]:
-    """``{architecture: {path, sha256}}`` of the programs that ``source`` names; see module `program_source`."""
-    known = _digests(source, digests)
+    """Return ``{architecture: {path, sha256}}`` for the binaries at ``source``. See the `program_source` module."""
+    known = _parse_digests(source, digests)
     if is_url(source):
-        return _loaded(source, known, folder, opener, only_look)
+        return _download_all(source, known, folder, opener, only_look)
     found = {}
     for name in ARCHITECTURES if PLACE in source else [ANY]:
         path = _local_path(source, name)
@@ -54,7 +54,7 @@ def find(source: str, digests: t.Any, folder: Path, opener: Opener, only_look: b
             raise SourceError(
                 f"warren_load_binary: {path} was built for {built}, but its name says {name}: check how it was built."
             )
-        _check(str(path), digest, known.get(name) or known.get(ANY))
+        _verify_digest(str(path), digest, known.get(name) or known.get(ANY))
         found[built if name == ANY else name] = {"path": str(path), "sha256": digest}
     if not found:
         raise SourceError(
@@ -68,7 +68,7 @@ def dialect_of(source: str, digests: object, folder: Path) -> str:
     """Return the dialect of the program that ``source`` names, or "" if it is unknown. Downloads and runs nothing."""
     try:
         if is_url(source):
-            paths = [_download_path(folder, digest) for digest in _digests(source, digests).values()]
+            paths = [_download_path(folder, digest) for digest in _parse_digests(source, digests).values()]
         else:
             paths = [_local_path(source, name) for name in ARCHITECTURES]
         return next((_cached_dialect(path, path.stat().st_mtime_ns) for path in paths if path.is_file()), "")
@@ -89,8 +89,8 @@ def _download_path(folder: Path, digest: str) -> Path:
     return folder / digest[:16] / "warren"
 
 
-def _digests(source: str, given: t.Any) -> dict[str, str]:
-    """The checksums by architecture, `any` for one that stands alone."""
+def _parse_digests(source: str, given: t.Any) -> dict[str, str]:
+    """Validate the expected checksums and return them by architecture. A lone checksum gets the key `any`."""
     named = given if isinstance(given, dict) else ({ANY: given} if given not in (None, "") else {})
     named = {str(name): str(value).strip().lower().removeprefix("sha256:") for name, value in named.items()}
     for name, value in named.items():
@@ -114,7 +114,7 @@ def _digests(source: str, given: t.Any) -> dict[str, str]:
     return named
 
 
-def _check(what: str, digest: str, wanted: str | None) -> None:
+def _verify_digest(what: str, digest: str, wanted: str | None) -> None:
     if wanted and digest != wanted:
         raise SourceError(
             f"warren_load_binary: {what} has sha256:{digest}, but warren_load_binary_sha256 expects sha256:{wanted}: "
@@ -122,25 +122,25 @@ def _check(what: str, digest: str, wanted: str | None) -> None:
         )
 
 
-def _loaded(
+def _download_all(
     source: str, digests: dict[str, str], folder: Path, opener: Opener, only_look: bool
 ) -> dict[str, dict[str, str]]:
     found = {}
     try:
-        there = state_folder.check(str(folder))
+        folder_exists = state_folder.check(str(folder))
     except state_folder.StateFolderError as error:
         raise SourceError(str(error)) from error
     for name, wanted in digests.items():
         url = source.replace(PLACE, name)
-        shown = untrusted.address(url)  # its query may be a signature that lets whoever has it load the file
+        shown = untrusted.address(url)  # hide the query, which may hold a signature that grants access
         path = _download_path(folder, wanted)
-        if not (there and path.is_file()):
+        if not (folder_exists and path.is_file()):
             if only_look:
                 continue
             state_folder.make(str(folder))
-            with locked(folder / f"{wanted[:16]}.lock"):  # two playbooks may want the same
+            with locked(folder / f"{wanted[:16]}.lock"):  # two playbooks may download the same file at once
                 if not path.is_file():
-                    _load(url, shown, wanted, path, opener)
+                    _download(url, shown, wanted, path, opener)
         built = architecture(str(path))
         if built not in (ANY, name) and name != ANY:
             raise SourceError(
@@ -150,24 +150,24 @@ def _loaded(
     return found
 
 
-def _load(url: str, shown: str, wanted: str, path: Path, opener: Opener) -> None:
+def _download(url: str, shown: str, wanted: str, path: Path, opener: Opener) -> None:
     path.parent.mkdir(parents=True, exist_ok=True)
     part = path.with_name("loaded")
     try:
         try:
             with opener(url) as stream, open(part, "wb") as target:
-                _copy(stream, target, shown)
+                _copy_limited(stream, target, shown)
         except (OSError, ValueError, HTTPException) as error:
-            # Errors may quote the password or the query of the URL, so they are not passed on as they are.
-            said = (
+            # The error may quote the URL's password or query, so sanitise it before showing it.
+            cause = (
                 getattr(error, "reason", error) if isinstance(error, OSError) else "the URL or the reply is malformed"
             )
-            reason = untrusted.line(re.sub(r"\?\S+", "", " ".join(str(said).split())))
+            reason = untrusted.line(re.sub(r"\?\S+", "", " ".join(str(cause).split())))
             raise SourceError(
                 f"warren_load_binary: {shown} cannot be downloaded ({reason}): check that the URL is correct and "
                 "reachable from this machine."
             ) from None
-        _check(shown, sha256(str(part)), wanted)
+        _verify_digest(shown, sha256(str(part)), wanted)
         if tarfile.is_tarfile(part):
             try:
                 _unpack(part, path.with_name("unpacked"), shown)
@@ -181,16 +181,16 @@ def _load(url: str, shown: str, wanted: str, path: Path, opener: Opener) -> None
         part.chmod(0o755)
         part.replace(path)
     finally:
-        for left in (part, path.with_name("unpacked")):
-            left.unlink(missing_ok=True)
+        for leftover in (part, path.with_name("unpacked")):
+            leftover.unlink(missing_ok=True)
 
 
-def _copy(source: t.IO[bytes], target: t.IO[bytes], what: str) -> None:
-    """Copy what is no larger than a program may be."""
-    left = LARGEST
+def _copy_limited(source: t.IO[bytes], target: t.IO[bytes], what: str) -> None:
+    """Copy ``source`` to ``target``. Raises SourceError if there are more than LARGEST bytes."""
+    remaining = LARGEST
     while part := source.read(untrusted.MEGABYTE):
-        left -= len(part)
-        if left < 0:
+        remaining -= len(part)
+        if remaining < 0:
             raise SourceError(
                 f"warren_load_binary: {what} has more than {untrusted.megabytes(LARGEST)}, which is too large for "
                 "Warren: check that the setting names the program or its release archive."
@@ -199,7 +199,7 @@ def _copy(source: t.IO[bytes], target: t.IO[bytes], what: str) -> None:
 
 
 def _unpack(archive: Path, target: Path, what: str) -> None:
-    """Take the one program called warren… out of the archive."""
+    """Extract the archive's only executable whose name starts with `warren` to ``target``."""
     with tarfile.open(archive) as stream:
         members, total = [], 0
         for number, each in enumerate(stream):
@@ -222,4 +222,4 @@ def _unpack(archive: Path, target: Path, what: str) -> None:
         content = stream.extractfile(programs[0])
         if content is not None:
             with content, open(target, "wb") as out:
-                _copy(content, out, what)
+                _copy_limited(content, out, what)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The simulator as one file that a Python runs, with the api layer inside: the same bytes of the same sources."""
+"""Builds the simulator and the API client into one reproducible zipapp."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ COLLECTION = Path(__file__).resolve().parents[3]
 PACKAGE = "warren_simulator"
 UTILS = "ansible_collections/warren/load/plugins/module_utils"
 API = f"{UTILS}/api"
-BESIDE = ("untrusted.py", "files.py")  # what the simulator and the api layer need of module_utils
+BESIDE = ("untrusted.py", "files.py")  # the module_utils files that the simulator and the API client import
 START = f"import sys\n\nfrom {PACKAGE}.cli import main\n\nsys.exit(main(sys.argv[1:]))\n"
 DATE = (2026, 1, 1, 0, 0, 0)
 
 
 def files(collection: Path = COLLECTION) -> dict[str, bytes]:
-    """``{name in the archive: content}``; the packages above the api layer come as empty ones."""
+    """Return the archive's files as ``{path: content}``. The API client's parent packages are included, but empty."""
     found = {"__main__.py": START.encode()}
     parts = API.split("/")
     for depth in range(1, len(parts)):
@@ -38,12 +38,12 @@ def files(collection: Path = COLLECTION) -> dict[str, bytes]:
 
 
 def build(collection: Path = COLLECTION) -> bytes:
-    """The archive. Nothing in it depends on when, where or by which zlib it is made."""
+    """Return the zipapp. It is uncompressed, so its bytes do not depend on the time, machine or zlib version."""
     out = io.BytesIO()
     with zipfile.ZipFile(out, "w", zipfile.ZIP_STORED) as archive:
         for name, content in sorted(files(collection).items()):
             entry = zipfile.ZipInfo(name, DATE)
-            entry.create_system = 3  # Unix, wherever this runs
+            entry.create_system = 3  # always record Unix as the creating system
             entry.external_attr = 0o644 << 16
             archive.writestr(entry, content)
     return out.getvalue()

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Libraries for the Pythons of other hosts: fetched as wheels, and packed once for all hosts of a kind.
+"""Downloads Python libraries for remote hosts as wheels, and packs them into one archive per platform.
 
 PRIVATE to the collection.
 """
@@ -33,31 +33,31 @@ from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from ansible_collections.warren.load.plugins.module_utils.node import programs, state_folder
 
 TARGET = re.compile(r"(3\.\d{1,2}) (\w{1,20}) (glibc|musl|macos) ?(\d{0,3})(?:\.(\d{1,3}))?[\d.]*", re.ASCII)
-GLIBC = (28, 17)  # minor versions that wheels are made for: hosts in between share an archive
-PATIENCE = 900  # seconds for a package index to give all
-# Settings of pip's that do not go with a folder of libraries.
+GLIBC = (28, 17)  # glibc minor versions that wheels target; a host's version is rounded down to one of these
+PATIENCE = 900  # timeout in seconds for downloading all wheels
+# Overrides the pip settings that conflict with `--target`.
 UNSET = {"PIP_USER": "0", "PIP_REQUIRE_VIRTUALENV": "0"}
 DATE = (2026, 1, 1, 0, 0, 0)
 NO_WHEEL = re.compile(r"No matching distribution found for ([\w.-]+)|Because ([\w.-]+)")
 SILENT = re.compile(r"connection broken by|Failed to fetch")
 PINNED = re.compile(r"^([\w.-]+)==([\w.]+)", re.MULTILINE)
 OTHER_FILE = re.compile(r"DO NOT MATCH THE HASHES|Hash mismatch")
-# The libraries, and all that they need, in the versions that were tested, with the hashes of their files.
+# The tested versions of the libraries and their dependencies, pinned with hashes.
 TESTED = Path(__file__).parents[3] / "roles/generator/files/libraries.txt"
 
 
 class WheelsError(Exception):
-    """Libraries that are not to be had; str() is one sentence."""
+    """The libraries cannot be downloaded or stored. The message is one sentence for the user."""
 
 
-def _name(requirement: str) -> str:
+def _package_name(requirement: str) -> str:
     return requirement.partition(">=")[0]
 
 
-def _suffice(versions: t.Callable[[str], str], requirements: t.Iterable[str]) -> bool:
-    """Whether these versions ("" for a package that is not there) will do."""
+def _meets_requirements(versions: t.Callable[[str], str], requirements: t.Iterable[str]) -> bool:
+    """Return whether all requirements are met. ``versions`` returns a package's version, or "" if it is missing."""
     for wanted in requirements:
-        name, _separator, oldest = wanted.partition(">=")  # as requirements.txt has them
+        name, _separator, oldest = wanted.partition(">=")  # requirements.txt has only lower bounds
         version = versions(name)
         if not version or LooseVersion(version) < LooseVersion(oldest or "0"):
             return False
@@ -72,13 +72,13 @@ def _installed_version(name: str) -> str:
 
 
 def installed(requirements: t.Iterable[str]) -> bool:
-    """Whether this very Python has all of them, in versions that will do."""
-    return _suffice(_installed_version, requirements)
+    """Return whether the running Python has all of ``requirements`` installed, in recent enough versions."""
+    return _meets_requirements(_installed_version, requirements)
 
 
 @dataclass(frozen=True)
 class Kind:
-    """A kind of host: its Python's version, its machine as `uname` calls it, and its C library or macOS."""
+    """A host's platform: its Python version, its `uname` machine name, and its C library or macOS release."""
 
     python: str
     machine: str
@@ -87,7 +87,10 @@ class Kind:
 
     @classmethod
     def of(cls, target: str) -> Kind:
-        """What a host says of itself (see node/pythons.py), with releases that take the same wheels made one."""
+        """Parse the platform string that a host reports (see node/pythons.py).
+
+        glibc versions that use the same wheels map to the same platform.
+        """
         found = TARGET.fullmatch(target)
         if found is None:
             raise WheelsError(f"There are no wheels for a host whose platform is {untrusted.line(target)!r}.")
@@ -101,7 +104,7 @@ class Kind:
         return f"Python {self.python} on {self.machine} with {self.system}"
 
     def pip(self) -> list[str]:
-        """The options that make pip fetch for this kind. To pip a platform does not include those before it."""
+        """Return the pip options for this platform. Older platform tags are listed too, as pip does not imply them."""
         if self.system == "glibc":
             names = [f"manylinux_2_{minor}" for minor in range(self.release, 4, -1)] + ["manylinux2014", "linux"]
         elif self.system == "musl":
@@ -111,7 +114,7 @@ class Kind:
         return ["--implementation", "cp", *(f"--platform={name}_{self.machine}" for name in names)]
 
     def uv(self) -> list[str]:
-        """The same for uv."""
+        """Return the uv options for this platform."""
         if self.system == "glibc":
             return [f"--python-platform={self.machine}-manylinux_2_{self.release}"]
         if self.system == "musl":
@@ -121,9 +124,9 @@ class Kind:
 
 @dataclass(frozen=True)
 class Source:
-    """Where libraries come from: a package index, or a folder of wheels; ``cache`` keeps what was packed.
+    """A source of libraries: a package index, or the folder ``wheels``. Packed archives are stored in ``cache``.
 
-    An index has to give what ``tested`` names, if it has these versions.
+    If the index has the versions pinned in ``tested``, their files must match the pinned hashes.
     """
 
     requirements: list[str]
@@ -133,23 +136,23 @@ class Source:
 
     @property
     def digest(self) -> str:
-        """Names what is asked for. Wheels that were exchanged, or other tested versions, make another one."""
+        """The cache key for the libraries. It changes with the requirements, the wheel files or the tested versions."""
         wheels = self.wheels.glob("*.whl") if self.wheels else ()
         files = [[path.name, path.stat().st_size, path.stat().st_mtime_ns] for path in wheels]
         asked = [sorted(self.requirements), sorted(files), "" if self.wheels else programs.sha256(str(self.tested))]
         return hashlib.sha256(json.dumps(asked).encode()).hexdigest()[:16]
 
     def packed(self, target: str) -> tuple[Path, str]:
-        """The archive for hosts that say they are ``target``, and its SHA-256.
+        """Return the library archive for the platform ``target`` and its SHA-256, building the archive if needed.
 
-        Raises WheelsError, StateFolderError.
+        Raises WheelsError or StateFolderError.
         """
         kind = Kind.of(target)
         name = f"{self.digest}-{kind.python}-{kind.machine}-{kind.system}-{kind.release}"
         path = self.cache / f"{name}.zip"
         try:
             state_folder.make(str(self.cache))
-            with locked(self.cache / f"{name}.guard"):  # hosts of a kind ask at the same time
+            with locked(self.cache / f"{name}.guard"):  # hosts with the same platform request this concurrently
                 if not path.is_file():
                     with tempfile.TemporaryDirectory(dir=self.cache) as folder:
                         self._fetch(kind, Path(folder, "libraries"))
@@ -163,36 +166,36 @@ class Source:
             ) from error
 
     def _fetch(self, kind: Kind, folder: Path) -> None:
-        """Have the wheels resolved and unpacked into a new folder."""
+        """Resolve the wheels with pip or uv, and install them into ``folder``."""
         attempts = [self.requirements]
         if self.wheels:
             attempts = [["--no-index", "--find-links", str(self.wheels), *self.requirements]]
-        elif self._tested_suffice():
-            # An index may lack these versions, and a newer Python needs newer ones.
+        elif self._tested_meet_requirements():
+            # Fall back to unpinned versions: the index may lack the tested ones, or a newer Python may need newer ones.
             attempts = [["--require-hashes", "--requirement", str(self.tested)], self.requirements]
-        for what in attempts:
-            said = self._install(kind, folder, what)
-            if not said:
-                if what is not attempts[0]:
+        for arguments in attempts:
+            output = self._install(kind, folder, arguments)
+            if not output:
+                if arguments is not attempts[0]:
                     Display().warning(
                         f"The package index lacks the tested libraries for {kind}, so hosts get the newest ones, which "
                         "are not checked by hash. To choose them yourself, set warren_load_wheels."
                     )
                 return
-            if SILENT.search(said) or OTHER_FILE.search(said):
+            if SILENT.search(output) or OTHER_FILE.search(output):
                 break
-        raise WheelsError(self._refusal(said, kind))
+        raise WheelsError(self._error_message(output, kind))
 
-    def _tested_suffice(self) -> bool:
+    def _tested_meet_requirements(self) -> bool:
         versions = dict(PINNED.findall(self.tested.read_text(encoding="utf-8")))
-        return _suffice(lambda name: versions.get(name, ""), self.requirements)
+        return _meets_requirements(lambda name: versions.get(name, ""), self.requirements)
 
-    def _install(self, kind: Kind, folder: Path, what: list[str]) -> str:
-        """What pip or uv said if it failed, else nothing."""
+    def _install(self, kind: Kind, folder: Path, arguments: list[str]) -> str:
+        """Run pip or uv. Return its output if it fails, or "" on success."""
         words = [*installer(kind), "--quiet", "--target", str(folder), "--python-version", kind.python]
         try:
-            done = subprocess.run(
-                [*words, "--only-binary", ":all:", *what],
+            process = subprocess.run(
+                [*words, "--only-binary", ":all:", *arguments],
                 stdin=subprocess.DEVNULL,
                 stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT,
@@ -203,29 +206,29 @@ class Source:
                 check=False,
             )
         except subprocess.TimeoutExpired as error:
-            raise WheelsError(_silent()) from error
-        return (done.stdout or "no reason was given") if done.returncode else ""
+            raise WheelsError(_unreachable_message()) from error
+        return (process.stdout or "no reason was given") if process.returncode else ""
 
-    def _refusal(self, said: str, kind: Kind) -> str:
-        """One sentence from what pip or uv printed."""
-        if SILENT.search(said):
-            return _silent()
-        if OTHER_FILE.search(said):
+    def _error_message(self, output: str, kind: Kind) -> str:
+        """Turn the output of a failed pip or uv run into a one-sentence error message."""
+        if SILENT.search(output):
+            return _unreachable_message()
+        if OTHER_FILE.search(output):
             return (
                 "The package index returned a library whose SHA-256 differs from that of the tested file, so no "
                 "library is installed: name an index that you trust in PIP_INDEX_URL (UV_DEFAULT_INDEX for uv), or "
                 "set warren_load_wheels to a folder of wheels."
             )
-        found = NO_WHEEL.search(said)
-        if found or "--python-platform" in said:  # uv knows a few kinds only
-            package = next(filter(None, found.groups()), "") if found else _name(self.requirements[0])
+        found = NO_WHEEL.search(output)
+        if found or "--python-platform" in output:  # uv supports only a few platforms
+            package = next(filter(None, found.groups()), "") if found else _package_name(self.requirements[0])
             place = f" in {self.wheels}" if self.wheels else ""
             return (
                 f"There is no wheel of {package} for {kind}{place}: build one on such a host (pip wheel --wheel-dir "
-                f"wheels {' '.join(_name(each) for each in self.requirements)}), and name the folder in "
+                f"wheels {' '.join(_package_name(each) for each in self.requirements)}), and name the folder in "
                 "warren_load_wheels."
             )
-        reasons = [line for line in said.splitlines() if "error" in line.lower()] or said.splitlines()[-1:]
+        reasons = [line for line in output.splitlines() if "error" in line.lower()] or output.splitlines()[-1:]
         reason = masked(untrusted.line(reasons[0]))
         return (
             f"The load engine's libraries cannot be fetched ({reason}): check pip's configuration on this machine, or "
@@ -233,7 +236,7 @@ class Source:
         )
 
 
-def _silent() -> str:
+def _unreachable_message() -> str:
     return (
         "The load engine's libraries cannot be fetched, because this machine cannot reach a package index: set "
         "PIP_INDEX_URL (UV_DEFAULT_INDEX for uv) to a reachable index, or set warren_load_wheels to a folder of "
@@ -242,7 +245,7 @@ def _silent() -> str:
 
 
 def installer(kind: Kind) -> list[str]:
-    """The command that installs for another host: the playbook's own pip, or uv."""
+    """Return the command that installs wheels for the platform ``kind``: the controller's pip, or else uv."""
     if importlib.util.find_spec("pip"):
         pip = [sys.executable, "-m", "pip", "install", "--disable-pip-version-check", "--no-compile"]
         return [*pip, *kind.pip()]
@@ -255,7 +258,7 @@ def installer(kind: Kind) -> list[str]:
 
 
 def pack(folder: Path, path: Path) -> None:
-    """Write all that a Python imports from the folder to an archive: the same bytes for the same files."""
+    """Write the files in ``folder``, except the scripts in `bin`, to a reproducible zip archive."""
     with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as archive:
         for file in sorted(each for each in folder.rglob("*") if each.is_file()):
             name = file.relative_to(folder)

@@ -164,7 +164,7 @@ def test_an_index_gives_the_tested_libraries_or_none(
 def test_the_tested_libraries_are_what_hosts_need() -> None:
     """Where a marker depended on the Python's version, pip would judge it by the controller's."""
     tested = wheels.TESTED.read_text(encoding="utf-8")
-    assert Source(requirements(), Path())._tested_suffice()
+    assert Source(requirements(), Path())._tested_meet_requirements()
     assert "python_full_version" not in tested
     assert "://" not in tested
 
