@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The names of the former file profiles.py, which is now summary.py in this package."""
+"""Re-exports summary.py, so that imports from its former location, profiles.py, keep working."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import typing as t
 
 
 def __getattr__(name: str) -> t.Any:
-    # For a submodule, Python imports it after an AttributeError. Loading summary.py for it could be a circular import.
+    # Python imports a submodule after this AttributeError. Loading summary.py first could cause a circular import.
     if name.startswith("__") or importlib.util.find_spec(f"{__name__}.{name}"):
         raise AttributeError(name)
     return getattr(importlib.import_module(f"{__name__}.summary"), name)

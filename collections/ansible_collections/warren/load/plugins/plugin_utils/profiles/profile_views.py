@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A profile as a person reads it: what `go tool pprof` says to top, list and peek, with the error bars it has not."""
+"""Text views of a profile, like the top, list and peek commands of `go tool pprof`, plus confidence intervals."""
 
 from __future__ import annotations
 
@@ -30,12 +30,15 @@ if t.TYPE_CHECKING:
 
 VIEWS = ("top", "cum", "packages", "list", "peek", "stacks")
 OF_A_FUNCTION = ("list", "peek")
-INTERVAL = 22  # characters
+INTERVAL = 22  # width of the confidence interval column, in characters
 
 
 @dataclasses.dataclass(frozen=True)
 class Question:
-    """What is asked: ``view`` of ``file``, less ``base`` (or of it, ``diff_base``); ``rows`` at most, 0 for all."""
+    """A request for a ``view`` of the profile ``file``, limited to ``rows`` rows (0 for all).
+
+    ``base`` or ``diff_base`` names a profile to subtract. With ``diff_base``, percentages are relative to that profile.
+    """
 
     file: str
     view: str = "top"
@@ -48,23 +51,23 @@ class Question:
 
 @dataclasses.dataclass(frozen=True)
 class Scale:
-    """How the values of a profile are written: in their unit, and as shares of a total."""
+    """Formats a profile's values, either in their unit or as a percentage of ``total``."""
 
     kind: ValueType
     total: int
 
     def value(self, number: float) -> str:
-        """Such as ``3.2 MB``."""
+        """Format a value in the profile's unit, such as ``3.2 MB``."""
         return self.kind.text(number) if number else "0"
 
     def share(self, number: float) -> str:
-        """Such as ``12.5 %``."""
+        """Format a value as a percentage of the total, such as ``12.5 %``."""
         return f"{100 * number / self.total:.1f} %" if self.total else "-"
 
 
 def answer(question: Question) -> tuple[list[Line], list[dict[str, t.Any]]]:
-    """``(lines, rows)``: for the screen, and as data. ProfileError with one sentence for what cannot be answered."""
-    _check(question)
+    """Return the requested view as terminal lines and as data rows. Raises ProfileError if it cannot be produced."""
+    _validate(question)
     profile = read(Path(question.file).expanduser())
     base = question.base or question.diff_base
     before = read(Path(base).expanduser()) if base else None
@@ -73,15 +76,15 @@ def answer(question: Question) -> tuple[list[Line], list[dict[str, t.Any]]]:
     scale = Scale(shown.types[column], shown.totals[column])
     if before is not None:
         before = pruned(before._replace(drop=profile.drop, keep=profile.keep))
-    bars = _Bars(pruned(profile), before, scale.kind.type)
+    bars = _ErrorBars(pruned(profile), before, scale.kind.type)
     if question.view == "list":
-        lines, rows = _routines(shown, question, scale, bars)
+        lines, rows = _list_view(shown, question, scale, bars)
     elif question.view == "peek":
-        lines, rows = _neighbours(shown, question, scale, bars)
+        lines, rows = _peek_view(shown, question, scale, bars)
     elif question.view == "stacks":
-        lines, rows = _stacks(shown, question, scale, bars)
+        lines, rows = _stacks_view(shown, question, scale, bars)
     else:
-        lines, rows = _rows(shown, question, scale, bars)
+        lines, rows = _top_view(shown, question, scale, bars)
     if not rows and before is not None and not views.top(shown, question.sample_type):
         lines = [[("Nothing changed.", "")]]
     elif not rows:
@@ -99,51 +102,54 @@ def answer(question: Question) -> tuple[list[Line], list[dict[str, t.Any]]]:
     return head + lines + rest, rows
 
 
-class _Bars:
-    """The 95 % intervals of the figures of a heap, or of the difference of two; none of other profiles."""
+class _ErrorBars:
+    """Computes 95 % confidence intervals for a heap profile or a heap diff. Other profile types have none."""
 
     def __init__(self, profile: Profile, before: Profile | None, kind: str) -> None:
         self.profile, self.before, self.kind = profile, before, kind
         self.why = ""
         try:
-            self.there = bool(self.of(views.whole))
+            self.available = bool(self.of(views.whole))
         except sampling.DeltaError as error:
-            self.there, self.why = False, str(error)
+            self.available, self.why = False, str(error)
         except ProfileError:
-            self.there = False  # no heap, or two of different rates
+            self.available = False  # not a heap profile, or two heaps with different sampling rates
 
     def of(self, places: sampling.Places, *, tested: bool = False) -> dict[t.Any, dict[str, t.Any]]:
-        """``value``, ``low``, ``high`` by place; ``tested``: of two heaps also whether it is ``significant`` growth."""
+        """Return ``value``, ``low`` and ``high`` by code location. ``tested`` adds ``significant`` for a heap diff."""
         if self.before is None:
             figures = sampling.live(self.profile, self.kind, places)
             return {place: {"value": one.value, "low": one.low, "high": one.high} for place, one in figures.items()}
-        # What was allocated only grows: whether by more than chance is no question.
+        # Cumulative allocation counts can only grow, so test only the in-use values for significance.
         tested = tested and self.kind.startswith("inuse_")
         grown = sampling.growth(self.before, self.profile, self.kind, places, sampling.ALARM if tested else 0)
-        told = ("value", "low", "high", *(("significant",) if tested else ()))
-        return {one.place: {name: getattr(one, name) for name in told} for one in grown}
+        fields = ("value", "low", "high", *(("significant",) if tested else ()))
+        return {one.place: {name: getattr(one, name) for name in fields} for one in grown}
 
 
-class _Figures:
-    """The intervals of one kind of places, which are asked for only where there are some."""
+class _Intervals:
+    """The confidence intervals for one grouping, such as by function or by line. Empty if the profile has none."""
 
-    def __init__(self, bars: _Bars, places: sampling.Places, prefix: str = "", *, tested: bool = False) -> None:
-        self.found = bars.of(places, tested=tested) if bars.there else {}
+    def __init__(self, bars: _ErrorBars, places: sampling.Places, prefix: str = "", *, tested: bool = False) -> None:
+        self.found = bars.of(places, tested=tested) if bars.available else {}
         self.prefix = prefix
 
     def of(self, place: t.Any, value: int) -> dict[str, t.Any]:
-        """Those of a figure, for its row. That of a recursive function's lines is not their sum: it has none."""
+        """Return the interval fields for the row of ``place``, or {} if no interval matches the row's ``value``.
+
+        A recursive function's value is not the sum of its lines, so it gets no interval.
+        """
         one = self.found.get(place)
         if one is None or one["value"] != value:
             return {}
-        return {self.prefix + name: told for name, told in one.items() if name != "value"}
+        return {self.prefix + name: field_value for name, field_value in one.items() if name != "value"}
 
 
-def _rows(profile: Profile, question: Question, scale: Scale, bars: _Bars) -> Answer:
+def _top_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorBars) -> Answer:
     packages = question.view == "packages"
     find, keys = (views.by_package, views.packages) if packages else (views.top, views.functions)
-    flat = _Figures(bars, views.innermost(keys), tested=True)
-    cum = _Figures(bars, views.anywhere(keys), "cum_")
+    flat = _Intervals(bars, views.innermost(keys), tested=True)
+    cum = _Intervals(bars, views.anywhere(keys), "cum_")
     rows = [
         {**row._asdict(), **flat.of(row.name, row.flat), **cum.of(row.name, row.cum)}
         for row in find(profile, question.sample_type, question.view == "cum")
@@ -151,13 +157,13 @@ def _rows(profile: Profile, question: Question, scale: Scale, bars: _Bars) -> An
     return list(_table(rows[: question.rows or None], scale, bars)), rows
 
 
-def _routines(profile: Profile, question: Question, scale: Scale, bars: _Bars) -> Answer:
+def _list_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorBars) -> Answer:
     def routines(location: Location) -> list[tuple[str, str]]:
         return [(name, file) for name, file, _line in views.lines(location)]
 
-    flat, cum = _Figures(bars, views.innermost(routines)), _Figures(bars, views.anywhere(routines), "cum_")
-    line_flat = _Figures(bars, views.innermost(views.lines))
-    line_cum = _Figures(bars, views.anywhere(views.lines), "cum_")
+    flat, cum = _Intervals(bars, views.innermost(routines)), _Intervals(bars, views.anywhere(routines), "cum_")
+    line_flat = _Intervals(bars, views.innermost(views.lines))
+    line_cum = _Intervals(bars, views.anywhere(views.lines), "cum_")
     rows: list[dict[str, t.Any]] = []
     for one in views.by_line(profile, question.function, question.sample_type):
         place = (one.name, one.file)
@@ -173,17 +179,17 @@ def _routines(profile: Profile, question: Question, scale: Scale, bars: _Bars) -
     lines: list[Line] = []
     for row in rows[: question.rows or None]:
         lines.append([(f"{row['name']} in {row['file'] or 'an unknown file'}", "title")])
-        lines.append([(f"{_both(row, scale, bars)}  (flat, cum), {scale.share(row['cum'])}", "")])
-        lines += [[(f"{_both(line, scale, bars)}  line {line['line']}", "")] for line in row["lines"]]
+        lines.append([(f"{_flat_and_cum(row, scale, bars)}  (flat, cum), {scale.share(row['cum'])}", "")])
+        lines += [[(f"{_flat_and_cum(line, scale, bars)}  line {line['line']}", "")] for line in row["lines"]]
     return lines, rows
 
 
-def _neighbours(profile: Profile, question: Question, scale: Scale, bars: _Bars) -> Answer:
-    flat = _Figures(bars, views.innermost(views.functions))
-    cum = _Figures(bars, views.anywhere(views.functions), "cum_")
+def _peek_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorBars) -> Answer:
+    flat = _Intervals(bars, views.innermost(views.functions))
+    cum = _Intervals(bars, views.anywhere(views.functions), "cum_")
     found = views.peek(profile, question.function, question.sample_type)
     shown = {one.row.name for one in found}
-    calls = _Figures(bars, lambda sample: [call for call in views.calls(sample) if not shown.isdisjoint(call)])
+    calls = _Intervals(bars, lambda sample: [call for call in views.calls(sample) if not shown.isdisjoint(call)])
     rows = [
         {
             **one.row._asdict(),
@@ -196,14 +202,14 @@ def _neighbours(profile: Profile, question: Question, scale: Scale, bars: _Bars)
     ]
     lines: list[Line] = []
     for row in rows[: question.rows or None]:
-        lines += [[(f"{_value(edge, scale, bars)}  from {edge['name']}", "dim")] for edge in row["callers"]]
-        lines.append([(f"{_both(row, scale, bars)}  {row['name']}", "title")])
-        lines += [[(f"{_value(edge, scale, bars)}  in {edge['name']}", "dim")] for edge in row["callees"]]
+        lines += [[(f"{_edge_columns(edge, scale, bars)}  from {edge['name']}", "dim")] for edge in row["callers"]]
+        lines.append([(f"{_flat_and_cum(row, scale, bars)}  {row['name']}", "title")])
+        lines += [[(f"{_edge_columns(edge, scale, bars)}  in {edge['name']}", "dim")] for edge in row["callees"]]
     return lines, rows
 
 
-def _stacks(profile: Profile, question: Question, scale: Scale, bars: _Bars) -> Answer:
-    stacks = _Figures(bars, views.whole)
+def _stacks_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorBars) -> Answer:
+    stacks = _Intervals(bars, views.whole)
     groups = views.by_stack(profile, question.sample_type)
     rows = [
         {
@@ -219,31 +225,31 @@ def _stacks(profile: Profile, question: Question, scale: Scale, bars: _Bars) -> 
         names = [f"{one['function']} {Path(one['file']).name}:{one['line']}" for one in row["stack"]] or ["<unknown>"]
         value = f"{scale.value(row['value']):>10}{_interval(row, scale, bars)}"
         lines.append([(f"{value}  {names[0]}", "title")])
-        lines += [[(f"{'':{len(value)}}  {key}: {told}", "")] for key, told in row["labels"].items()]
+        lines += [[(f"{'':{len(value)}}  {key}: {label}", "")] for key, label in row["labels"].items()]
         lines += [[(f"{'':{len(value)}}  {name}", "dim")] for name in names[1:]]
     return lines, rows
 
 
-def _interval(row: dict[str, t.Any], scale: Scale, bars: _Bars, prefix: str = "") -> str:
-    """A column that is there where there are intervals."""
-    if not bars.there:
+def _interval(row: dict[str, t.Any], scale: Scale, bars: _ErrorBars, prefix: str = "") -> str:
+    """Format a row's confidence interval column, or return "" if the profile has no intervals."""
+    if not bars.available:
         return ""
     low, high = row.get(f"{prefix}low"), row.get(f"{prefix}high")
     return f"{'' if low is None or high is None else f'{scale.value(low)} to {scale.value(high)}':>{INTERVAL}}"
 
 
-def _both(row: dict[str, t.Any], scale: Scale, bars: _Bars) -> str:
+def _flat_and_cum(row: dict[str, t.Any], scale: Scale, bars: _ErrorBars) -> str:
     flat = f"{scale.value(row['flat']):>10}{_interval(row, scale, bars)}"
     return f"{flat} {scale.value(row['cum']):>10}{_interval(row, scale, bars, 'cum_')}"
 
 
-def _value(edge: dict[str, t.Any], scale: Scale, bars: _Bars) -> str:
-    """In the columns of cum."""
-    before = 11 + (INTERVAL if bars.there else 0)
+def _edge_columns(edge: dict[str, t.Any], scale: Scale, bars: _ErrorBars) -> str:
+    """Format a caller's or callee's value and interval, aligned with the `cum` columns."""
+    before = 11 + (INTERVAL if bars.available else 0)
     return f"{'':{before}}{scale.value(edge['value']):>10}{_interval(edge, scale, bars)}"
 
 
-def _check(question: Question) -> None:
+def _validate(question: Question) -> None:
     if not question.file:
         raise ProfileError(
             "Which profile? Give its path in the option `file`, such as "
@@ -262,9 +268,9 @@ def _check(question: Question) -> None:
         raise ProfileError(f"rows is {question.rows}: it must be 0 (all rows) or more.")
 
 
-def _table(rows: list[dict[str, t.Any]], scale: Scale, bars: _Bars) -> Iterator[Line]:
-    between = f"{'95 % interval':>{INTERVAL}}" if bars.there else ""
-    yield [(f"{'flat':>10} {'flat%':>8}{between} {'cum':>10} {'cum%':>8}{between}  function", "dim")]
+def _table(rows: list[dict[str, t.Any]], scale: Scale, bars: _ErrorBars) -> Iterator[Line]:
+    interval_header = f"{'95 % interval':>{INTERVAL}}" if bars.available else ""
+    yield [(f"{'flat':>10} {'flat%':>8}{interval_header} {'cum':>10} {'cum%':>8}{interval_header}  function", "dim")]
     for row in rows:
         flat = f"{scale.value(row['flat']):>10} {scale.share(row['flat']):>8}{_interval(row, scale, bars)}"
         cum = f"{scale.value(row['cum']):>10} {scale.share(row['cum']):>8}{_interval(row, scale, bars, 'cum_')}"

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the profiles of all hosts say together: their index, findings in sentences, flame graphs, a table.
+"""Combines the profiles of all hosts into an index, findings, flame graphs and a terminal table.
 
-A row is what module ``profile`` returns of one profile. Functions count as Warren's: time and memory that a library or
-Go takes is put down to the function of Warren that asked for it.
+A row is the ``profile`` module's description of one profile. Time and memory used by a library or the Go runtime are
+attributed to the Warren function that called it.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ LARGEST = untrusted.PROFILE  # deprecated
 
 Row = dict[str, t.Any]
 
-# The functions that time and memory are put down to: all of Warren's but those that only hand records over.
+# Matches the functions that time and memory are attributed to: all of Warren's, except plain storage accessors.
 WARREN = r"^(github\.com/cuemby/warren/(cmd|pkg/(?!storage\.|manager\.\(\*Manager\)\.(List|Get|Apply)))|main\.)"
 KNOWN: remarks.Known = (
     (
@@ -63,15 +63,15 @@ KNOWN: remarks.Known = (
     (r"^runtime\.systemstack", "This is the Go runtime, which keeps goroutine structures for reuse."),
     (r"^runtime\.mcall", "This is the Go scheduler, switching between goroutines that often block and wake up."),
 )
-# What holds memory because we look: profiles, and the page of metrics.
+# Matches functions whose memory is caused by our own observation: profiling and metrics scrapes.
 LOOKING = r"^(net/http|runtime)/pprof\.|prometheus\.\(\*Registry\)\.Gather|^github\.com/prometheus/.*/promhttp\."
-SAID = 5  # sentences of one kind
-STACKS = 50  # rows of goroutines
-EARLIER = 50  # folders of profiles in which the process is looked for
-DRAWN = 12  # processes that get pages of their own
+SAID = 5  # maximum findings of one kind
+STACKS = 50  # maximum rows in the table of goroutine stacks
+EARLIER = 50  # maximum number of earlier profile folders to search for the same process
+DRAWN = 12  # maximum number of processes that get flame graphs
 DURING = re.compile(r"-during-\d{6}-")
 FILE = re.compile(r"[A-Za-z0-9_][A-Za-z0-9._-]*\.pb\.gz")
-COMPARABLE = ("baseline", "settled", "after", "now")  # at which a collection of garbage came first
+COMPARABLE = ("baseline", "settled", "after", "now")  # capture moments preceded by a garbage collection
 NOTHING = "profile-no-growth"
 MODULE = "github.com/cuemby/warren/"
 TOLD = (
@@ -81,9 +81,9 @@ TOLD = (
 
 
 def unpack(archive: Path, folder: Path, rows: list[Row]) -> tuple[list[Row], list[str]]:
-    """The profiles of an archive into ``folder``, for their owner alone. Returns rows with ``top``, and sentences.
+    """Extract an archive's profiles into ``folder`` with mode 0600. Return their rows, with ``top`` added, and notes.
 
-    A profile that cannot be read is not kept, nor is one of mutexes or blocking that counted nothing. Raises OSError.
+    Unreadable profiles and empty mutex or block profiles are discarded. Raises OSError.
     """
     kept: list[Row] = []
     notes: list[str] = []
@@ -118,7 +118,10 @@ def unpack(archive: Path, folder: Path, rows: list[Row]) -> tuple[list[Row], lis
 
 
 def top_of(profile: Profile, kind: str) -> dict[str, t.Any] | None:
-    """``{function, share, total}`` of who has most: share in percent, total as a text; None of an empty profile."""
+    """Return ``{function, share, total}`` for the profile's top function, or None if the profile is empty.
+
+    ``share`` is the function's percentage, and ``total`` is the formatted total of the whole profile.
+    """
     column = profile.column("samples" if kind == "cpu" else "")
     counts: dict[str, int] = {}
     for sample in profile.samples:
@@ -128,16 +131,18 @@ def top_of(profile: Profile, kind: str) -> dict[str, t.Any] | None:
     if total <= 0:
         return None
     where = max(sorted(counts), key=lambda name: counts[name])
-    told = profile.types[profile.column()].text(sum(sample.values[profile.column()] for sample in profile.samples))
+    total_text = profile.types[profile.column()].text(
+        sum(sample.values[profile.column()] for sample in profile.samples)
+    )
     return {
         "function": views.shortened(where),
         "share": round(100 * counts[where] / total, 1),
-        "total": many(total, "goroutine") if kind == "goroutine" else told,
+        "total": many(total, "goroutine") if kind == "goroutine" else total_text,
     }
 
 
 def rows_of(results: Iterable[Mapping[str, t.Any]]) -> tuple[list[Row], list[str]]:
-    """Rows and sentences of all hosts, from the results of module ``profile`` in a loop over ``{host, ...}``."""
+    """Merge the looped ``profile`` module results of all hosts into profile rows, and notes on missing profiles."""
     rows: list[Row] = []
     notes: list[str] = []
     for result in results:
@@ -154,23 +159,24 @@ def rows_of(results: Iterable[Mapping[str, t.Any]]) -> tuple[list[Row], list[str
             reason = "Ansible cannot log in to the host"
         notes.append(f"There are no profiles of {host}: {reason}.")
     rows.sort(key=lambda row: (row["kind"], row["process"], row["began"]))
-    return _at_load(rows), list(dict.fromkeys(notes))
+    return _add_worker_load(rows), list(dict.fromkeys(notes))
 
 
-def _at_load(rows: list[Row]) -> list[Row]:
-    """Workers do not tell the load of the cluster: theirs is what a manager told nearest in time."""
-    told = [row for row in rows if (row.get("load") or {}).get("services") is not None]
+def _add_worker_load(rows: list[Row]) -> list[Row]:
+    """Give each worker's row the cluster load from the nearest manager capture, because workers do not report it."""
+    with_load = [row for row in rows if (row.get("load") or {}).get("services") is not None]
     for row in rows:
-        if told and row["kind"] == "worker":
-            apart = [abs(other["began"] - row["began"]) for other in told]
-            row["load"] = told[apart.index(min(apart))]["load"]
+        if with_load and row["kind"] == "worker":
+            apart = [abs(other["began"] - row["began"]) for other in with_load]
+            row["load"] = with_load[apart.index(min(apart))]["load"]
     return rows
 
 
 class Found(t.NamedTuple):
-    """What the profiles in a folder say. ``pages``: HTML by name of file.
+    """The results of analysing a folder of profiles.
 
-    ``growth``: of heaps by function, for each service or each hour; ``stacks``: goroutines by stack, for each service.
+    ``pages`` maps file names to HTML. ``growth`` is heap growth by function, per service or per hour. ``stacks`` is
+    goroutine growth by stack, per service.
     """
 
     findings: list[dict[str, str]]
@@ -181,7 +187,7 @@ class Found(t.NamedTuple):
 
 
 class Held(t.NamedTuple):
-    """Unix seconds between which a load was held, and how many of its services were replaced meanwhile."""
+    """The start and end, in Unix seconds, of a period of steady load, and the number of services replaced in it."""
 
     began: float
     ended: float
@@ -189,7 +195,7 @@ class Held(t.NamedTuple):
 
 
 class Earlier(t.NamedTuple):
-    """Profiles of the same processes, taken before: their folder, and what ``captures`` of its index were."""
+    """An earlier capture of the same processes: its folder, and the matching ``captures`` rows of its index."""
 
     folder: Path
     rows: list[Row]
@@ -203,35 +209,36 @@ def study(
     held: Held | None = None,
     first_create: float | None = None,
 ) -> Found:
-    """Findings and flame graphs of all processes; ``services``: created and removed between ``baseline`` and ``after``.
+    """Analyse the profiles of all processes, and return findings and flame graphs.
 
-    Heaps are compared where all was removed (with 0 services the load of both is not the same), after each round of a
-    load, or while a load was ``held``. ``earlier``: what the heaps and goroutines of ``now`` are compared with, where
-    the process is the same. What was taken before ``first_create`` is not of the load.
+    ``services`` is the number of services created and removed between the ``baseline`` and ``after`` captures. If it is
+    0, these two captures had different loads and are not compared. Heaps are also compared after each round of a load,
+    and while a load was ``held``. The heaps and goroutines of ``now`` are compared with ``earlier`` if the process is
+    the same. Captures from before ``first_create`` do not count as under load.
     """
     growth: list[Row] = []
     stacks: list[Row] = []
     found = Found([], {}, [], growth, stacks)
     processes = [_Process(first, own, folder) for first, own in _by_process(rows, first_create)]
-    for number_of, process in enumerate(processes):
+    for position, process in enumerate(processes):
         restarted = _restarted(rows, process)
         if restarted:
             found.notes.append(f"{process.name} was restarted between the captures, so its heaps are not compared.")
-        before = {} if restarted else _earlier(process, earlier)
+        before = {} if restarted else _earlier_profiles(process, earlier)
         try:
             process.read()
             if not restarted:
                 process.compare(rows, services, before, held)
-            growth.extend(_growth(process))
-            stacks.extend(_stacks(process))
-            if number_of < DRAWN:
+            growth.extend(_heap_growth(process))
+            stacks.extend(_goroutine_growth(process))
+            if position < DRAWN:
                 compared = services > 0 and not restarted
-                found.pages.update(_pages(process.first, process.own, folder, first_create, compared=compared))
-                found.pages.update(_changes(process, before))
+                found.pages.update(_flame_graphs(process.first, process.own, folder, first_create, compared=compared))
+                found.pages.update(_diff_flame_graphs(process, before))
         except ProfileError as error:
             found.notes.append(str(error))
     del stacks[STACKS:]
-    found.findings.extend(remark._asdict() for remark in _said(processes))
+    found.findings.extend(remark._asdict() for remark in _findings(processes))
     if len(processes) > DRAWN:
         found.notes.append(
             f"Flame graphs are drawn only for the first {DRAWN} processes. The other profiles are saved as files."
@@ -240,10 +247,11 @@ def study(
 
 
 class _Process:
-    """What was read of a process: ``heaps`` and ``goroutines`` are to be compared, the first with the last.
+    """The loaded profiles of one process. ``heaps`` and ``goroutines`` are series, compared first to last.
 
-    ``services``: how many came and went between the ``heaps``, 0 where none did; ``hours`` that lie between them, where
-    that is what they grew in; ``churned``: the services between the ``goroutines``.
+    ``own`` has the process's rows by (moment, profile type). ``services`` and ``churned`` count the services created
+    and removed during the ``heaps`` and ``goroutines`` series respectively. ``hours`` is the duration of the ``heaps``
+    series if it was captured under steady load, or else 0.
     """
 
     def __init__(self, first: Row, own: dict[tuple[str, str], Row], folder: Path) -> None:
@@ -257,32 +265,32 @@ class _Process:
         self.hours = 0.0
 
     def read(self) -> None:
-        """What is told of a single profile. Raises ProfileError."""
+        """Load the CPU and heap profiles that are analysed without a comparison. Raises ProfileError."""
         self.cpu = _read(self.own, self.folder, "cpu", "load", "now")
         self.heap = _read(self.own, self.folder, "heap", "load", "now")
 
     def compare(self, rows: list[Row], services: int, before: dict[str, Path], held: Held | None) -> None:
-        """Read what can be compared. Raises ProfileError."""
+        """Load the series of heap and goroutine profiles to compare. Raises ProfileError."""
         for profile, into in (("heap", self.heaps), ("goroutine", self.goroutines)):
-            if profile == "heap" and held and len(during := _during(rows, self, held)) > 2:
+            if profile == "heap" and held and len(during := _steady_load_rows(rows, self, held)) > 2:
                 span = during[-1]["began"] - during[0]["began"]
                 self.hours = span / 3600
                 self.services = round(held.replaced * span / (held.ended - held.began))
                 into += [reading.read(self.folder / row["file"]) for row in during]
                 continue
-            if len(settled := _settled(rows, self, profile)) > 1:
+            if len(settled := _settled_rows(rows, self, profile)) > 1:
                 into += [reading.read(self.folder / row["file"]) for row in settled]
             elif services:
-                into += self._pair(self._moment(profile, "baseline"), self._moment(profile, "after"))
+                into += self._pair(self._read_at(profile, "baseline"), self._read_at(profile, "after"))
             elif profile in before:
-                into += self._pair(reading.read(before[profile]), self._moment(profile, "now"))
+                into += self._pair(reading.read(before[profile]), self._read_at(profile, "now"))
                 continue
             if profile == "heap":
                 self.services = services
             else:
                 self.churned = services
 
-    def _moment(self, profile: str, moment: str) -> Profile | None:
+    def _read_at(self, profile: str, moment: str) -> Profile | None:
         return _read(self.own, self.folder, profile, moment)
 
     @staticmethod
@@ -290,29 +298,29 @@ class _Process:
         return [old, new] if old is not None and new is not None else []
 
 
-def _own_rows(rows: list[Row], process: _Process, profile: str) -> list[Row]:
-    whose = (process.first["kind"], process.name)
-    return [row for row in rows if row["profile"] == profile and (row["kind"], row["process"]) == whose]
+def _rows_of_process(rows: list[Row], process: _Process, profile: str) -> list[Row]:
+    key = (process.first["kind"], process.name)
+    return [row for row in rows if row["profile"] == profile and (row["kind"], row["process"]) == key]
 
 
-def _during(rows: list[Row], process: _Process, held: Held) -> list[Row]:
-    """The heaps of a process while a load was held, in order."""
-    heaps = _own_rows(rows, process, "heap")
+def _steady_load_rows(rows: list[Row], process: _Process, held: Held) -> list[Row]:
+    """Return the rows of a process's heap profiles from the period of steady load, in order."""
+    heaps = _rows_of_process(rows, process, "heap")
     return [row for row in heaps if row["moment"] == "during" and held.began <= row["began"] <= held.ended]
 
 
-def _settled(rows: list[Row], process: _Process, profile: str) -> list[Row]:
-    """What there was of a process before a load and after each of its rounds, in order; nothing in other runs."""
-    own = _own_rows(rows, process, profile)
+def _settled_rows(rows: list[Row], process: _Process, profile: str) -> list[Row]:
+    """Return a process's baseline row and its rows after each round of load, or [] if the run had no rounds."""
+    own = _rows_of_process(rows, process, profile)
     settled = [row for row in own if row["moment"] == "settled"]
     return [*(row for row in own if row["moment"] == "baseline"), *settled] if settled else []
 
 
-def _growth(process: _Process) -> Iterator[Row]:
-    """Where the heap grew by more than chance, for each service, and for each hour of a load that was held."""
+def _heap_growth(process: _Process) -> Iterator[Row]:
+    """Yield the functions whose heap grew significantly, with the growth per service and per hour of steady load."""
     if len(process.heaps) < 2 or not (process.services or process.hours):
         return
-    found = sampling.leaks([_own(each) for each in process.heaps], places=remarks.places(WARREN))
+    found = sampling.leaks([_without_observer(each) for each in process.heaps], places=remarks.places(WARREN))
     for each in found[:SAID]:
         row: Row = {"process": process.name, "function": views.shortened(each.place)}
         if process.services:
@@ -327,8 +335,8 @@ def _figure(growth: sampling.Growth, unit: str, n: int) -> Row:
     return {"value": value, "unit": unit, "low": low, "high": high, "n": n}
 
 
-def _stacks(process: _Process) -> Iterator[Row]:
-    """Where goroutines came to be more, for each service that came and went."""
+def _goroutine_growth(process: _Process) -> Iterator[Row]:
+    """Yield the stacks whose goroutine count grew, with the growth per service created and removed."""
     if len(process.goroutines) < 2 or not process.churned:
         return
     for each in remarks.stacks(process.goroutines, WARREN)[:SAID]:
@@ -344,7 +352,7 @@ def _stacks(process: _Process) -> Iterator[Row]:
 
 
 def earlier_of(folders: Iterable[Path], rows: list[Row]) -> Earlier | None:
-    """The latest of the folders that has a heap, after a collection, of one of these very processes."""
+    """Return the latest earlier capture in ``folders`` with a post-GC heap profile of one of the same processes."""
     pids = {(row["process"], row["host"]): row["pid"] for row in rows if row.get("pid")}
     began = min((row["began"] for row in rows), default=0.0)
     found: list[tuple[float, Earlier]] = []
@@ -369,8 +377,8 @@ def earlier_of(folders: Iterable[Path], rows: list[Row]) -> Earlier | None:
     return max(found, key=lambda each: each[0])[1] if found else None
 
 
-def _earlier(process: _Process, earlier: Earlier | None) -> dict[str, Path]:
-    """The last heap and goroutines of this process before, by kind of profile."""
+def _earlier_profiles(process: _Process, earlier: Earlier | None) -> dict[str, Path]:
+    """Return the paths of the process's latest earlier profiles, by profile type."""
     rows = sorted(earlier.rows, key=lambda row: float(row["began"])) if earlier else []
     return {
         row["profile"]: earlier.folder / row["file"]
@@ -380,23 +388,23 @@ def _earlier(process: _Process, earlier: Earlier | None) -> dict[str, Path]:
 
 
 def since(rows: list[Row], earlier: Earlier) -> str:
-    """What is compared with what: a sentence with the load of both; nothing where no heap could be taken now."""
+    """Return a sentence that says which earlier heaps are compared, and at what load; "" if ``rows`` has no heap."""
     now = [row for row in rows if row["profile"] == "heap"]
     old = [row for row in earlier.rows if row["profile"] == "heap"]
     if not now:
         return ""
     minutes = (min(row["began"] for row in now) - max(row["began"] for row in old)) / 60
     ago = f"{number(round(minutes))} min" if minutes >= 1 else f"{number(round(60 * minutes))} s"
-    then, here = (_load_of(of) for of in (old, now))
+    then, here = (_describe_load(of) for of in (old, now))
     loads = f" ({then} then, {here} now)" if then and here else ""
     return f"Heaps are compared with those captured {ago} earlier in {shown(earlier.folder.absolute())}{loads}."
 
 
-def _load_of(rows: list[Row]) -> str:
+def _describe_load(rows: list[Row]) -> str:
     for row in reversed(rows):
         load = row.get("load") or {}
         if load.get("services") is not None:
-            # Of a state that nothing is in any more Warren's page keeps the last count.
+            # Warren's container gauge keeps its last value when no containers are left, so ignore it without services.
             known = load["services"] and load.get("containers")
             running = f", {many(int(load['containers']), 'running container')}" if known else ""
             return many(int(load["services"]), "service") + running
@@ -404,9 +412,9 @@ def _load_of(rows: list[Row]) -> str:
 
 
 def _by_process(rows: list[Row], first_create: float | None = None) -> list[tuple[Row, dict[tuple[str, str], Row]]]:
-    """For each process, managers first: its first row, and the last row of each moment and kind of profile.
+    """Group rows by process, managers first. Return each process's first row, and its last row per (moment, type).
 
-    Of all that were taken beside the load, the one of most services stands for ``load``.
+    Of the captures taken under load, the one with the most services is stored under the moment ``load``.
     """
     processes: dict[tuple[str, str], tuple[Row, dict[tuple[str, str], Row]]] = {}
     for row in rows:
@@ -420,61 +428,61 @@ def _by_process(rows: list[Row], first_create: float | None = None) -> list[tupl
 
 
 def _read(own: dict[tuple[str, str], Row], folder: Path, profile: str, *moments: str) -> Profile | None:
-    """The profile of the first of the moments that has one."""
+    """Load the profile of type ``profile`` for the first of ``moments`` that has one, or return None."""
     for moment in moments:
         if (moment, profile) in own:
             return reading.read(folder / own[moment, profile]["file"])
     return None
 
 
-def _said(processes: list[_Process]) -> Iterator[remarks.Remark]:
-    """Functions with what they hold of all processes, then what grew."""
+def _findings(processes: list[_Process]) -> Iterator[remarks.Remark]:
+    """Yield the findings: the top CPU and heap users across all processes, then heap and goroutine growth."""
     managers = [process for process in processes if process.first["kind"] == "manager"]
     cpus = {process.name: process.cpu for process in processes if process.cpu is not None}
-    yield from _few(remarks.of_cpu(cpus, ours=WARREN, known=KNOWN))
-    heaps = {process.name: _own(process.heap) for process in processes if process.heap is not None}
-    yield from _few(remarks.of_heap(heaps, ours=WARREN, known=KNOWN))
-    still: dict[str, Sequence[Profile]] = {}
+    yield from _first_few(remarks.of_cpu(cpus, ours=WARREN, known=KNOWN))
+    heaps = {process.name: _without_observer(process.heap) for process in processes if process.heap is not None}
+    yield from _first_few(remarks.of_heap(heaps, ours=WARREN, known=KNOWN))
+    unchanged: dict[str, Sequence[Profile]] = {}
     for process in processes:
         if process.heaps:
-            pair = [_own(each) for each in process.heaps]
+            pair = [_without_observer(each) for each in process.heaps]
             services, hours = process.services, process.hours
             grown = list(remarks.of_growth(pair, services, hours=hours, process=process.name, ours=WARREN, known=KNOWN))
-            yield from _few(each for each in grown if each.id != NOTHING)
+            yield from _first_few(each for each in grown if each.id != NOTHING)
             if process in managers and any(each.id == NOTHING for each in grown):
-                still[process.name] = pair
+                unchanged[process.name] = pair
         if process.goroutines:
-            came = remarks.of_goroutines(
+            goroutine_growth = remarks.of_goroutines(
                 process.goroutines, process.churned, process=process.name, ours=WARREN, known=KNOWN
             )
-            yield from _few(came)
-    if still:
-        yield remarks.nothing_grew(still, ours=WARREN, finer=f"warren_load_memory_profile_rate={remarks.FINE}")
+            yield from _first_few(goroutine_growth)
+    if unchanged:
+        yield remarks.nothing_grew(unchanged, ours=WARREN, finer=f"warren_load_memory_profile_rate={remarks.FINE}")
 
 
-def _own(heap: Profile) -> Profile:
-    """Without what looking at it holds."""
+def _without_observer(heap: Profile) -> Profile:
+    """Return the heap profile without the allocations caused by profiling and metrics scrapes."""
     return without(heap, LOOKING)
 
 
-def _few(found: Iterable[remarks.Remark]) -> list[remarks.Remark]:
+def _first_few(found: Iterable[remarks.Remark]) -> list[remarks.Remark]:
     return list(found)[:SAID]
 
 
 def _restarted(rows: list[Row], process: _Process) -> bool:
-    """Whether the profiles are of more than one process: nothing of the first is in the heap of the second."""
-    whose = (process.first["kind"], process.name)
-    return len({row["pid"] for row in rows if (row["kind"], row["process"]) == whose and row.get("pid")}) > 1
+    """Return whether the process's profiles have different pids, in which case their heaps cannot be compared."""
+    key = (process.first["kind"], process.name)
+    return len({row["pid"] for row in rows if (row["kind"], row["process"]) == key and row.get("pid")}) > 1
 
 
-def _pages(
+def _flame_graphs(
     process: Row, own: dict[tuple[str, str], Row], folder: Path, first_create: float | None, *, compared: bool
 ) -> Iterator[tuple[str, str]]:
     for moment, profile in [("load", "cpu"), ("now", "cpu"), ("load", "heap"), ("now", "heap")]:
         if (moment, profile) not in own:
             continue
         row = own[moment, profile]
-        title = f"{clean(process['process'])}: {'CPU' if profile == 'cpu' else 'heap in use'}, {_moment(row)}"
+        title = f"{clean(process['process'])}: {'CPU' if profile == 'cpu' else 'heap in use'}, {_describe_moment(row)}"
         if first_create is not None and (moment, profile) == ("load", "heap"):
             title += f", {number(round(row['began'] - first_create))} s after its first create"
         read = reading.read(folder / row["file"])
@@ -483,13 +491,13 @@ def _pages(
     first, last = own.get(("baseline", "heap")), own.get(("after", "heap"))
     if first is not None and last is not None and compared:
         before, after = (reading.read(folder / row["file"]) for row in (first, last))
-        title = f"{clean(process['process'])}: heap in use, {_moment(last)} compared with before the load"
+        title = f"{clean(process['process'])}: heap in use, {_describe_moment(last)} compared with before the load"
         name = first["file"].replace("-baseline-heap.pb.gz", "")
         yield f"{name}-heap-change.html", flame.diff_flame_graph(before, after, title=title)
 
 
-def _changes(process: _Process, before: dict[str, Path]) -> Iterator[tuple[str, str]]:
-    """What changed since an earlier capture."""
+def _diff_flame_graphs(process: _Process, before: dict[str, Path]) -> Iterator[tuple[str, str]]:
+    """Yield the file name and HTML of a flame graph of the heap's change since an earlier capture, if there is one."""
     row = process.own.get(("now", "heap"))
     if "heap" in before and row is not None and process.heaps:
         title = f"{clean(process.name)}: heap in use, now compared with {clean(before['heap'].name)}"
@@ -497,7 +505,7 @@ def _changes(process: _Process, before: dict[str, Path]) -> Iterator[tuple[str, 
         yield name, flame.diff_flame_graph(process.heaps[0], process.heaps[1], title=title)
 
 
-def _moment(row: Row) -> str:
+def _describe_moment(row: Row) -> str:
     words = {
         "load": "during the load",
         "during": "during the load",
@@ -508,7 +516,7 @@ def _moment(row: Row) -> str:
 
 
 def index(rows: list[Row], notes: list[str], found: Found, first_create: float | None) -> dict[str, t.Any]:
-    """``measurements.profiles``: what was taken, when, at what load and cost; what it says; what is missing."""
+    """Build ``measurements.profiles``: the captures, their overhead, the findings, and notes on missing profiles."""
     captures = [
         {
             **{name: row.get(name) for name in TOLD},
@@ -518,7 +526,7 @@ def index(rows: list[Row], notes: list[str], found: Found, first_create: float |
     ]
     return {
         "captures": captures,
-        "overhead": [_overhead(process, rows) for process, _own in _by_process(rows)],
+        "overhead": [_overhead(process, rows) for process, _rows_by_moment in _by_process(rows)],
         "findings": found.findings,
         "growth": list(found.growth),
         "pages": sorted(found.pages),
@@ -527,7 +535,7 @@ def index(rows: list[Row], notes: list[str], found: Found, first_create: float |
 
 
 def _overhead(process: Row, rows: list[Row]) -> Row:
-    """What profiles cost a process: seconds of its CPU where that can be told, and how long CPU was profiled."""
+    """Return a process's profiling overhead: CPU seconds if known, the longest capture, and the CPU profiling time."""
     own = [row for row in rows if (row["kind"], row["process"]) == (process["kind"], process["process"])]
     costs = [row["cost"] for row in own if row["cost"] is not None]
     return {
@@ -542,7 +550,7 @@ def _overhead(process: Row, rows: list[Row]) -> Row:
 
 
 def table(profiles: Mapping[str, t.Any], folder: str, compared: str = "") -> list[Line]:
-    """For a terminal: a line for each process, findings, what is missing, and where all of it lies."""
+    """Return the terminal summary: one line per process, the findings, missing profiles, and the output folder."""
     lines: list[Line] = []
     for process, text in summary(profiles):
         lines += wrapped(f"{process}: {text}", "", "  ")
@@ -563,6 +571,6 @@ def table(profiles: Mapping[str, t.Any], folder: str, compared: str = "") -> lis
         lines += [[], *wrapped(f"{cost(profiles)}.", "")]
         if profiles["pages"]:
             lines += wrapped(f"Flame graphs, for a browser: {pages_text(profiles['pages'])}", "")
-        # A path that is too long is not broken, so that it can be copied.
+        # Do not wrap the path, so that it can be copied.
         lines.append([(f"Everything is in {clean(folder)}", "dim")])
     return lines
