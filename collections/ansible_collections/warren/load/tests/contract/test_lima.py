@@ -91,7 +91,7 @@ def test_our_definition_is_valid_and_comes_back_marked(limactl: Limactl, definit
     limactl.check(limactl.run("validate", str(tmp_path / "vm.yaml")))
     maker = Maker(limactl, Notes(str(tmp_path / "state"), limactl.home), "here", lambda text: None)
     with maker.notes.locked():
-        maker._make([Wanted("warren-worker-1", "worker", definition)], {}, Change())
+        maker._create_all([Wanted("warren-worker-1", "worker", definition)], {}, Change())
     ((vm,), warnings) = limactl.instances()
     assert warnings == []
     assert (vm["status"], vm["plain"], vm["memory"], vm["networks"]) == ("Stopped", True, 1 << 30, ["user-v2"])
@@ -108,11 +108,11 @@ def test_a_clone_takes_sizes_and_role(limactl: Limactl, definition: dict, tmp_pa
         limactl, Notes(str(tmp_path / "state"), limactl.home), "here", lambda text: None, golden="warren-golden"
     )
     with maker.notes.locked():
-        maker._make([Wanted("warren-golden", "", definition)], {}, Change())
+        maker._create_all([Wanted("warren-golden", "", definition)], {}, Change())
         maker.clone_from = 1
         there = {each["name"]: each for each in maker.all()}
         clone = Wanted("warren-manager-1", "manager", definition | {"cpus": 1, "memory": "1536MiB"})
-        maker._make([clone], there, Change())
+        maker._create_all([clone], there, Change())
     made = {each["name"]: each for each in maker.all()}["warren-manager-1"]
     assert (made["cpus"], made["memory"]) == (1, 1536 << 20)
     assert made["env"]["WARREN_LOAD_ROLE"] == "manager"
@@ -122,7 +122,7 @@ def test_a_clone_takes_sizes_and_role(limactl: Limactl, definition: dict, tmp_pa
 def test_a_folder_without_lima_yaml_costs_no_other(limactl: Limactl, definition: dict, tmp_path: Path) -> None:
     maker = Maker(limactl, Notes(str(tmp_path / "state"), limactl.home), "here", lambda text: None)
     with maker.notes.locked():
-        maker._make([Wanted("warren-worker-1", "worker", definition)], {}, Change())
+        maker._create_all([Wanted("warren-worker-1", "worker", definition)], {}, Change())
     (Path(limactl.home) / "half").mkdir()
     assert "warren-worker-1" in [each["name"] for each in limactl.instances()[0]]
     maker.down()

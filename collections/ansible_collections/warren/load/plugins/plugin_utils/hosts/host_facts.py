@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the public variables say about the hosts that hosts-up makes and hosts-down removes.
+"""Derives from the public variables which hosts hosts-up creates and hosts-down removes.
 
-Pure: the lookup `warren.load.hosts` hands everything in. PRIVATE to the collection.
+This module does no I/O: the `warren.load.hosts` lookup passes everything in. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -20,9 +20,9 @@ PROVIDERS = ("lima", "netns", "aws", "hetzner")
 
 
 def derive(public: Public, sources: t.Sequence[str]) -> dict[str, t.Any]:
-    """Provider, names and mark of the hosts; `errors` holds a sentence for each wrong setting.
+    """Return the hosts' provider, names and ownership mark. `errors` has one message per invalid setting.
 
-    ``sources``: the inventories that Ansible was given, as absolute paths.
+    ``sources`` lists the absolute paths of the inventories that Ansible was given.
     """
     provider = public.get("provider")
     if provider not in PROVIDERS:
@@ -38,9 +38,9 @@ def derive(public: Public, sources: t.Sequence[str]) -> dict[str, t.Any]:
         "provider": provider,
         "managers": [f"manager-{number}" for number in range(1, public.get("manager_hosts") + 1)],
         "workers": [f"worker-{number}" for number in range(1, public.get("worker_hosts") + 1)],
-        # In network namespaces. A single generator is the controller.
+        # Used for network namespaces, where the controller acts as the generator if only one is needed.
         "generators": [f"generator-{number}" for number in range(1, generators + 1)] if generators > 1 else [],
-        # Whose a host is: that of the cluster with this name, else of the inventory in this place.
+        # The mark identifies the hosts' owner: the cluster's name if set, or else the inventory's path.
         "mark": public.get("cluster") or (sources[0] if sources else ""),
         "latency": public.get("netns_latency"),
         "loss": public.get("netns_loss"),

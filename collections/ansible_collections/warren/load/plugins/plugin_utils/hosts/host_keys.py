@@ -15,7 +15,7 @@ import typing as t
 
 
 def known_hosts_file(state_dir: str, mark: str) -> str:
-    """Where the keys of an inventory's hosts are kept; ``mark``: its place, or its cluster's name."""
+    """Return the path of an inventory's known_hosts file. ``mark`` is the inventory's path or its cluster's name."""
     words = re.sub(r"[^A-Za-z0-9.-]+", "_", os.path.basename(mark.rstrip("/"))) or "hosts"
     return f"{state_dir}/known_hosts/{words}-{hashlib.sha256(mark.encode()).hexdigest()[:8]}"
 
@@ -32,7 +32,7 @@ def private_key(public_key: str) -> str:
 
 
 def login_keys(known_hosts: str, public_key: str) -> list[str]:
-    """The private keys to log in with: that of ``public_key``, then those that hosts-up recorded."""
+    """Return the private keys to log in with: the one for ``public_key``, then the ones that hosts-up recorded."""
     paths = [os.path.abspath(os.path.expanduser(public_key))] if public_key else []
     with contextlib.suppress(FileNotFoundError), open(logins_file(known_hosts), "rb") as stream:
         paths += os.fsdecode(stream.read()).splitlines()

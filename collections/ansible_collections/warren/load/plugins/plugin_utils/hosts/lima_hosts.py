@@ -2,14 +2,15 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Makes Lima's VMs, repairs them and removes them again: those of one inventory, and no other.
+"""Creates, repairs and removes the Lima VMs of one inventory, and never touches other VMs.
 
-Lima allows one writing limactl at a time where VMs share network user-v2: each ends by stopping the networks that it
-takes for unused, also that of a VM which is still booting, whose `start` then hangs far beyond its own --timeout. So
-one follows the other, each under a time limit of ours, and none while somebody else's runs.
+When VMs share the user-v2 network, only one limactl command may make changes at a time. Each command ends by stopping
+the networks that it considers unused, including the network of a VM that is still booting, whose `start` then hangs far
+beyond its --timeout. So commands run one at a time, each with a timeout that we enforce, and wait for any limactl
+command that another process is running.
 
-Whose a VM is says WARREN_LOAD_INVENTORY in `env` of its lima.yaml. A note is kept for as long as one is being made: a
-VM with a note is half-made, and is recreated.
+WARREN_LOAD_INVENTORY in the `env` of a VM's lima.yaml names the VM's owner. A marker file (see Notes) exists while a VM
+is being created. A VM whose marker was left behind is incomplete, and is recreated.
 """
 
 from __future__ import annotations
@@ -34,17 +35,19 @@ from .limactl import Limactl, LimactlError
 
 OWNER = records.OWNER
 ROLE = "WARREN_LOAD_ROLE"
-CLONES = (1, 2)  # the first Lima that can clone
-GRACE = 60.0  # s beyond --timeout, which limactl may miss
-CREATE_LIMIT = 1800.0  # s: it may download an image
-OTHERS_LIMIT = 900.0  # s that somebody else's limactl is waited for
-SHORT_LIMIT = 180.0  # s for stop, delete and clone
-_WRITES = re.compile(r"(?:^|[\s/])limactl(?:\s+-\S+)*\s+(create|start|stop|restart|delete|rm|clone|rename|edit)\b")
+CLONES = (1, 2)  # the first Lima version with `limactl clone`
+GRACE = 60.0  # seconds to wait beyond --timeout, which limactl does not always honour
+CREATE_LIMIT = 1800.0  # timeout in seconds for `create`, which may download an image
+OTHERS_LIMIT = 900.0  # seconds to wait for another process's limactl command to finish
+SHORT_LIMIT = 180.0  # timeout in seconds for stop, delete and clone
+_MUTATING_COMMAND = re.compile(
+    r"(?:^|[\s/])limactl(?:\s+-\S+)*\s+(create|start|stop|restart|delete|rm|clone|rename|edit)\b"
+)
 
 
 @dataclasses.dataclass(frozen=True)
 class Wanted:
-    """A VM that is to be: ``definition`` is its lima.yaml without env, memory and disk in bytes."""
+    """The specification of a VM that should exist. ``definition`` is its lima.yaml, before owner and role are added."""
 
     name: str
     role: str
@@ -52,7 +55,7 @@ class Wanted:
 
     @property
     def sizes(self) -> tuple[int, int, int]:
-        """cpus, memory and disk, in bytes."""
+        """The VM's CPU count, memory in bytes and disk size in bytes."""
         cpus = str(self.definition["cpus"])
         if not cpus.isdecimal() or cpus == "0":
             raise LimactlError(f"lima_hosts_cpus is {cpus!r}: it must be a whole number, 1 or more.")
@@ -60,7 +63,7 @@ class Wanted:
 
 
 class Machine(t.NamedTuple):
-    """What making VMs asks of this machine; None where it is not known."""
+    """This machine's capabilities for running VMs. ``memory`` and ``disk`` are free bytes, or None if unknown."""
 
     system: str
     arch: str
@@ -72,7 +75,7 @@ class Machine(t.NamedTuple):
 
 @dataclasses.dataclass
 class Change:
-    """What was done, or would be, as sentences in the past."""
+    """The outcome of creating or removing VMs: messages for the changes made or planned, warnings and failures."""
 
     done: list[str] = dataclasses.field(default_factory=list)
     warnings: list[str] = dataclasses.field(default_factory=list)
@@ -80,7 +83,7 @@ class Change:
 
 
 def size(text: t.Any) -> int:
-    """Bytes of a size such as 2GiB or 512MiB; LimactlError for another text."""
+    """Convert a size such as 2GiB or 512MiB to bytes. Raises LimactlError if the size cannot be parsed."""
     found = re.fullmatch(r"(\d+(?:\.\d+)?)\s*([KMGT])(i?)B", str(text).strip())
     if not found:
         raise LimactlError(
@@ -92,19 +95,22 @@ def size(text: t.Any) -> int:
 
 
 def gib(count: int) -> str:
-    """Bytes for a person."""
+    """Format a number of bytes in GiB, such as `1.5 GiB`."""
     return f"{count / 2**30:.1f}".removesuffix(".0") + " GiB"
 
 
 def owner_of(instance: records.Instance) -> str:
-    """Which inventory made it, empty for none."""
+    """Return the mark of the inventory that created the VM, or "" if no inventory did."""
     return instance["env"].get(OWNER, "")
 
 
 def foreign(
     wanted: t.Sequence[Wanted], there: t.Mapping[str, records.Instance], mark: str, half: t.Collection[str]
 ) -> str:
-    """A sentence if a name is taken by a VM that is not this inventory's, else empty. ``half``: names with a note."""
+    """Return an error message if a wanted name belongs to a VM that this inventory does not own, or else "".
+
+    ``half`` lists the names of the VMs whose creation was interrupted.
+    """
     for name in (each.name for each in wanted):
         instance = there.get(name)
         if instance is None:
@@ -117,27 +123,27 @@ def foreign(
                 "if it is unused, or set lima_hosts_prefix to give the VMs other names."
             )
         if owner_of(instance) != mark:
-            whose = f"inventory {owner_of(instance)}" if owner_of(instance) else "somebody else"
+            owner = f"inventory {owner_of(instance)}" if owner_of(instance) else "somebody else"
             return (
-                f"VM {name} in {instance['home']} was created by {whose}, and is left alone: set lima_hosts_prefix to "
+                f"VM {name} in {instance['home']} was created by {owner}, and is left alone: set lima_hosts_prefix to "
                 "give the VMs other names, or set lima_hosts_home to use another LIMA_HOME."
             )
     return ""
 
 
 def misfits(wanted: t.Sequence[Wanted], there: t.Mapping[str, records.Instance]) -> list[str]:
-    """A sentence for VMs that are there with other sizes than asked for."""
-    ones = [
+    """Return a warning about existing VMs whose CPUs, memory or disk differ from the requested sizes."""
+    mismatched = [
         each.name
         for each in wanted
         if each.name in there
         and there[each.name]["config"]
         and each.sizes != (there[each.name]["cpus"], there[each.name]["memory"], there[each.name]["disk"])
     ]
-    if not ones:
+    if not mismatched:
         return []
     return [
-        f"{', '.join(ones)}: created with sizes that differ from lima_hosts_cpus, lima_hosts_memory and "
+        f"{', '.join(mismatched)}: created with sizes that differ from lima_hosts_cpus, lima_hosts_memory and "
         "lima_hosts_disk, and left unchanged. To recreate the VMs with the new sizes, run hosts-down, then hosts-up."
     ]
 
@@ -145,7 +151,10 @@ def misfits(wanted: t.Sequence[Wanted], there: t.Mapping[str, records.Instance])
 def shortages(
     new: t.Sequence[Wanted], starting: t.Sequence[Wanted], machine: Machine, vm_type: str, emulate: bool, disk_each: int
 ) -> list[str]:
-    """A sentence for each thing that this machine lacks. ``new`` are to be made, ``starting`` to be started."""
+    """Return an error message for each program, feature or resource that this machine lacks to run the VMs.
+
+    ``new`` lists the VMs to create, and ``starting`` the VMs to start.
+    """
     found: list[str] = []
     if not starting:
         return found
@@ -182,17 +191,17 @@ def shortages(
 
 
 def this_machine(home: str) -> Machine:
-    """This one."""
+    """Detect this machine's OS, architecture, KVM access, QEMU programs, free memory, and free disk in ``home``."""
     arch = {"arm64": "aarch64", "amd64": "x86_64"}.get(platform.machine().lower(), platform.machine().lower())
     memory = None
     with contextlib.suppress(OSError, ValueError):
         memory = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES")
     with contextlib.suppress(OSError), open("/proc/meminfo", encoding="utf-8") as stream:
-        told = re.search(r"^MemAvailable:\s+(\d+) kB", stream.read(), re.MULTILINE)
-        memory = int(told[1]) * 1024 if told else memory
-    place = home
-    while not os.path.isdir(place):
-        place = os.path.dirname(place) or "/"
+        match = re.search(r"^MemAvailable:\s+(\d+) kB", stream.read(), re.MULTILINE)
+        memory = int(match[1]) * 1024 if match else memory
+    directory = home
+    while not os.path.isdir(directory):
+        directory = os.path.dirname(directory) or "/"
     programs = (f"qemu-system-{each}" for each in ("x86_64", "aarch64", "riscv64", "armv7l", "ppc64le", "s390x"))
     return Machine(
         platform.system(),
@@ -200,37 +209,37 @@ def this_machine(home: str) -> Machine:
         os.access("/dev/kvm", os.R_OK | os.W_OK),
         frozenset(each for each in (*programs, "qemu-img") if shutil.which(each)),
         memory,
-        shutil.disk_usage(place).free,
+        shutil.disk_usage(directory).free,
     )
 
 
 class Notes:
-    """Which VMs of a LIMA_HOME are being made, as files of ours; and the lock that lets one playbook write."""
+    """The marker files for VMs that are being created in a LIMA_HOME, and the lock that serialises playbooks."""
 
     def __init__(self, state_dir: str, home: str) -> None:
-        place = hashlib.sha256(os.path.realpath(home).encode()).hexdigest()[:12]
-        self.folder = os.path.join(os.path.expanduser(state_dir), f"lima-{place}")
+        digest = hashlib.sha256(os.path.realpath(home).encode()).hexdigest()[:12]
+        self.folder = os.path.join(os.path.expanduser(state_dir), f"lima-{digest}")
         self._home = home
 
     def names(self) -> set[str]:
-        """Those with a note."""
+        """Return the names of the VMs whose creation is in progress or was interrupted."""
         with contextlib.suppress(OSError):
             return {name.removesuffix(".json") for name in os.listdir(self.folder) if name.endswith(".json")}
         return set()
 
     def add(self, name: str) -> None:
-        """It is being made."""
+        """Mark the VM ``name`` as being created."""
         with open(os.path.join(self.folder, f"{name}.json"), "w", encoding="utf-8") as stream:
             json.dump({"lima_home": self._home, "name": name, "since": time.time()}, stream)
 
     def remove(self, name: str) -> None:
-        """It is whole, or gone."""
+        """Remove the VM's marker, once the VM is fully created or has been deleted."""
         with contextlib.suppress(FileNotFoundError):
             os.unlink(os.path.join(self.folder, f"{name}.json"))
 
     @contextlib.contextmanager
     def locked(self) -> t.Iterator[None]:
-        """Nobody else of this collection writes meanwhile; LimactlError if somebody does."""
+        """Hold the exclusive lock for changing VMs. Raises LimactlError if another playbook holds it."""
         import fcntl
 
         try:
@@ -249,7 +258,10 @@ class Notes:
 
 @dataclasses.dataclass
 class Maker:
-    """Changes the VMs of one inventory. ``say`` shows a line, ``others`` lists other limactl that write."""
+    """Creates, starts and removes the VMs of one inventory.
+
+    ``say`` prints a progress line. ``others`` returns the other running limactl commands that change VMs.
+    """
 
     limactl: Limactl
     notes: Notes
@@ -262,19 +274,27 @@ class Maker:
     others: t.Callable[[], list[str]] = list
 
     def up(self, wanted: list[Wanted], before: t.Callable[[list[Wanted], list[Wanted]], list[str]]) -> Change:
-        """All of them made and started. ``before`` says, of those to make and those to start, what is short."""
+        """Create and start the ``wanted`` VMs.
+
+        ``before`` is called with the VMs to create and the VMs to start, and returns a message for each missing
+        resource.
+        """
         change = Change()
-        there = self._there()
-        half = self.notes.names()
-        refused = foreign(wanted, there, self.mark, half)
+        existing = self._instances_by_name()
+        incomplete = self.notes.names()
+        refused = foreign(wanted, existing, self.mark, incomplete)
         if refused:
             raise LimactlError(refused)
-        change.warnings = misfits(wanted, there)
-        new = [each for each in wanted if each.name not in there or each.name in half or not there[each.name]["config"]]
-        starting = [each for each in wanted if each in new or there[each.name]["status"] != "Running"]
-        short = before(new, starting)
-        if short:
-            raise LimactlError("\n".join(short))
+        change.warnings = misfits(wanted, existing)
+        new = [
+            each
+            for each in wanted
+            if each.name not in existing or each.name in incomplete or not existing[each.name]["config"]
+        ]
+        starting = [each for each in wanted if each in new or existing[each.name]["status"] != "Running"]
+        missing = before(new, starting)
+        if missing:
+            raise LimactlError("\n".join(missing))
         if self.check:
             change.done = [f"{each.name} would be created and started" for each in new]
             change.done += [f"{each.name} would be started" for each in starting if each not in new]
@@ -284,17 +304,17 @@ class Maker:
         if not starting:
             return change
         with self.notes.locked():
-            for each in (one for one in wanted if one.name in there and one in new):
-                self._remove_half(there[each.name], change)
-            self._make(new, there, change)
+            for each in (one for one in wanted if one.name in existing and one in new):
+                self._remove_incomplete(existing[each.name], change)
+            self._create_all(new, existing, change)
             for number, each in enumerate(starting, 1):
-                place = f"({number} of {len(starting)})"
-                broken = each not in new and there[each.name]["status"] == "Broken"
-                self._start(each, change, place, broken=broken, fresh=each in new)
+                position = f"({number} of {len(starting)})"
+                broken = each not in new and existing[each.name]["status"] == "Broken"
+                self._start(each, change, position, broken=broken, fresh=each in new)
         return change
 
     def down(self) -> Change:
-        """All of this inventory's VMs removed."""
+        """Remove all of this inventory's VMs."""
         change = Change()
         mine = self.mine()
         if self.check or not mine:
@@ -316,20 +336,20 @@ class Maker:
         return change
 
     def all(self) -> list[records.Instance]:
-        """Every VM that there is, by name."""
-        return sorted(self._there().values(), key=lambda instance: instance["name"])
+        """Return all VMs in the LIMA_HOME, sorted by name."""
+        return sorted(self._instances_by_name().values(), key=lambda instance: instance["name"])
 
     def mine(self) -> list[records.Instance]:
-        """This inventory's VMs."""
-        half = self.notes.names()
+        """Return the VMs that this inventory owns, including incomplete ones without a lima.yaml."""
+        incomplete = self.notes.names()
         return [
             instance
             for instance in self.all()
-            if owner_of(instance) == self.mark or (not instance["config"] and instance["name"] in half)
+            if owner_of(instance) == self.mark or (not instance["config"] and instance["name"] in incomplete)
         ]
 
-    def _there(self) -> dict[str, records.Instance]:
-        """All that there are, also folders which make limactl fail."""
+    def _instances_by_name(self) -> dict[str, records.Instance]:
+        """Return all instances by name, including folders that limactl cannot read, which are listed as Broken."""
         instances, _warnings = self.limactl.instances()
         found = {instance["name"]: instance for instance in instances}
         with contextlib.suppress(OSError):
@@ -338,48 +358,48 @@ class Maker:
                     found[name] = records.normalise({"name": name, "status": "Broken"}, self.limactl.home)
         return found
 
-    def _write(self, *words: str, limit: float = SHORT_LIMIT) -> None:
-        """One limactl that changes something, once nobody else's does; LimactlError if it fails."""
+    def _run_mutating(self, *words: str, limit: float = SHORT_LIMIT) -> None:
+        """Run a limactl command that changes VMs, after waiting for any others. Raises LimactlError on failure."""
         self._wait_for_others()
         command = " ".join(word for word in words if not word.startswith("-"))
         self.limactl.on_wait = lambda seconds: self.say(f"limactl {command} is still running, {seconds:.0f} s")
         self.limactl.check(self.limactl.run(*words, timeout=limit))
 
     def _wait_for_others(self) -> None:
-        end = time.monotonic() + OTHERS_LIMIT
-        told = ""
+        deadline = time.monotonic() + OTHERS_LIMIT
+        reported = ""
         while others := self.others():
-            if time.monotonic() > end:
+            if time.monotonic() > deadline:
                 raise LimactlError(
                     f"`{others[0]}` is still running, and Lima allows only one change at a time: stop that command."
                 )
-            if others[0] != told:
-                told = others[0]
-                self.say(f"waits for `{told}`, since Lima allows one change at a time")
+            if others[0] != reported:
+                reported = others[0]
+                self.say(f"waits for `{reported}`, since Lima allows one change at a time")
             time.sleep(0.5)
 
     def _remove(self, instance: records.Instance) -> None:
-        """It is gone. `limactl delete -f` fails on a folder without a lima.yaml, which is half of one of ours."""
+        """Delete a VM. If it has no lima.yaml, remove its folder directly, because `limactl delete -f` would fail."""
         if instance["config"]:
-            self._write("delete", "-f", instance["name"])
+            self._run_mutating("delete", "-f", instance["name"])
         else:
             shutil.rmtree(os.path.join(self.limactl.home, instance["name"]))
         self.notes.remove(instance["name"])
 
-    def _remove_half(self, instance: records.Instance, change: Change) -> None:
+    def _remove_incomplete(self, instance: records.Instance, change: Change) -> None:
         self.say(f"{instance['name']} is incomplete and will be recreated")
         self._remove(instance)
         change.done.append(f"{instance['name']} was incomplete and was removed")
 
-    def _make(self, new: list[Wanted], there: t.Mapping[str, records.Instance], change: Change) -> None:
+    def _create_all(self, new: list[Wanted], existing: t.Mapping[str, records.Instance], change: Change) -> None:
         if self.clone_from and len(new) >= self.clone_from and self._can_clone():
-            self._make_golden(new[0], there, change)
+            self._prepare_golden(new[0], existing, change)
             for number, each in enumerate(new, 1):
                 cpus, memory, disk = (each.definition[key] for key in ("cpus", "memory", "disk"))
                 values = {".cpus": cpus, ".memory": memory, ".disk": disk, f".env.{ROLE}": each.role}
                 expression = " | ".join(f"{path} = {json.dumps(value)}" for path, value in values.items())
                 self.notes.add(each.name)
-                self._write("clone", "--tty=false", self.golden, each.name, f"--set={expression}")
+                self._run_mutating("clone", "--tty=false", self.golden, each.name, f"--set={expression}")
                 self.notes.remove(each.name)
                 change.done.append(f"{each.name} was cloned")
                 self.say(f"{each.name} is cloned ({number} of {len(new)})")
@@ -397,9 +417,9 @@ class Maker:
         definition = each.definition | {"env": each.definition.get("env", {}) | {OWNER: self.mark, ROLE: each.role}}
         path = os.path.join(self.notes.folder, f"{each.name}.yaml")
         with open(path, "w", encoding="utf-8") as stream:
-            json.dump(definition, stream, indent=1)  # which is YAML
+            json.dump(definition, stream, indent=1)  # JSON is valid YAML
         try:
-            self._write("create", "--tty=false", f"--name={each.name}", path, limit=CREATE_LIMIT)
+            self._run_mutating("create", "--tty=false", f"--name={each.name}", path, limit=CREATE_LIMIT)
         except LimactlError as error:
             raise LimactlError(
                 f"{error} If the image cannot be fetched, set lima_hosts_image to another image."
@@ -409,36 +429,36 @@ class Maker:
         self.notes.remove(each.name)
         change.done.append(f"{each.name} was created")
 
-    def _make_golden(self, like: Wanted, there: t.Mapping[str, records.Instance], change: Change) -> None:
-        """One VM that has booted once, and is stopped, to be cloned."""
-        golden = Wanted(self.golden, "", like.definition)
-        refused = foreign([golden], there, self.mark, self.notes.names())
+    def _prepare_golden(self, template: Wanted, existing: t.Mapping[str, records.Instance], change: Change) -> None:
+        """Ensure that the golden VM, the template for clones, exists, has booted once and is stopped."""
+        golden = Wanted(self.golden, "", template.definition)
+        refused = foreign([golden], existing, self.mark, self.notes.names())
         if refused:
             raise LimactlError(refused)
-        ready = golden.name in there and there[golden.name]["config"] and golden.name not in self.notes.names()
+        ready = golden.name in existing and existing[golden.name]["config"] and golden.name not in self.notes.names()
         if ready:
-            if there[golden.name]["status"] != "Stopped":
-                self._write("stop", "-f", golden.name)
+            if existing[golden.name]["status"] != "Stopped":
+                self._run_mutating("stop", "-f", golden.name)
             return
-        if golden.name in there:
-            self._remove_half(there[golden.name], change)
+        if golden.name in existing:
+            self._remove_incomplete(existing[golden.name], change)
         self._create(golden, change)
-        self.notes.add(golden.name)  # until it has booted, it is none to clone
+        self.notes.add(golden.name)  # the golden VM is incomplete until it has booted once
         self._start(golden, change, "(to be cloned)", broken=False, fresh=True)
         if change.failed:
             raise LimactlError(change.failed.pop())
-        self._write("stop", golden.name)
+        self._run_mutating("stop", golden.name)
         self.notes.remove(golden.name)
 
-    def _start(self, each: Wanted, change: Change, place: str, *, broken: bool, fresh: bool) -> None:
-        """Started, with one repair; a second failure is kept, and the others go on."""
+    def _start(self, each: Wanted, change: Change, position: str, *, broken: bool, fresh: bool) -> None:
+        """Start a VM, repairing it once if needed. A second failure is recorded, so that other VMs still start."""
         if broken:
-            self._write("stop", "-f", each.name)
+            self._run_mutating("stop", "-f", each.name)
             change.done.append(f"{each.name} was Broken and is repaired")
-        begun = time.monotonic()
+        started = time.monotonic()
         error = self._try_to_start(each.name)
         if error and self._status(each.name) == "Running":
-            # Degraded, or slower than --timeout: whether it can be used says SSH.
+            # The VM is degraded or slower than --timeout. The later SSH check decides whether it is usable.
             change.warnings.append(f"{each.name} is running, but Lima reports a problem: {error}")
             error = ""
         if error:
@@ -451,28 +471,31 @@ class Maker:
             )
             return
         change.done.append(f"{each.name} was started")
-        self.say(f"{each.name} is started {place}, {time.monotonic() - begun:.0f} s")
+        self.say(f"{each.name} is started {position}, {time.monotonic() - started:.0f} s")
 
     def _repair(self, each: Wanted, change: Change, *, fresh: bool) -> str:
-        """Stop it by force, recreate it if it never ran, and start it again; empty, or what is wrong."""
+        """Recreate a new VM, or force-stop an existing one, and start it again. Return the error, or "" on success."""
         try:
             if fresh and each.name != self.golden:
-                self._write("delete", "-f", each.name)
+                self._run_mutating("delete", "-f", each.name)
                 self._create(each, change)
             else:
-                self._write("stop", "-f", each.name)
+                self._run_mutating("stop", "-f", each.name)
         except LimactlError as error:
             return str(error)
         return self._try_to_start(each.name)
 
     def _try_to_start(self, name: str) -> str:
-        """Empty, or what is wrong. Under an own time limit: --timeout does not hold when the network is gone."""
+        """Start a VM and return the error, or "" on success.
+
+        We enforce the timeout ourselves, because limactl ignores --timeout when the network is gone.
+        """
         minutes = max(1, round(self.start_timeout / 60))
-        begun = time.time()
+        started = time.time()
         try:
-            self._write("start", "--tty=false", f"--timeout={minutes}m", name, limit=self.start_timeout + GRACE)
+            self._run_mutating("start", "--tty=false", f"--timeout={minutes}m", name, limit=self.start_timeout + GRACE)
         except LimactlError as error:
-            cause = self.limactl.last_error(name, begun)
+            cause = self.limactl.last_error(name, started)
             return f"{error} Its log says: {cause.rstrip('.')}." if cause else str(error)
         return ""
 
@@ -481,10 +504,10 @@ class Maker:
 
 
 def writing() -> list[str]:
-    """The command lines of this user's limactl that change something, oldest first."""
+    """Return the command lines of this user's running limactl commands that change VMs, oldest first."""
     argv = ["ps", "-x", "-o", "args="] if sys.platform == "darwin" else ["ps", "-x", "-o", "args=", "ww"]
     try:
-        told = subprocess.run(argv, capture_output=True, text=True, timeout=10, check=False).stdout
+        output = subprocess.run(argv, capture_output=True, text=True, timeout=10, check=False).stdout
     except (OSError, subprocess.SubprocessError):
         return []
-    return [line.strip() for line in told.splitlines() if _WRITES.search(line)]
+    return [line.strip() for line in output.splitlines() if _MUTATING_COMMAND.search(line)]

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What `limactl list --format json` prints, from Lima 1.0 to 2.2, as records of one form. Pure.
+"""Parses the output of `limactl list --format json` from Lima 1.0 to 2.2 into uniform records. Does no I/O.
 
-One line is one instance, of which any key may be missing: a folder without a readable lima.yaml has hardly any.
+Each line describes one instance. Any key may be missing: an instance without a readable lima.yaml has almost none.
 """
 
 from __future__ import annotations
@@ -19,18 +19,18 @@ import typing as t
 
 STATUSES = ("Running", "Stopped", "Broken", "Installing", "Uninitialized")
 ROLES = {"manager": "managers", "worker": "workers", "generator": "generators"}
-"""Warren's roles, and the groups of their hosts."""
-OWNER = "WARREN_LOAD_INVENTORY"  # in the env of VMs that hosts-up created
+"""Maps each Warren role to the inventory group of its hosts."""
+OWNER = "WARREN_LOAD_INVENTORY"  # the `env` variable that names the owner of a VM that hosts-up created
 ROLE_VARIABLES = ("WARREN_LOAD_ROLE", "WARREN_ROLE")
 NOT_KNOWN = "unreadable"
-"""Stands for the empty status of an instance whose lima.yaml does not load."""
+"""The status that replaces Lima's empty status for an instance whose lima.yaml cannot be loaded."""
 
 _FACTS = (
     *("name", "hostname", "status", "dir", "home", "vm_type", "arch", "os", "cpus", "memory", "disk"),
     *("networks", "plain", "protected", "user", "user_home"),
 )
 
-# Random ports on loopback are taken by one VM today and another tomorrow, and Lima records no host key to pin.
+# Skip host key checks on loopback: different VMs reuse the same ports, and Lima records no host key to pin.
 ON_LOOPBACK = (
     "-F none -o IdentitiesOnly=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR"
 )
@@ -38,7 +38,7 @@ ELSEWHERE = "-F none -o IdentitiesOnly=yes -o StrictHostKeyChecking=accept-new"
 
 
 class Instance(t.TypedDict):
-    """One instance. Sizes in bytes, None and empty where Lima does not say."""
+    """A Lima instance. Sizes are in bytes. Values that Lima does not report are None or empty."""
 
     name: str
     hostname: str
@@ -68,7 +68,7 @@ class Instance(t.TypedDict):
 
 
 def read_lines(text: str) -> tuple[list[dict[str, t.Any]], list[str]]:
-    """The objects in what limactl printed (one a line; also one array), and the lines that are none."""
+    """Parse limactl's JSON output, one object or array per line. Return the objects and the unreadable lines."""
     objects: list[dict[str, t.Any]] = []
     unreadable: list[str] = []
     for line in (each.strip() for each in text.split("\n")):
@@ -88,7 +88,7 @@ def read_lines(text: str) -> tuple[list[dict[str, t.Any]], list[str]]:
 
 
 def normalise(record: t.Mapping[str, t.Any], lima_home: str) -> Instance:
-    """A record in the one form; ``lima_home`` counts where the record does not say."""
+    """Convert a limactl record to an Instance. ``lima_home`` is the fallback if the record names no directory."""
     config = mapping_of(record, "config")
     user = mapping_of(config, "user")
     name = text_of(record, "name")
@@ -127,32 +127,32 @@ def normalise(record: t.Mapping[str, t.Any], lima_home: str) -> Instance:
 
 
 def text_of(record: t.Mapping[str, t.Any], key: str) -> str:
-    """A text, empty where there is none."""
+    """Return ``record[key]`` if it is a string, or else ""."""
     value = record.get(key)
     return value if isinstance(value, str) else ""
 
 
 def number_of(record: t.Mapping[str, t.Any], key: str) -> int | None:
-    """A whole number above 0, None where there is none."""
+    """Return ``record[key]`` if it is a positive integer, or else None."""
     value = record.get(key)
     return value if isinstance(value, int) and not isinstance(value, bool) and value > 0 else None
 
 
 def mapping_of(record: t.Mapping[str, t.Any], key: str) -> dict[str, t.Any]:
-    """An object, empty where there is none."""
+    """Return ``record[key]`` if it is a dict, or else an empty dict."""
     value = record.get(key)
     return value if isinstance(value, dict) else {}
 
 
 def texts_of(record: t.Mapping[str, t.Any], key: str) -> dict[str, str]:
-    """An object of texts; other values are left out."""
+    """Return the string-valued entries of the dict ``record[key]``."""
     return {name: value for name, value in mapping_of(record, key).items() if isinstance(value, str)}
 
 
 def role_of(instance: Instance) -> str:
-    """The role in Warren's cluster, of env or param, else of a name such as warren-manager-1; empty for none."""
-    told = [instance["env"].get(name, "") for name in ROLE_VARIABLES] + [instance["param"].get("role", "")]
-    for word in told:
+    """Return the instance's Warren role from its env, its param, or a name like warren-manager-1; "" if it has none."""
+    declared = [instance["env"].get(name, "") for name in ROLE_VARIABLES] + [instance["param"].get("role", "")]
+    for word in declared:
         if word:
             return word if word in ROLES else ""
     found = re.fullmatch(r"(?:.*-)?warren-(manager|worker|generator)(?:-.*)?", instance["name"])
@@ -160,21 +160,24 @@ def role_of(instance: Instance) -> str:
 
 
 def reachable(instance: Instance) -> bool:
-    """Whether something may answer at its SSH port. Broken with a driver: the VM runs, only Lima's agent is gone."""
+    """Return whether the instance may accept SSH connections.
+
+    A Broken instance counts if its driver is running, because then only Lima's host agent has died.
+    """
     runs = instance["status"] == "Running" or (instance["status"] == "Broken" and instance["driver_runs"])
     return runs and instance["ssh_port"] is not None and bool(instance["user"])
 
 
 def internal_name(instance: Instance) -> str:
-    """The name that other VMs on the user-v2 network know it by, empty where it is on none."""
+    """Return the instance's DNS name on the user-v2 network, or "" if it is not on that network."""
     return f"{instance['hostname']}.internal" if "user-v2" in instance["networks"] and instance["hostname"] else ""
 
 
 def connection_variables(instance: Instance, connect_with: str = "direct") -> dict[str, t.Any]:
-    """What Ansible needs to log in: empty for an instance that is not up.
+    """Return the Ansible variables for logging in to the instance, or an empty dict if it is not running.
 
-    ``direct``: all of it explicitly, so that Lima's own SSH master, which carries its port forwards, is never touched.
-    ``ssh_config``: by Lima's file, with its master left alone.
+    ``direct`` sets the address, port, user and key explicitly. ``ssh_config`` uses Lima's ssh.config without connection
+    sharing. Neither mode touches Lima's SSH control master, which carries the VM's port forwards.
     """
     if not reachable(instance):
         return {}
@@ -197,7 +200,7 @@ def connection_variables(instance: Instance, connect_with: str = "direct") -> di
 
 
 def is_loopback(address: str) -> bool:
-    """Whether it is this machine's own."""
+    """Return whether ``address`` is a loopback IP address or `localhost`."""
     try:
         return ipaddress.ip_address(address).is_loopback
     except ValueError:
@@ -205,7 +208,7 @@ def is_loopback(address: str) -> bool:
 
 
 def host_variables(instance: Instance, prefix: str) -> dict[str, t.Any]:
-    """The facts about an instance that every host gets. env, param and config may hold secrets: not they."""
+    """Return the instance's host variables. These exclude env, param and config, which may hold secrets."""
     known: dict[str, t.Any] = {name: instance[name] for name in _FACTS}  # type: ignore[literal-required]
     known |= {
         "version": instance["lima_version"],
@@ -217,26 +220,26 @@ def host_variables(instance: Instance, prefix: str) -> dict[str, t.Any]:
 
 
 def expression_variables(instance: Instance, prefix: str) -> dict[str, t.Any]:
-    """What expressions of the inventory file may use beside the host variables."""
+    """Return the variables for env, param and config, which inventory expressions may use besides host variables."""
     return {f"{prefix}{name}": instance[name] for name in ("env", "param", "config")}
 
 
 def named(instance: Instance, names: t.Sequence[str]) -> bool:
-    """Whether one of the shell patterns fits its name, or there is none."""
+    """Return whether the instance's name matches one of the shell patterns. An empty list matches every name."""
     return not names or any(fnmatch.fnmatchcase(instance["name"], pattern) for pattern in names)
 
 
 def mac_address(machine_id: str, folder: str) -> str:
-    """That of the first user-v2 interface of the instance in this folder, as Lima makes it (1.0 to 2.2).
+    """Return the MAC address that Lima 1.0 to 2.2 derives for the first user-v2 interface of the VM in ``folder``.
 
-    It is not the one in the record's `network`.
+    This address differs from the one in the `network` field of limactl's record.
     """
     digest = hashlib.sha256((machine_id + folder).encode()).digest()
     return "52:55:55:" + ":".join(f"{byte:02x}" for byte in digest[:3])
 
 
 def address_of(instance: Instance, machine_id: str, leases: t.Mapping[str, t.Any]) -> str:
-    """Its user-v2 address in leases ({ip: mac}), empty if it has none."""
+    """Return the instance's user-v2 IP address from ``leases`` (``{ip: mac}``), or "" if it has no lease."""
     mac = mac_address(machine_id, instance["dir"])
     return next((ip for ip, owner in leases.items() if str(owner).lower() == mac and _is_address(ip)), "")
 
@@ -250,12 +253,12 @@ def _is_address(text: str) -> bool:
 
 
 def port_in(ssh_config: str) -> int | None:
-    """The port that a ssh.config of Lima's names."""
+    """Return the port in the text of Lima's ssh.config, or None if there is none."""
     found = re.search(r"^\s*Port\s+(\d{1,5})\s*$", ssh_config, re.MULTILINE)
     return int(found[1]) if found else None
 
 
 def version_in(text: str) -> tuple[int, ...] | None:
-    """The numbers in `limactl version 1.0.7` (`v2.2.0`, `2.1.0-34-gabc`); None where it says no number."""
+    """Parse a version such as `1.0.7`, `v2.2.0` or `2.1.0-34-gabc` out of ``text``. Return None if there is none."""
     found = re.search(r"\bv?(\d+)\.(\d+)(?:\.(\d+))?", text)
     return tuple(int(part or 0) for part in found.groups()) if found else None

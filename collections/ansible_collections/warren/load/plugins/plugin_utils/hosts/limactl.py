@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs limactl, each time under a time limit, and says in one sentence what is wrong with it.
+"""Runs limactl with a timeout, and turns its failures into one-sentence error messages.
 
-Only reads; what changes something is in lima_hosts.
+The operations here are read-only. Those that change VMs are in lima_hosts.
 """
 
 from __future__ import annotations
@@ -28,17 +28,17 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import lo
 from . import lima_records as records
 
 OLDEST = (1, 0)
-TIMEOUT = 30.0  # s; a hanging host agent alone costs the list 3 s an instance
-WAIT_LINES = 30.0  # s between two signs of life
+TIMEOUT = 30.0  # seconds; each hung host agent delays `limactl list` by 3 s
+WAIT_LINES = 30.0  # seconds between "still running" progress lines
 _LEASES_TIMEOUT = 2.0
-# Where QEMU itself fails, Lima keeps its words as messages for developers, and has no error.
-_QEMU_SAID = re.compile(r"qemu\[stderr\]: (qemu-system-\w+: (?!warning: ).+)")
+# Lima logs QEMU's own errors only as debug messages, not as errors.
+_QEMU_ERROR = re.compile(r"qemu\[stderr\]: (qemu-system-\w+: (?!warning: ).+)")
 _VM_ENDED = "Driver stopped due to error: "
-_LOG_END = 1 << 20  # bytes of a host agent's log, which holds its last error
+_LOG_TAIL_BYTES = 1 << 20  # bytes to read from the end of a host agent's log to find its last error
 
 
 class LimactlError(Exception):
-    """A sentence for the person who runs it. ``everywhere``: no other LIMA_HOME would do better."""
+    """A limactl error with a message for the user. ``everywhere`` means that it would occur with any LIMA_HOME."""
 
     def __init__(self, message: str, everywhere: bool = False) -> None:
         super().__init__(message)
@@ -47,7 +47,7 @@ class LimactlError(Exception):
 
 @dataclasses.dataclass(frozen=True)
 class Done:
-    """What one limactl did. ``code`` is None where it was ended for taking too long."""
+    """The result of one limactl command. ``code`` is None if the command timed out and was killed."""
 
     argv: list[str]
     code: int | None
@@ -57,34 +57,34 @@ class Done:
 
     @property
     def complaint(self) -> str:
-        """Its last error in its own words, without logrus' frame."""
+        """The last error message in stderr, without the logrus timestamp and level."""
         lines = [line for line in self.stderr.splitlines() if line.strip()]
         worst = [line for line in lines if re.search(r"level=(fatal|error)\b|^panic:", line)] or lines
-        said = re.search(r'\bmsg="((?:[^"\\]|\\.)*)"', worst[-1]) if worst else None
-        text = said[1].replace('\\"', '"') if said else (worst[-1].strip() if worst else "it printed no output")
+        match = re.search(r'\bmsg="((?:[^"\\]|\\.)*)"', worst[-1]) if worst else None
+        text = match[1].replace('\\"', '"') if match else (worst[-1].strip() if worst else "it printed no output")
         return log_lines.shown(text.removeprefix("panic: "))
 
 
 @dataclasses.dataclass
 class Limactl:
-    """The program, for one LIMA_HOME."""
+    """Runs the limactl ``program`` against one LIMA_HOME."""
 
     program: str
     home: str
     timeout: float = TIMEOUT
     on_wait: t.Callable[[float], None] = lambda seconds: None
-    """Called every so often while a limactl runs, with its age in seconds."""
+    """Called periodically while a limactl command runs, with the elapsed seconds."""
 
     def run(self, *arguments: str, timeout: float | None = None) -> Done:
-        """Run it; stdout and stderr apart, no terminal. Raises LimactlError where it cannot be started."""
+        """Run limactl without a terminal and capture its output. Raises LimactlError if it cannot be started."""
         limit = timeout or self.timeout
-        # Whatever --timeout says, Lima kills a VM that has no IP address after 2 minutes. This sets those minutes.
-        patience = {"LIMA_USERNET_RESOLVE_IP_ADDRESS_TIMEOUT": str(max(2, round(limit / 60)))}
+        # Regardless of --timeout, Lima kills a VM that has no IP address after 2 minutes. Extend that to our timeout.
+        ip_timeout = {"LIMA_USERNET_RESOLVE_IP_ADDRESS_TIMEOUT": str(max(2, round(limit / 60)))}
         argv = [self.program, *arguments]
         try:
             process = subprocess.Popen(
                 argv,
-                env={**patience, **os.environ, "LIMA_HOME": self.home},
+                env={**ip_timeout, **os.environ, "LIMA_HOME": self.home},
                 stdin=subprocess.DEVNULL,
                 stdout=subprocess.PIPE,
                 stderr=subprocess.PIPE,
@@ -94,33 +94,33 @@ class Limactl:
             )
         except OSError as error:
             raise LimactlError(f"{self.program} cannot be run: {error.strerror}.", everywhere=True) from None
-        begun = time.monotonic()
+        started = time.monotonic()
         try:
             while True:
-                left = begun + limit - time.monotonic()
+                left = started + limit - time.monotonic()
                 try:
                     stdout, stderr = process.communicate(timeout=max(0.0, min(left, WAIT_LINES)))
                     return Done(argv, process.returncode, stdout, stderr, limit)
                 except subprocess.TimeoutExpired:
                     if left <= WAIT_LINES:
-                        return Done(argv, None, *self._end(process), limit)
-                    self.on_wait(time.monotonic() - begun)
+                        return Done(argv, None, *self._kill(process), limit)
+                    self.on_wait(time.monotonic() - started)
         except BaseException:
-            self._end(process)
+            self._kill(process)
             raise
 
     @staticmethod
-    def _end(process: subprocess.Popen[str]) -> tuple[str, str]:
-        """End limactl and its helpers, but not the VMs, which have sessions of their own."""
+    def _kill(process: subprocess.Popen[str]) -> tuple[str, str]:
+        """Kill limactl's process group and return its output. VMs survive, because they run in separate sessions."""
         with contextlib.suppress(ProcessLookupError):
             os.killpg(process.pid, signal.SIGKILL)
         try:
             return process.communicate(timeout=5)
-        except subprocess.TimeoutExpired:  # a VM that it just started holds the pipe
+        except subprocess.TimeoutExpired:  # a newly started VM has inherited the pipe and keeps it open
             return "", ""
 
     def check(self, done: Done) -> Done:
-        """The same, or LimactlError in one sentence."""
+        """Return ``done`` if the command succeeded, or else raise LimactlError with a one-sentence explanation."""
         if done.code == 0:
             return done
         command = " ".join(["limactl", *done.argv[1:]])
@@ -134,11 +134,11 @@ class Limactl:
                 "limactl refuses to run as root: run Ansible as the user who owns the VMs.", everywhere=True
             )
         self.check_version(done)
-        said = done.complaint.rstrip(".")
-        raise LimactlError(f"`{command}` (LIMA_HOME {self.home}) failed with exit code {done.code}: {said}.")
+        reason = done.complaint.rstrip(".")
+        raise LimactlError(f"`{command}` (LIMA_HOME {self.home}) failed with exit code {done.code}: {reason}.")
 
     def check_version(self, failed: Done | None = None) -> str:
-        """What it says its version is; LimactlError if that is too old. One without a number is taken as new."""
+        """Return limactl's version string. Raises LimactlError if it is too old; an unnumbered version is accepted."""
         done = self.run("--version")
         if done.code != 0 and failed is None:
             self.check(dataclasses.replace(done, argv=done.argv))
@@ -152,7 +152,7 @@ class Limactl:
         return done.stdout.strip()
 
     def instances(self) -> tuple[list[records.Instance], list[str]]:
-        """Its instances, and a sentence for each that cannot be told of. One bad instance never loses the others."""
+        """Return the instances, and a warning for each unreadable one. A bad instance never hides the others."""
         done = self.run("list", "--format", "json")
         objects, unreadable = records.read_lines(done.stdout)
         warnings = [f"limactl printed a line that cannot be read: {log_lines.shown(line)}" for line in unreadable]
@@ -162,14 +162,17 @@ class Limactl:
             except LimactlError as error:
                 if error.everywhere or done.code is None:
                     raise
-                objects, warnings = self._one_by_one(objects, str(error))
+                objects, warnings = self._list_individually(objects, str(error))
         found = [records.normalise(record, self.home) for record in objects]
         if any(each["status"] == "Running" and not each["user"] for each in found):
             self.check_version()
         return found, warnings
 
-    def _one_by_one(self, got: list[dict[str, t.Any]], reason: str) -> tuple[list[dict[str, t.Any]], list[str]]:
-        """Before Lima 2.2 one folder without a lima.yaml fails the whole list, and in 2.x a record above 64 KiB."""
+    def _list_individually(self, got: list[dict[str, t.Any]], reason: str) -> tuple[list[dict[str, t.Any]], list[str]]:
+        """Query each instance separately after the full listing failed. Return the records and warnings.
+
+        The full listing fails on a folder without a lima.yaml before Lima 2.2, and on a record over 64 KiB in 2.x.
+        """
         names = self.check(self.run("list", "-q")).stdout.split()
         if not names:
             raise LimactlError(reason)
@@ -187,15 +190,15 @@ class Limactl:
         return sorted(got, key=lambda record: str(record["name"])), warnings
 
     def last_error(self, name: str, since: float) -> str:
-        """Of an instance's host agent, for the screen; empty where its log has none, or is older than ``since``."""
+        """Return the last error in a VM's host agent log, or "" if there is none or the log predates ``since``."""
         path = os.path.join(self.home, name, "ha.stderr.log")
         with contextlib.suppress(OSError):
-            if os.path.getmtime(path) >= since - 1.0:  # some file systems keep whole seconds
-                return _last_error(log_lines.tail(path, _LOG_END).decode("utf-8", "replace"))
+            if os.path.getmtime(path) >= since - 1.0:  # some file systems round mtimes to whole seconds
+                return _last_error(log_lines.tail(path, _LOG_TAIL_BYTES).decode("utf-8", "replace"))
         return ""
 
     def leases(self, network: str) -> dict[str, str]:
-        """{address: MAC} of a running user-mode network, asked for at its daemon's socket; OSError if there is none."""
+        """Query a user-mode network's daemon for its DHCP leases, ``{address: MAC}``. Raises OSError on failure."""
         with socket.socket(socket.AF_UNIX) as link:
             link.settimeout(_LEASES_TIMEOUT)
             link.connect(os.path.join(self.home, "_networks", network, f"{network}_ep.sock"))
@@ -210,27 +213,28 @@ class Limactl:
 
 
 def _last_error(log: str) -> str:
-    """The last error in lines of JSON, as logrus writes them."""
+    """Return the last error in a host agent's log, which consists of logrus JSON lines."""
     if re.search(r"dhcp/leases\W+context deadline exceeded|usernet unable to resolve IP", log):
-        return "the VM got no IP address in time (raise lima_hosts_start_timeout)"  # later errors only follow from it
+        # this is the root cause of any later errors
+        return "the VM got no IP address in time (raise lima_hosts_start_timeout)"
     ended = ""
     for line in reversed(log.splitlines()):
         try:
             entry = json.loads(line)
-            said, level = str(entry["msg"]), entry["level"]
-        except (ValueError, KeyError, TypeError, RecursionError):  # cut off, or not by the host agent
+            message, level = str(entry["msg"]), entry["level"]
+        except (ValueError, KeyError, TypeError, RecursionError):  # a truncated line, or output of another program
             continue
         if level in ("error", "fatal", "panic"):
-            return log_lines.shown(f"{said}: {entry['error']}" if entry.get("error") else said)
-        if said.startswith(_VM_ENDED):
-            ended = said
-        elif ended and (found := _QEMU_SAID.fullmatch(said)):
+            return log_lines.shown(f"{message}: {entry['error']}" if entry.get("error") else message)
+        if message.startswith(_VM_ENDED):
+            ended = message
+        elif ended and (found := _QEMU_ERROR.fullmatch(message)):
             return log_lines.shown(found[1])
     return log_lines.shown(ended)
 
 
 def find_limactl(program: str) -> str:
-    """The program's path; LimactlError where there is none."""
+    """Return the path of the limactl ``program``. Raises LimactlError if it is not found."""
     found = shutil.which(os.path.expanduser(program))
     if found:
         return found
@@ -242,27 +246,27 @@ def find_limactl(program: str) -> str:
 
 
 def home_of(given: str, environment: t.Mapping[str, str]) -> str:
-    """A LIMA_HOME: the one given, that of the environment, or Lima's default."""
+    """Return the Lima home directory: ``given``, or else $LIMA_HOME, or else Lima's default."""
     return os.path.expanduser(given or environment.get("LIMA_HOME") or "~/.lima")
 
 
 def machine_id() -> str:
-    """What Lima takes for this machine's id."""
+    """Return the machine id that Lima uses to derive MAC addresses."""
     if sys.platform == "darwin":
         with contextlib.suppress(OSError, subprocess.SubprocessError):
             argv = ["/usr/sbin/ioreg", "-d2", "-c", "IOPlatformExpertDevice"]
-            told = subprocess.run(argv, capture_output=True, text=True, timeout=5, check=True).stdout
-            found = re.search(r'"IOPlatformUUID" = "([^"]+)"', told)
+            output = subprocess.run(argv, capture_output=True, text=True, timeout=5, check=True).stdout
+            found = re.search(r'"IOPlatformUUID" = "([^"]+)"', output)
             if found:
                 return found[1]
     for path in ("/etc/machine-id", "/var/lib/dbus/machine-id"):
         with contextlib.suppress(OSError), open(path, encoding="utf-8") as stream:
-            said = stream.read().strip()
-            if said:
-                return said
+            identifier = stream.read().strip()
+            if identifier:
+                return identifier
     return socket.gethostname()
 
 
 def shortened(text: str) -> str:
-    """Deprecated: the text on one line, cut to fit the screen."""
+    """Return ``text`` on one line, truncated to fit the screen. Deprecated."""
     return log_lines.shown(text)

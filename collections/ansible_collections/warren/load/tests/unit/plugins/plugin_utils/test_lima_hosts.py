@@ -375,7 +375,7 @@ def test_which_limactl_write() -> None:
         "limactl shell web limactl-start": False,
         "vi limactl-notes start": False,
     }.items():
-        assert bool(lima_hosts._WRITES.search(line)) == writes, line
+        assert bool(lima_hosts._MUTATING_COMMAND.search(line)) == writes, line
 
 
 def test_one_playbook_at_a_time(lima: Lima) -> None:
