@@ -296,7 +296,7 @@ def test_the_commands_of_the_guides_are_valid_for_warren_1_6(guide, provider, tm
         given: dict[str, Any] = dict(word.split("=", 1) for word in words[5::2])
         if playbook == "hosts-up":
             found = plan(provider, **given)
-            assert found["errors"] == []
+            assert (found["errors"], found["warnings"]) == ([], [])
             counts, checked = found["missing"], given
         elif playbook != "hosts-down":
             groups = {f"{role}s": [f"{role}-{number}" for number in range(count)] for role, count in counts.items()}
@@ -313,5 +313,6 @@ def test_the_commands_of_the_guides_are_valid_for_warren_1_6(guide, provider, tm
             cluster = cluster_facts.derive(Public({"warren_load_provider": provider, **given}, known(), given), around)
             assert cluster["errors"] == [], command
             assert cluster["image_archive"] or not cluster["container_hosts"], "real workers would use a registry"
-            assert len(cluster["worker_hosts"]) + cluster["hollow_workers"] >= (100 if "massive" in playbook else 1)
+            large = playbook in ("load-medium", "capacity") and provider != "google"  # gcloud creates those hosts
+            assert len(cluster["worker_hosts"]) + cluster["hollow_workers"] >= (100 if large else 1)
     assert loads
