@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a program file is: for which machine it was built, what it contains, and what it says it can do.
+"""Inspect a Warren binary: its target platform, checksum and features.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -17,24 +17,24 @@ from typing import Any
 
 from ansible_collections.warren.load.plugins.module_utils.node import commands
 
-ANY = "any"  # a script, or a format that does not tell
-MACHINES = {3: "386", 40: "arm", 62: "amd64", 183: "arm64", 243: "riscv64"}  # of ELF headers, as Go calls them
+ANY = "any"  # a script, or a format that does not name its platform
+MACHINES = {3: "386", 40: "arm", 62: "amd64", 183: "arm64", 243: "riscv64"}  # ELF machine number to GOARCH
 NAMES = {"x86_64": "amd64", "amd64": "amd64", "aarch64": "arm64", "arm64": "arm64", "riscv64": "riscv64"}
-SYSTEMS = {"linux": "Linux", "darwin": "macOS", "windows": "Windows", "freebsd": "FreeBSD"}  # by Go's names
+SYSTEMS = {"linux": "Linux", "darwin": "macOS", "windows": "Windows", "freebsd": "FreeBSD"}  # keyed by GOOS
 MACH_O = (b"\xcf\xfa\xed\xfe", b"\xce\xfa\xed\xfe", b"\xca\xfe\xba\xbe", b"\xca\xfe\xba\xbf")  # thin, universal
 ELF_FREEBSD = b"\x09"
-PATIENCE = 20.0  # seconds for the program to say what it can do
-SOCKET = "/var/run/warren.sock"  # v1.4 and later end where they cannot make it, and no flag changes that
+PATIENCE = 20.0  # timeout in seconds for the program's --help and --version
+SOCKET = "/var/run/warren.sock"  # v1.4 and later exit if they cannot create it; no flag changes the path
 FLAGS = ("--manager-only", "--external-containerd")
 LIST_RPCS = {"containers": b"WarrenAPI/ListContainers", "tasks": b"WarrenAPI/ListTasks"}
 
 
 class ProgramError(Exception):
-    """A program that cannot be used; str() is one sentence."""
+    """The program cannot be used. The message is one sentence for the user."""
 
 
 def architecture(path: str) -> str:
-    """The architecture that the file was built for, such as amd64; `any` where its format does not tell."""
+    """Return the architecture that the file was built for, such as amd64, or `any` if it is not an ELF file."""
     with open(path, "rb") as stream:
         head = stream.read(20)
     if len(head) < 20 or head[:4] != b"\x7fELF":
@@ -45,7 +45,7 @@ def architecture(path: str) -> str:
 
 
 def system(path: str) -> str:
-    """The operating system that the file was built for, such as linux; `any` for a script."""
+    """Return the operating system that the file was built for, such as linux, or `any` for a script."""
     with open(path, "rb") as stream:
         head = stream.read(8)
     if head.startswith(b"\x7fELF"):
@@ -56,7 +56,7 @@ def system(path: str) -> str:
 
 
 def build_advice(host_system: str, host_architecture: str) -> str:
-    """How to get a Warren for such a host."""
+    """Return instructions for building Warren for the given platform."""
     if host_system == "linux" and host_architecture in ("amd64", "arm64"):
         command, result = f"make build-linux-{host_architecture}", f"bin/warren-linux-{host_architecture}"
     else:
@@ -66,7 +66,7 @@ def build_advice(host_system: str, host_architecture: str) -> str:
 
 
 def check_platform(path: str, host_system: str, host_architecture: str) -> None:
-    """Raise ProgramError if such a host cannot run the file."""
+    """Raise ProgramError if the file was built for another system or architecture."""
     for built, own in ((system(path), host_system), (architecture(path), host_architecture)):
         if ANY not in (built, own) and built != own:
             raise ProgramError(
@@ -76,18 +76,18 @@ def check_platform(path: str, host_system: str, host_architecture: str) -> None:
 
 
 def own_system() -> str:
-    """This host's, as Go calls it."""
+    """Return this host's operating system as a GOOS value."""
     return platform.system().lower()
 
 
 def own_architecture() -> str:
-    """This host's, as Go calls it."""
+    """Return this host's architecture as a GOARCH value."""
     machine = platform.machine().lower()
     return NAMES.get(machine, machine)
 
 
 def sha256(path: str) -> str:
-    """The checksum of the file, as hexadecimal digits."""
+    """Return the SHA-256 of the file in hexadecimal."""
     digest = hashlib.sha256()
     with open(path, "rb") as stream:
         for chunk in iter(lambda: stream.read(1 << 20), b""):
@@ -96,12 +96,12 @@ def sha256(path: str) -> str:
 
 
 def features(path: str) -> dict[str, Any]:
-    """What the program can do, by asking it: release binaries of every version say "dev" (facts/warren.md 2.1).
+    """Detect the program's features from its help text, because every release binary reports its version as "dev".
 
-    Returns ``{dialect, flags, version, writes}``. Raises ProgramError for what is no Warren program that runs here.
+    Returns ``{dialect, flags, version, writes}``. Raises ProgramError unless it is a Warren that runs on this host.
     """
     check_platform(path, own_system(), own_architecture())
-    if os.statvfs(path).f_flag & getattr(os, "ST_NOEXEC", 0):  # macOS has no such word
+    if os.statvfs(path).f_flag & getattr(os, "ST_NOEXEC", 0):  # macOS has no ST_NOEXEC
         raise ProgramError(
             f"{path} is on a file system that is mounted noexec: set warren_load_state_dir to a folder on another one."
         )
@@ -111,13 +111,13 @@ def features(path: str) -> dict[str, Any]:
         raise ProgramError(
             f"{path} is not a Warren program that runs on this host: check the output of {path} --help on the host."
         )
-    said = commands.output([path, "--version"], PATIENCE).split("\n")[0].strip()
+    version = commands.output([path, "--version"], PATIENCE).split("\n")[0].strip()
     return {
-        # The command came with TLS and the names of v1.1.
+        # v1.1 added the init command, together with TLS and the new RPC names.
         "dialect": "containers" if re.search(r"^  init ", root, re.MULTILINE) else "tasks",
         "flags": [flag for flag in FLAGS if flag in root or flag in init],
-        "version": said,
-        "writes": [SOCKET] if _holds(path, SOCKET.encode()) else [],
+        "version": version,
+        "writes": [SOCKET] if _contains(path, SOCKET.encode()) else [],
     }
 
 
@@ -126,10 +126,10 @@ def dialect_in(path: str) -> str:
 
     Unlike features(), this works for a program that was built for another system.
     """
-    return next((dialect for dialect, name in LIST_RPCS.items() if _holds(path, name)), "")
+    return next((dialect for dialect, name in LIST_RPCS.items() if _contains(path, name)), "")
 
 
-def _holds(path: str, text: bytes) -> bool:
+def _contains(path: str, text: bytes) -> bool:
     if not os.path.getsize(path):  # mmap refuses an empty file
         return False
     with open(path, "rb") as stream, mmap.mmap(stream.fileno(), 0, access=mmap.ACCESS_READ) as content:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A foreground program started once, found again by its pid file, and stopped for good.
+"""Start a foreground program as a daemon, track it by its pid file, and stop it.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -34,17 +34,17 @@ from ansible_collections.warren.load.plugins.module_utils.node.identity import (
 __all__ = ["Program", "Record", "SupervisionError", "read_record", "running_record", "send", "start", "stop"]
 
 POLL = 0.05
-MOST = 10  # processes of one program that are ended in turn
-COMPUTING = 0.1  # share of a core from which a program that is not ready yet counts as making progress
-MOST_WAITS = 10  # times ready_timeout that such a program gets
-KEPT_LOGS = 9  # of earlier lives of a program
+MOST = 10  # the most processes of one program that stop() terminates, one after another
+COMPUTING = 0.1  # a starting program that uses at least this share of a core is making progress
+MOST_WAITS = 10  # a program that makes progress gets up to this many times ready_timeout
+KEPT_LOGS = 9  # the number of rotated logs kept from earlier starts
 TAIL_LINES = 20
 USAGE = re.compile(r"^Usage:\n(?:(?: .*|(?:Global )?Flags:|)\n)*", re.MULTILINE)  # Warren prints it after any error
-TAIL = 16384  # bytes of a log in which its last lines are looked for
+TAIL = 16384  # bytes read from the end of a log to find its last lines
 
 
 class SupervisionError(Exception):
-    """One sentence for the user; log_tail holds the program's last words, secrets masked."""
+    """A failure to start or stop a program. ``log_tail`` holds the end of its log, with secrets masked."""
 
     def __init__(self, message: str, log_tail: list[str] | None = None, returncode: int | None = None) -> None:
         super().__init__(message)
@@ -54,7 +54,7 @@ class SupervisionError(Exception):
 
 @dataclass
 class Program:
-    """What is to run. Paths are absolute; `identity` counts as a part of argv when two starts are compared."""
+    """A program to start. Paths are absolute. `identity` is treated as part of argv when two starts are compared."""
 
     name: str
     argv: list[str]
@@ -79,16 +79,16 @@ class Program:
     compared_argv: list[str] | None = None
 
     def fingerprint(self) -> str:
-        """Names argv and identity without giving them away."""
-        told = json.dumps([self.compared_argv or self.argv, self.identity])
-        return hashlib.sha256(told.encode()).hexdigest()
+        """Return a hash of argv and identity, which may contain secrets."""
+        text = json.dumps([self.compared_argv or self.argv, self.identity])
+        return hashlib.sha256(text.encode()).hexdigest()
 
 
 def start(program: Program) -> tuple[Record, float]:
-    """Start the program, wait until it is ready, leave it running on its own.
+    """Start the program, wait until it is ready, and leave it running in the background.
 
     Returns its record and the seconds until it was ready. Raises SupervisionError, with nothing left running,
-    when it does not start, ends, or is not ready in time.
+    if it does not start, exits, or is not ready in time.
     """
     check_wipe(program.pid_file, program.wipe, [*program.unused, *program.files])
     check_ready(program)
@@ -136,11 +136,11 @@ def start(program: Program) -> tuple[Record, float]:
 
 
 def stop(pid_file: str, timeout: float, wipe: Sequence[str] = (), addresses: Sequence[str] = ()) -> tuple[bool, bool]:
-    """Stop what the pid file names: SIGTERM, after `timeout` seconds SIGKILL to all of its session.
+    """Send SIGTERM to the process in the pid file, and SIGKILL to its process group after `timeout` seconds.
 
-    Returns (stopped, killed); ``wipe`` and the pid file are gone afterwards. Without a pid file, or where something of
-    the program outlives it, identity.lost_record() says what else is to end. What is not proven ours is left alone.
-    Raises SupervisionError, and keeps the pid file, where not even SIGKILL ended it.
+    Returns (stopped, killed), and removes ``wipe`` and the pid file. Processes of the program that the pid file does
+    not name are found by identity.lost_record(). Processes that are not provably ours are left alone.
+    Raises SupervisionError, and keeps the pid file, if a process survives SIGKILL.
     """
     record = running_record(pid_file) or lost_record(pid_file, addresses)
     stopped = killed = False
@@ -164,7 +164,7 @@ def stop(pid_file: str, timeout: float, wipe: Sequence[str] = (), addresses: Seq
 
 
 def send(pid_file: str, name: str) -> None:
-    """Send the signal, such as USR1, to what the pid file names, if it runs."""
+    """Send a signal, such as USR1, to the process in the pid file if it is running."""
     number = getattr(signal, "SIG" + name.upper(), None)
     if not isinstance(number, signal.Signals):
         raise SupervisionError(f"signal: there is no signal {name}; use USR1, for example.")
@@ -174,9 +174,9 @@ def send(pid_file: str, name: str) -> None:
 
 
 def check_wipe(pid_file: str, paths: Sequence[str], later: Sequence[str] = ()) -> None:
-    """Only what we made in the directory of the pid file may be wiped: a slip in a variable must not cost a home.
+    """Refuse to wipe paths that we did not create in the pid file's directory, so that a wrong variable is harmless.
 
-    ``later``: what is removed only if the program makes it.
+    ``later``: paths that are removed only if the program creates them.
     """
     home = os.path.realpath(os.path.dirname(pid_file))
     for path in [*paths, *later]:
@@ -188,7 +188,7 @@ def check_wipe(pid_file: str, paths: Sequence[str], later: Sequence[str] = ()) -
 
 
 def check_ready(program: Program) -> None:
-    """What says that the program is ready must be well formed before anything is started."""
+    """Validate the readiness pattern and the ports before anything is started."""
     try:
         re.compile(program.ready_pattern or "")
     except re.error as error:
@@ -201,7 +201,7 @@ def check_ready(program: Program) -> None:
 
 
 def check_rights(program: Program) -> None:
-    """What only root may do is refused before anything is started: the program would say so in its log at best."""
+    """Refuse a start that needs permissions we lack. The program itself would at best log the error."""
     refused = next((f"write to {path}" for path in program.writes if not _writable(path)), "")
     addresses = [*program.ready_ports, *program.free_ports]
     refused = refused or next((f"listen on {port}" for port in addresses if ports.forbidden(port)), "")
@@ -214,25 +214,25 @@ def check_rights(program: Program) -> None:
 
 
 def _writable(path: str) -> bool:
-    """Whether we may write to a file, or make it."""
+    """Return whether we may write to the file, or create it."""
     while not os.path.lexists(path):
         path = os.path.dirname(path)
     return os.access(path, os.W_OK)
 
 
 def existing(paths: list[str]) -> list[str]:
-    """Those of the paths that are there."""
+    """Return the paths that exist."""
     return [path for path in paths if os.path.lexists(path)]
 
 
 def remove(paths: Sequence[str]) -> None:
-    """Remove files, and folders that were made here; they may be missing. StateFolderError, OSError."""
+    """Remove files, and folders that we created. Ignores missing paths. Raises StateFolderError or OSError."""
     for path in paths:
         state_folder.remove(path)
 
 
 def log_tail(path: str, lines: int = TAIL_LINES) -> list[str]:
-    """The log's last lines, without secrets, control characters and the program's usage."""
+    """Return the log's last lines, without secrets, control characters and the program's usage."""
     try:
         with open(path, "rb") as stream:
             stream.seek(0, os.SEEK_END)
@@ -240,7 +240,7 @@ def log_tail(path: str, lines: int = TAIL_LINES) -> list[str]:
             text = stream.read(TAIL).decode("utf-8", "replace")
     except OSError:
         return []
-    # As a whole: a secret may take several lines, of which these are the last.
+    # Mask before cutting lines, because a secret may span several.
     return USAGE.sub("", masked(untrusted.lines(text))).splitlines()[-lines:]
 
 
@@ -250,7 +250,7 @@ def _make_directories(paths: list[str]) -> None:
 
 
 class _Child:
-    """The program as a process of this one, in a session of its own, until it is left alone."""
+    """The program, run as a child process in a new session."""
 
     unit = ""
 
@@ -258,9 +258,9 @@ class _Child:
         _keep_old_logs(program)
         environment = {**os.environ, **program.environment, **mark(program.pid_file, program.argv)}
         try:
-            with open(program.log_file, "ab") as log:  # so that it can be cut while the program writes
+            with open(program.log_file, "ab") as log:  # append mode allows truncating the log while in use
                 os.chmod(program.log_file, 0o600)  # it may hold tokens
-                # It outlives the module, which no run_command lets it.
+                # Ansible's run_command cannot start a process that outlives the module.
                 self._process = subprocess.Popen(  # pylint: disable=ansible-bad-function
                     program.argv,
                     stdin=subprocess.DEVNULL,
@@ -269,7 +269,7 @@ class _Child:
                     cwd=program.chdir,
                     env=environment,
                     start_new_session=True,
-                    umask=0o022,  # as systemd's services; the caller's may let everybody write to what it makes
+                    umask=0o022,  # as under systemd; the caller's umask may make new files world-writable
                 )
         except OSError as error:
             what = error.filename or program.argv[0]
@@ -277,27 +277,27 @@ class _Child:
         self.pid = self._process.pid
 
     def ended(self) -> int | None:
-        """Its exit code, None while it runs."""
+        """Return the exit code, or None while the process runs."""
         return self._process.poll()
 
     def forget(self) -> None:
-        """It was ended; take its exit code."""
+        """Reap the process after it was terminated."""
         self._process.wait()
 
     def leave(self) -> None:
-        """It is nobody's child from here on."""
+        """Detach from the running process, so that Popen does not warn about it."""
         self._process.returncode = 0
 
 
 class _Unit:
-    """The program as a unit of systemd's, which keeps it beyond the login that started it."""
+    """The program, run as a transient systemd unit so that it outlives the login session."""
 
     def __init__(self, program: Program) -> None:
         self.unit = program.unit
         _keep_old_logs(program)
         with open(program.log_file, "wb"):
             os.chmod(program.log_file, 0o600)  # it may hold tokens
-        # Units and the journal can be read by everybody: secrets stay in a file that cannot.
+        # Units and the journal are world-readable, so secrets go into a private script.
         script = f"{program.pid_file}.start"
         environment = {**program.environment, **mark(program.pid_file, program.argv)}
         with open(os.open(script, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o700), "w", encoding="utf-8") as stream:
@@ -312,23 +312,23 @@ class _Unit:
             remove([script])
 
     def ended(self) -> int | None:
-        """Its exit code, None while it runs."""
+        """Return the exit code, or None while the unit runs."""
         try:
             return systemd.exit_code(self.unit)
         except systemd.SystemdError as error:
             raise SupervisionError(f"Unit {self.unit}: {error}.") from error
 
     def forget(self) -> None:
-        """It was ended; so does the unit."""
+        """Remove the unit after its process was terminated."""
         with contextlib.suppress(systemd.SystemdError):
             systemd.forget(self.unit)
 
     def leave(self) -> None:
-        """systemd has it."""
+        """Do nothing: systemd supervises the running process."""
 
 
 def _keep_old_logs(program: Program) -> None:
-    """A run may start a process more than once, and counts the errors of all its lives."""
+    """Rotate the log. A run may restart a process, and counts the errors in all of its logs."""
     for number in reversed(range(KEPT_LOGS)):
         older = f"{program.log_file}.{number}" if number else program.log_file
         if os.path.exists(older):
@@ -350,10 +350,10 @@ def _write_record(path: str, record: Record) -> None:
 
 def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
     pattern = re.compile(program.ready_pattern, re.MULTILINE) if program.ready_pattern else None
-    told = pattern is None
+    matched = pattern is None
     waits, cpu = 1, 0.0
     while True:
-        # Look whether it lives before looking whether it is ready: a Warren that cannot bind says "ready" and exits 0.
+        # Check for an exit first: a Warren that cannot bind its port logs that it is ready, then exits with 0.
         code = child.ended()
         if code is not None:
             raise SupervisionError(
@@ -361,9 +361,9 @@ def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
                 log_tail(program.log_file),
                 code,
             )
-        if not told and pattern is not None:
-            told = pattern.search(process_table.read_text(program.log_file)) is not None
-        if told and all(_accepts(port) for port in program.ready_ports):
+        if not matched and pattern is not None:
+            matched = pattern.search(process_table.read_text(program.log_file)) is not None
+        if matched and all(_accepts(port) for port in program.ready_ports):
             return
         if time.monotonic() - began > waits * program.ready_timeout:
             # Warren creates an RSA key of 4096 bits. That takes a random time, and minutes on a slow host.
@@ -372,7 +372,7 @@ def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
             computing = cpu - before >= COMPUTING * program.ready_timeout
             if not computing or waits == MOST_WAITS:
                 waited = f"{waits * program.ready_timeout:g} s{' of CPU time' if computing else ''}"
-                missing = f"its log does not show {program.ready_pattern!r}" if not told else "it does not listen yet"
+                missing = "it does not listen yet" if matched else f"its log does not show {program.ready_pattern!r}"
                 raise SupervisionError(
                     f"{program.name} was not ready after {waited}: {missing}.", log_tail(program.log_file)
                 )
@@ -381,7 +381,7 @@ def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
 
 
 def _end(record: Record, timeout: float) -> bool:
-    """SIGTERM, wait, SIGKILL to the session; True if it had to be killed."""
+    """Send SIGTERM, then SIGKILL to the process group after the timeout. Return True if SIGKILL was needed."""
     if not record.running:
         return False
     _signal(record.pid, signal.SIGTERM, group=False)

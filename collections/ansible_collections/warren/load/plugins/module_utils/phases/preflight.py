@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Look whether a cluster is fit for a load test, before anything is created."""
+"""Check that a cluster is ready for a load test, before anything is created."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ if t.TYPE_CHECKING:
 
 @dataclasses.dataclass(frozen=True)
 class Options(Wanted):
-    """What the run asks of the cluster, and ``leader_timeout``, the seconds to wait for a leader.
+    """The run's requirements, and ``leader_timeout``, the seconds to wait for a leader.
 
     With a ``run_id`` the cluster is claimed for that run: see Claimant.
     """
@@ -46,28 +46,30 @@ class Options(Wanted):
             check_run_id(self.run_id)
 
     def claimant(self) -> Claimant | None:
-        """Who wants the cluster; None where nobody does."""
+        """Return the run that wants to claim the cluster, or None without a run id."""
         return Claimant(self.run_id, self.owner, self.lasts, self.ended) if self.run_id is not None else None
 
 
 async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> dict[str, t.Any]:
-    """What look() finds, ``memory``, ``findings`` and ``retries``; WarrenError or ValueError where it is not fit."""
+    """Return the result of look() with ``memory``, ``findings`` and ``retries``. Raises WarrenError or ValueError."""
     query = Query(options.leader_timeout)
     retries = Retries(query, patient=False)
     try:
         async with await retries(open_cluster) as cluster:
             found = await retries(lambda: look(cluster, options.leader_timeout))
-            fit = await _fit(cluster, found, options, retries)
+            fit = await _check_and_claim(cluster, found, options, retries)
             return {**fit, "retries": dict(query.retries)}
     except Unreachable as error:
         if error.method:
             raise
-        # Where only an address is known, the hosts say nothing about who should listen there.
+        # With only an endpoint, the inventory's hosts do not explain why it is unreachable.
         raise ValueError(nobody(error.details, options.hosts if options.listed else [])) from error
 
 
-async def _fit(cluster: Cluster, found: dict[str, t.Any], options: Options, retries: Retries) -> dict[str, t.Any]:
-    """What run() returns; the cluster is claimed last, when nothing else is against the run."""
+async def _check_and_claim(
+    cluster: Cluster, found: dict[str, t.Any], options: Options, retries: Retries
+) -> dict[str, t.Any]:
+    """Run all checks, claim the cluster if they pass, and return the result of run()."""
     if found["unlisted_leader"]:
         raise UnlistedLeader(found["unlisted_leader"])
     if found["leader"] is None:
@@ -78,9 +80,9 @@ async def _fit(cluster: Cluster, found: dict[str, t.Any], options: Options, retr
     for method in options.methods:
         if not await implemented(cluster, method):
             raise ValueError(unsupported(method))
-    if against := refusals(found, options):
-        raise ValueError("\n".join(against))
+    if reasons := refusals(found, options):
+        raise ValueError("\n".join(reasons))
     if claimant and not options.check_mode:
         await claimant.take(cluster, found["time"], retries)
-    del found["claims"]  # they bind nobody
+    del found["claims"]  # every remaining claim has ended
     return {**found, "memory": memory_needed(found, options), "findings": findings(found, options, options.run_id)}

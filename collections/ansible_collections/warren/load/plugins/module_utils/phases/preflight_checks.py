@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether a cluster and its hosts are fit for a load test. Pure: what was seen in, sentences out.
+"""Check a cluster and its hosts before a load test. The functions do no I/O, and return sentences for the user.
 
-What was seen of the cluster is what cluster_info.look() returns, what was seen of the hosts is what the module
-host_info returned of each: ``{"host": {...}, "processes": [...], "absent": {...}, "unavailable": [...]}``, or
+The cluster is described by the result of cluster_info.look(). Each host is described by the result of module
+host_info: ``{"host": {...}, "processes": [...], "absent": {...}, "unavailable": [...]}``, or
 ``{"name", "unreachable": true, "msg"}``.
 """
 
@@ -22,22 +22,22 @@ from ansible_collections.warren.load.plugins.module_utils.units import clock, ma
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
-NAMED = 5  # how many things a sentence names
+NAMED = 5  # the most items that one message lists
 TARGET = 256  # MB, the guide's target for a manager
-CLOCKS = 1.0  # seconds that clocks may be apart before it is said
-DISK = 100  # MB that a manager's log and snapshots take, whatever it holds
-DISK_EACH = 0.01  # MB more for each container: its record is written again with every heartbeat
-LOG = 50e-6  # MB that Warren's log takes for each write: its storage says a line on every commit
-FILES = 64  # open files of a process without any connection
+CLOCKS = 1.0  # a clock offset above this many seconds is reported
+DISK = 100  # MB for a manager's Raft log and snapshots, at any load
+DISK_EACH = 0.01  # extra MB per container, whose record is rewritten on every heartbeat
+LOG = 50e-6  # MB of log output per write: Warren's storage logs a line for every commit
+FILES = 64  # open files that a process needs besides its connections
 
 
 @dataclasses.dataclass(frozen=True)
 class Wanted:
-    """What the run asks of the cluster.
+    """The run's requirements for the cluster.
 
-    ``workers`` that should be ready, all but ``to_spare``, of which the inventory names ``worker_names``; hollow ones
-    are called ``hollow_prefix`` and a number. ``listed``: the managers are those of an inventory, not one address. A
-    container of a real worker takes ``container_memory`` MB; 0: not known. ``hold``: s for which the load is held.
+    ``workers`` should be ready, but ``to_spare`` of them may be missing. ``worker_names`` are those in the inventory.
+    Hollow workers are named ``hollow_prefix`` plus a number. ``listed``: the managers come from an inventory, not from
+    an endpoint. ``container_memory``: MB per real container, or 0 if unknown. ``hold``: seconds of steady load.
     """
 
     workers: int = 1
@@ -55,15 +55,15 @@ class Wanted:
 
 
 def disk_needed(containers: int, workers: int, hold: float = 0.0) -> float:
-    """MB that a manager's data and log may take with a load that is held for so many seconds.
+    """Return the MB that a manager's data and log may need if the load is held for ``hold`` seconds.
 
-    Its log of Raft is cut by snapshots, and holds about 30 000 entries of 2 KB at most; that of the program is not.
+    Snapshots limit the Raft log to about 30 000 entries of 2 KB. The program's own log grows without limit.
     """
     return DISK + DISK_EACH * containers + LOG * (containers + workers) / HEARTBEAT * hold
 
 
 def refusals(found: dict[str, t.Any], wanted: Wanted) -> list[str]:
-    """Why a load test must not begin: a sentence with its remedy for each reason."""
+    """Return every reason why the load test must not start, each with its remedy."""
     return [
         *_workers(found, wanted),
         *_members(found, wanted),
@@ -74,7 +74,7 @@ def refusals(found: dict[str, t.Any], wanted: Wanted) -> list[str]:
 
 
 def findings(found: dict[str, t.Any], wanted: Wanted, run_id: str | None = None) -> list[str]:
-    """What does not forbid a load test, and belongs into its report. ``run_id``: whose services are no leftovers."""
+    """Return warnings for the report. The services of the run ``run_id`` do not count as leftovers."""
     return [
         *_left_behind(found, run_id),
         *_managers_seen(found, wanted),
@@ -85,7 +85,7 @@ def findings(found: dict[str, t.Any], wanted: Wanted, run_id: str | None = None)
 
 
 def memory_needed(found: dict[str, t.Any], wanted: Wanted) -> dict[str, t.Any]:
-    """``{name, needed, available}`` in MB of the real worker that gets the containers; empty where that is not known.
+    """Return ``{name, needed, available}`` in MB for the real worker that gets the containers, or {} if unknown.
 
     Placement is not known before the load, so this assumes the worst: v1.6.0 puts all on the first ready node by name.
     """
@@ -99,7 +99,7 @@ def memory_needed(found: dict[str, t.Any], wanted: Wanted) -> dict[str, t.Any]:
 
 
 def nobody(details: str, hosts: list[dict[str, t.Any]]) -> str:
-    """Why no manager answers, as far as can be seen, as one sentence with the remedy."""
+    """Explain in one sentence why no manager answers, and give the remedy."""
     said = f"no manager can be reached: {details}"
     away = [host["name"] for host in hosts if host.get("unreachable")]
     if away:
@@ -117,7 +117,7 @@ def nobody(details: str, hosts: list[dict[str, t.Any]]) -> str:
 
 
 def leaderless(found: dict[str, t.Any], waited: float) -> str:
-    """Why there is no leader, as a clause."""
+    """Return a clause that explains why there is no leader."""
     answer = [manager["name"] for manager in found["managers"] if manager["reachable"]]
     return (
         f"no manager reported a leader within {waited:g} s, and of the cluster's "
@@ -148,7 +148,7 @@ def _workers(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
 
 
 def _missing(ready: list[str], wanted: Wanted) -> str:
-    """Names need not be those of the inventory; where some are, the others are missed by name."""
+    """Name the missing workers, unless the cluster's node names differ from those in the inventory."""
     missing = [name for name in wanted.worker_names if name not in ready]
     if not missing or len(missing) == len(wanted.worker_names):
         return ""
@@ -156,12 +156,12 @@ def _missing(ready: list[str], wanted: Wanted) -> str:
 
 
 def _members(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
-    """Managers of the inventory that are in another cluster, or in none."""
+    """Yield a refusal for each manager of the inventory that is not a member of the cluster."""
     if not wanted.listed:
         return
     for manager in found["managers"]:
         theirs = manager["voters"] or {}
-        # By address too: every first manager is called manager-1 unless somebody names it.
+        # Compare addresses too: by default, the first manager of every cluster is called manager-1.
         if manager["reachable"] and not theirs.items() & found["voter_addresses"].items():
             others = ", ".join(f"{name} at {address}" for name, address in list(theirs.items())[:NAMED])
             cluster = f"belongs to another cluster (with {others})" if theirs else "has joined no cluster"
@@ -240,7 +240,7 @@ def _memory(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
 
 
 def _if_spread(found: dict[str, t.Any], wanted: Wanted) -> str:
-    """The remedy for a Warren that places evenly, if the load would then fit on every worker."""
+    """Return advice for a Warren that spreads containers evenly, if the load would then fit on every worker."""
     ready = set(found["workers_ready"])
     each = math.ceil(wanted.containers / len(ready))
     free = [
@@ -332,7 +332,7 @@ def _hosts_seen(wanted: Wanted) -> Iterator[str]:
 
 
 def _clocks(wanted: Wanted) -> Iterator[str]:
-    """Hosts whose clock is surely apart from the generator's."""
+    """Yield a warning for each host whose clock offset from the generator certainly exceeds CLOCKS."""
     hosts = [answer["host"] for answer in wanted.hosts if "host" in answer and "clock_offset" in answer["host"]]
     base = next((host["clock_offset"] for host in hosts if host["kind"] == "generator"), {"low": 0.0, "high": 0.0})
     for host in hosts:

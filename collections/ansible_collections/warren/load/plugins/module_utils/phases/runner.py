@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""From a module's options to a phase and back: parse, connect, and turn every failure into a sentence, in one place."""
+"""Run a phase as an Ansible module: parse its options, connect, and turn every failure into a message."""
 
 from __future__ import annotations
 
@@ -96,7 +96,7 @@ CALLS: Arguments = {
 
 
 def sentence(error: Exception) -> str:
-    """A failure as one sentence with its remedy, where we know one."""
+    """Describe a failure in one sentence, with its remedy if one is known."""
     if isinstance(error, SecurityError):
         text = error.details
     elif isinstance(error, Unreachable) and not error.method:
@@ -107,13 +107,13 @@ def sentence(error: Exception) -> str:
         text = f"{error}; the managers may speak another dialect: set warren_load_dialect to auto"
     else:
         text = str(error) or type(error).__name__
-    # An option, or a host such as worker-1, keeps its name.
+    # Do not capitalize the name of an option or of a host such as worker-1.
     named = text.partition(":")[0].isidentifier() or not text.partition(" ")[0].isalpha()
     return (text if named else text[:1].upper() + text[1:]).rstrip(".") + "."
 
 
 def connect(params: dict[str, t.Any], may_pin: bool = False) -> Awaitable[Cluster]:
-    """Cluster.connect() with a module's options; ``may_pin`` is Security's."""
+    """Call Cluster.connect() with a module's options. ``may_pin`` is passed on to Security."""
     if params["pin_file"]:
         state_folder.check(os.path.dirname(os.path.abspath(params["pin_file"])))
     security = Security(
@@ -142,7 +142,7 @@ async def connect_patiently(params: dict[str, t.Any], reporter: Reporter, patien
 
 
 def options_of(kind: type[t.Any], params: dict[str, t.Any]) -> t.Any:
-    """An instance of a phase's dataclass of options, from the module's options of the same names."""
+    """Build a phase's options dataclass from the module's parameters of the same names."""
     return kind(**{field.name: params[field.name] for field in dataclasses.fields(kind)})
 
 
@@ -193,13 +193,13 @@ def run_phase(
     renews_claim: bool = True,
     patience: float = 0.0,
 ) -> None:
-    """The whole of a phase's module.
+    """Run a phase as the main function of its module.
 
-    ``kind``: the phase's dataclass of options; with a field ``check_mode`` the phase itself knows what to do in it, and
-    with a method ``journaled()`` what of it the journal may hold.
-    ``changing``: the measurements that count what was changed, none for a phase that only reads; ``would_change``:
-    those that count what would be, in check mode.
-    ``renews_claim``: False for a phase that gives up the claim, and renews it until then.
+    ``kind``: the phase's options dataclass. If it has a field ``check_mode``, the phase handles check mode itself. If
+    it has a method ``journaled()``, that selects the options that are written to the journal.
+    ``changing``: the measurements that count changes; empty for a read-only phase. ``would_change``: the measurements
+    that count planned changes in check mode.
+    ``renews_claim``: False for a phase that renews and releases the claim itself.
     ``patience`` is deprecated and ignored: every phase retries its connection.
 
     Exits with ``measurements``, ``audit``, ``stopped`` (why it ended early, or null), ``problems`` and ``retries``.
@@ -214,8 +214,8 @@ def run_phase(
     async def body(stop: Stop) -> dict[str, t.Any]:
         options = options_of(kind, params)
         with Reporter(work_dir, name, params["deadline"], stop, step=step, run_dir=run_dir) as reporter:
-            told = options.journaled() if hasattr(options, "journaled") else dataclasses.asdict(options)
-            reporter.event(journal.BEGINS, step=step, options=told)
+            journaled = options.journaled() if hasattr(options, "journaled") else dataclasses.asdict(options)
+            reporter.event(journal.BEGINS, step=step, options=journaled)
             async with await Retries(reporter)(lambda: connect(params)) as cluster:
                 watching = params.get("watch_containers")
                 async with (
@@ -243,7 +243,7 @@ def run_phase(
     except OSError as error:
         module.fail_json(msg=f"work_dir: {work_dir} cannot be created ({error.strerror}).")
     result = _guarded(module, body, work_dir / f"{step}-error.txt")
-    # Whoever waits for this may be killed first.
+    # Journal the result too, in case the controller is killed before it receives it.
     kept = journal.Journal(run_dir / "journal.jsonl")
     kept.write(name, {"event": journal.ENDED, "step": step, "result": result})
     kept.close()
@@ -252,9 +252,9 @@ def run_phase(
 
 
 def run_query(query: Query, kind: type[t.Any], arguments: Arguments, may_pin: bool = False) -> None:
-    """The whole of a module that only asks: exits with what ``query(open_cluster, options)`` returns.
+    """Run a query as the main function of its module, and exit with the result of ``query(open_cluster, options)``.
 
-    ``may_pin``: it runs before a load, and what it trusts on first use stands in the plan.
+    ``may_pin``: allow trust on first use, for a query that runs before the load, so that the plan can show the pin.
     """
     module = _module({**CONNECTION, **arguments})
     params = {**module.params, "check_mode": module.check_mode}

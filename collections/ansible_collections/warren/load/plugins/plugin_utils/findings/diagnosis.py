@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import many, som
 BUSY = 90.0  # percent of a core from which on a manager may be the bottleneck
 DISK_LEFT = 1 << 30  # bytes below which a disk counts as full
 MEMORY = {"manager": 512 << 20, "worker": 256 << 20}  # the guide's critical limits
-HEARTBEAT = 30.0  # s after which Warren takes a node for down (facts/warren.md 4.3)
+HEARTBEAT = 30.0  # seconds without a heartbeat after which Warren marks a node down
 SKEW = 5.0  # s
 LOOP = 60.0  # seconds: of containers so young, MANY_ENDS that have ended are a crash loop
 MANY_ENDS = 3

@@ -30,7 +30,7 @@ Told = t.Mapping[str, t.Any]
 Step = tuple[float, int]  # Unix s, and a count or its change
 
 REPORTED = "as Warren reports"
-STATUS_CHECK = 5.0  # seconds between two looks of a worker at its containers (facts/warren.md 4.4)
+STATUS_CHECK = 5.0  # a worker polls the state of its containers at this interval, in seconds
 NOTICED = STATUS_CHECK + HEARTBEAT  # seconds after which a death is in Warren's records, at the latest
 
 
