@@ -108,4 +108,7 @@ class Ansible:
                 process.send_signal(signal.SIGTERM)
                 process.wait()
                 raise
-        return ("\n".join(tail) or f"The command exited with {process.returncode}.") if process.returncode else ""
+        if not process.returncode:
+            return ""
+        first = next((index for index, line in enumerate(tail) if line.startswith("FAILED")), 0)
+        return "\n".join(list(tail)[first:]) or f"The command exited with {process.returncode}."

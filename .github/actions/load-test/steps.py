@@ -104,7 +104,8 @@ def set_outputs(**outputs: str) -> None:
 
 
 if __name__ == "__main__":
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    for number in (signal.SIGINT, signal.SIGTERM):  # a runner started in the background passes SIGINT on as ignored
+        signal.signal(number, signal.default_int_handler)
     try:
         sys.exit({"run": run, "finish": finish}[sys.argv[1]](Inputs.read(os.environ)))
     except KeyboardInterrupt:

@@ -126,8 +126,9 @@ def test_existing_hosts_are_kept(job):
 
 
 def test_partly_created_hosts_are_removed(job):
-    use, calls = use_with_fake(job, {}, hosts_up={"code": 2, "output": "no memory\nPLAY RECAP\nok=1"})
+    use, calls = use_with_fake(job, {}, hosts_up={"code": 2, "output": "progress\nFAILED no memory\nPLAY RECAP\nok=1"})
     assert_error(job, use, "no memory")
+    assert "progress" not in use.summary
     assert "ok=1" not in use.summary
     assert list(calls) == ["inventory", "hosts-up", "hosts-down"]
 
