@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Group the objectives that a run missed by their likely cause. Pure. PRIVATE to the collection."""
+"""Group a run's missed objectives by their likely cause. Pure functions. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import typing as t
 
 Judgement = t.Mapping[str, t.Any]
 
-# Prefixes of objective ids by family, causes before their symptoms.
+# The objective id prefixes of each family. Causes are listed before their symptoms.
 FAMILIES = {
     "crash": ("process-stability",),
     "replies": ("wrong-replies",),
@@ -27,17 +27,17 @@ FAMILIES = {
     "capacity": ("capacity-",),
     "cleanup": ("no-leftover", "left-on-hosts", "delete-p99"),
 }
-_NEED_THE_API = ("calls", "reads", "creates", "containers", "cleanup")
+_API_DEPENDENT = ("calls", "reads", "creates", "containers", "cleanup")
 
 
 def family(entry: Judgement) -> str:
-    """The family of an objective; one that the user added is a family of its own."""
+    """Return the name of an objective's family. An objective that matches no family uses its id as the name."""
     name = str(entry.get("id"))
     return next((found for found, prefixes in FAMILIES.items() if name.startswith(prefixes)), name)
 
 
 def grouped(missed: t.Sequence[Judgement]) -> list[list[Judgement]]:
-    """The objectives in groups of one cause. The cause leads its group, and the most basic cause comes first."""
+    """Group missed objectives by cause. Each group starts with its cause, and the most basic cause comes first."""
     prefixes = [prefix for known in FAMILIES.values() for prefix in known]
     if _overloaded(missed):
         prefixes.insert(prefixes.index(FAMILIES["calls"][0]), "containers-running")
@@ -52,12 +52,12 @@ def grouped(missed: t.Sequence[Judgement]) -> list[list[Judgement]]:
 
 
 def is_root(entry: Judgement) -> bool:
-    """Whether missing the objective makes others fail too."""
+    """Return whether missing this objective makes other objectives fail too."""
     return family(entry) in ("crash", "replies", "writes")
 
 
 def _overloaded(missed: t.Sequence[Judgement]) -> bool:
-    """Whether containers are missing while the scheduler is behind: the manager cannot keep up with the load."""
+    """Return whether the manager is overloaded: containers are missing and the scheduler is slow."""
     return {"containers-running", "scheduler-latency"} <= {entry["id"] for entry in missed}
 
 
@@ -70,20 +70,20 @@ def _explains(cause: Judgement, entry: Judgement, missed: t.Sequence[Judgement])
     if kind == other:
         return True
     if kind == "crash":
-        return other in _NEED_THE_API
+        return other in _API_DEPENDENT
     if kind == "containers" and _overloaded(missed):
-        return other in _NEED_THE_API
-    unanswered = sum(_unanswered(one) for one in missed)
+        return other in _API_DEPENDENT
+    unanswered = sum(_unanswered_calls(one) for one in missed)
     if kind == "replies":
-        # A wrong reply counts as a failed call, and a failed call as the timeout.
-        failed_calls = bool(entry.get("at_least") or _unanswered(entry))
+        # A wrong reply counts as a failed call, and a failed call's latency counts as the full timeout.
+        failed_calls = bool(entry.get("at_least") or _unanswered_calls(entry))
         return other in ("calls", "reads") and failed_calls and 2 * (cause["value"] or 0) >= unanswered
     if kind == "calls":
-        return other == "reads" or (other in _NEED_THE_API and unanswered > 0)
+        return other == "reads" or (other in _API_DEPENDENT and unanswered > 0)
     return False
 
 
-def _unanswered(entry: Judgement) -> float:
+def _unanswered_calls(entry: Judgement) -> float:
     if not str(entry["id"]).startswith("calls-answered") or entry.get("value") is None:
         return 0.0
     return float((entry.get("limit") or 0) - entry["value"])

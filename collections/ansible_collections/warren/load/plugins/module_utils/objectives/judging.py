@@ -2,15 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Judge measurements against objectives. Nothing else decides a verdict. Pure.
+"""Judge measurements against objectives. All verdicts are decided here. Pure functions.
 
-``judge`` gives every row a verdict, ``conclude`` makes the run's verdict of them.
+``judge`` gives each row (objective) a verdict, and ``conclude`` combines these into the run's verdict.
 
-*Where does the value fall?* The level is that of the measured value alone: ``target``, ``acceptable``, ``critical`` as
-in the guide's table, and ``missed`` for what the table leaves open, worse than acceptable and short of critical.
+The *level* depends only on the measured value: ``target``, ``acceptable`` or ``critical`` as in the table of Warren's
+load testing guide, or ``missed`` for the gap that the table leaves between acceptable and critical.
 
-*May one say that it held?* The verdict uses the interval (95 %). The limit that decides is the one between the levels
-that pass and ``fail_at``, the mildest level that fails:
+The *verdict* uses the 95 % confidence interval. ``fail_at``, the mildest level that fails, selects the limit:
 
 ==========  =================  =====================================
 fail_at     deciding limit     passes, for an objective ``below``
@@ -20,29 +19,30 @@ missed      limits.acceptable  upper bound < acceptable
 critical    limits.critical    upper bound <= critical
 ==========  =================  =====================================
 
-A row that has no critical limit has no level worse than missed, so with ``critical`` it fails from missed on.
+If a row has no critical limit, its worst level is missed, so ``fail_at=critical`` acts like ``missed``.
 
-``pass`` if the whole interval is on the good side, ``fail`` if the whole interval is on the bad side, else
-``inconclusive``. What is not known counts as bad: an interval without an upper bound, a value that is only known to be
-*at least* so much, because calls failed or were never answered.
+The verdict is ``pass`` if the whole interval is on the good side of the limit, ``fail`` if it is all on the bad side,
+and otherwise ``inconclusive``. An unknown bound counts as bad. That includes a value that is only a lower bound
+(``at_least``) because calls failed or were never answered.
 
-The generator delays calls, and that only makes a value worse. ``best`` of a row is the same value without all that the
-generator can have added. If that misses the limit too, the row fails, however busy the generator was. Only where it
-could have made the difference is the row ``invalid``. And a pass is invalid where less was offered than planned.
+The generator's own delay can only make a value worse. A row's ``best`` is the value without any delay that the
+generator may have added. If ``best`` also misses the limit, the row fails, however busy the generator was. The row is
+``invalid`` only if the delay could have changed the verdict, or if it passed under less load than planned.
 
-Other programs and steal time delay managers. A manager that waited for a CPU in a third of the time would have
-answered in two thirds of it: where a value would not fail then, it is ``invalid``. The share is that at the time of the
-measurement (``starved``) if known, else the run's average. It never excuses a refused call or a wrong reply.
-What a phase left unfinished is ``invalid`` if managers or hollow workers starved meanwhile (``cpu_shortage``).
+Other programs and steal time delay managers. A manager that waited for a CPU for a third of the time could have
+answered in two thirds of the time. If the corrected value would not fail, the row is ``invalid``. The correction uses
+the wait during the measurement (``starved``) if known, else the run's average. It never excuses a refused call or a
+wrong reply. A row about work that a phase left unfinished is ``invalid`` if managers or hollow workers were starved of
+CPU during that phase (``cpu_shortage``).
 
-A measured number can say what it covers (``coverage``) and that this is not everything (``complete: false``). Then it
-can fail but not pass. ``not judged`` is also what has no value, or one that cannot be, or that says why no limit is for
-it (``unjudged``). Except in that last case, a row that is ``required`` or ``promised`` then keeps the run from green.
+A measurement can describe its ``coverage`` and be marked ``complete: false``, in which case it can fail but not pass. A
+row is also ``not judged`` if its value is missing or impossible, or if the measurement says why no limit applies
+(``unjudged``). Except in that last case, a ``required`` or ``promised`` row then keeps the run from being green.
 
-A row with ``each`` is judged apart for each RPC that was measured: a fast read cannot hide a slow write.
+A row with ``each`` is judged separately for each measured RPC, so that a fast read cannot hide a slow write.
 
-A row with ``size`` (nodes, services, containers) says what a cluster carries at least. It is judged only where every
-other row was neither missed nor left open, and not where its value passes no limit: more was not tried then.
+A row with ``size`` (nodes, services, containers) gives a lower bound on the cluster's capacity. It is not judged if any
+other row was missed or undecided, or if the size is below the limit, because larger sizes were not tested.
 """
 
 from __future__ import annotations
@@ -67,18 +67,18 @@ from . import causes, per_step
 from .rows import Row, search
 
 LEVELS = ("target", "acceptable", "missed", "critical")
-"""From best to worst."""
+"""The levels of a value, from best to worst."""
 FAIL_AT = ("acceptable", "missed", "critical")
 VERDICTS = ("pass", "fail", "inconclusive", "invalid", "not judged")
-"""Of a row. A run can also be ``error``: nothing was missed, but a part of it failed."""
+"""The verdicts of a row. A run can also get ``error``: no objective failed, but a phase did."""
 RUN_VERDICTS = (*VERDICTS, "error")
 
-_DECIDING = {"acceptable": "target", "missed": "acceptable", "critical": "critical"}
-_SIGNED = ("trend", "slope")  # the statistics that can be less than 0
-_BY_FACTOR = ("mean", "rate")  # the statistics whose interval is that of their logarithm
-_TIMED_OUT = 0.5  # share of a timeout for which a manager must have waited for a CPU to excuse it
-# Part of a row's path: the phase whose ``cpu_shortage`` can explain a bad value.
-_UNFINISHED = {
+_DECIDING_LIMIT = {"acceptable": "target", "missed": "acceptable", "critical": "critical"}
+_SIGNED = ("trend", "slope")  # statistics that can be negative
+_LOG_SCALE = ("mean", "rate")  # statistics whose confidence interval is computed on a log scale
+_TIMEOUT_EXCUSE_SHARE = 0.5  # a timeout is excused if a manager waited for a CPU for at least this fraction of it
+# Maps a substring of a row's path to the phase whose ``cpu_shortage`` can explain a bad value.
+_CPU_SHORTAGE_PHASES = {
     "await.": "await",
     "resources.manager_rss_max": "await",  # calls pile up in a manager that cannot keep up
     "scale.unconverged": "scale",
@@ -92,27 +92,27 @@ Judgement = dict[str, t.Any]
 
 @dataclasses.dataclass(frozen=True)
 class Measured:
-    """A measured value in the unit of its row, and what it is worth."""
+    """A measured value in its row's unit, with its confidence interval and caveats."""
 
     value: float
     low: float | None = None
     high: float | None = None
     n: int | None = None
     effective: int | None = None
-    """How many independent samples the ``n`` are worth."""
+    """The effective sample size: the number of independent samples that the ``n`` samples are equivalent to."""
     largest: float | None = None
-    """The largest sample, where ``n`` would bound the value and ``effective`` do not."""
+    """The largest sample. Set only if ``n`` samples are enough to bound the value but ``effective`` are too few."""
     at_least: bool = False
     coverage: str = ""
     complete: bool = True
     capped: str = ""
-    """The setting that kept a rate from being higher."""
+    """The name of the setting that capped this rate, if any."""
     example: str = ""
-    """One of the things that were counted."""
+    """An example of the items that the value counts."""
     timers: float = 0.0
-    """How much of a time was measured to be spent waiting for a timer, which a busy host does not lengthen."""
+    """The part of a duration that was spent waiting for a timer. A busy host does not lengthen this part."""
     starved: float | None = None
-    """The share of the value that a manager's wait for a CPU at that time can explain."""
+    """The fraction of the value that can be explained by a manager waiting for a CPU during the measurement."""
 
 
 def judge(
@@ -126,20 +126,20 @@ def judge(
     marks: t.Sequence[str] = (),
     steps: t.Sequence[t.Mapping[str, t.Any]] = (),
 ) -> dict[str, t.Any]:
-    """Judge every row that is of the scenario. ``steps``: see per_step.views().
+    """Judge every row that applies to the scenario. For ``steps``, see per_step.views().
 
-    Returns ``{judgements, verdict, green, counts, summary}`` as the module ``judge`` documents them.
+    Return ``{judgements, verdict, green, counts, summary}``, as documented in the ``judge`` module.
     """
-    apart = [
+    cases = [
         (*one, own_audit)
         for row in per_step.applying(rows, scenario, ())
         for own_row, own, own_audit in per_step.views(row, measurements, audit, steps)
-        for one in _apart(own_row, own)
+        for one in _split_by_method(own_row, own)
     ]
-    rows = [row for row, _measured, _audit in apart]
+    rows = [row for row, _parse_measurement, _audit in cases]
     judged = {
         row.id: _judge_row(row, measured, own_audit, scale=scale, fail_at=fail_at, marks=marks)
-        for row, measured, own_audit in apart
+        for row, measured, own_audit in cases
     }
     for row in rows:
         if row.advisory:
@@ -159,13 +159,13 @@ def conclude(
     broken: t.Mapping[str, str] | None = None,
     unjudged: str = "",
 ) -> dict[str, t.Any]:
-    """The verdict of a run: ``{verdict, green, counts, summary}``.
+    """Combine the judgements into the run's verdict, and return ``{verdict, green, counts, summary}``.
 
-    ``broken``: what failed of the run itself, as sentences by phase; ``unjudged``: why there are no judgements.
+    ``broken`` maps each failed phase to its error message. ``unjudged`` explains why there are no judgements.
 
-    ``fail`` comes before ``error``, ``invalid``, ``inconclusive`` and ``pass``. ``green`` is what the exit code
-    follows: nothing failed, broke or is invalid, one row passed at least, and no inconclusive value lies where it
-    fails.
+    The order of precedence is ``fail``, ``error``, ``invalid``, ``inconclusive``, ``pass``. ``green`` decides the exit
+    code. It is true if no phase or row failed, no row is invalid, at least one row passed, and the measured value of
+    every inconclusive row is within its limit.
     """
     counts = {verdict: sum(entry["verdict"] == verdict for entry in judgements) for verdict in VERDICTS}
     verdict = next((entry for entry in ("fail", "invalid", "inconclusive", "pass") if counts[entry]), "not judged")
@@ -184,16 +184,16 @@ def conclude(
     if verdict == "pass" and audit_reasons(audit):
         summary = summary.replace("pass:", "pass, but the generator was not fit to measure:", 1)
     if broken:
-        # What was measured before holds, but nothing says that the rest would have been as good.
+        # The earlier measurements remain valid, but the rest of the run might have been worse.
         failed = f"the phase{'s' if len(broken) > 1 else ''} {' and '.join(broken)} failed"
-        so_far = summary.partition(": ")[2]  # without its own verdict
+        so_far = summary.partition(": ")[2]  # drop the verdict prefix
         summary = f"{summary}; and {failed}" if verdict == "fail" else f"error: {failed}; {so_far}"
         verdict = "fail" if verdict == "fail" else "error"
     return {"verdict": verdict, "green": green, "counts": counts, "summary": summary}
 
 
 def level_of(value: float, limits: t.Mapping[str, float], direction: str, *, inclusive: bool = False) -> str:
-    """The level of a value. ``limits`` has ``target`` and ``acceptable``, and may have ``critical``.
+    """Return the level of a value. ``limits`` has ``target``, ``acceptable`` and optionally ``critical``.
 
     A worse value never gets a better level.
     """
@@ -214,19 +214,19 @@ def level_of(value: float, limits: t.Mapping[str, float], direction: str, *, inc
 
 
 def audit_reasons(audit: t.Any) -> list[str]:
-    """Why the generator was not fit to measure: the reasons of every part of the audit that says ``valid: false``."""
-    return _told(audit, "valid", "reasons", "the audit gives no reason")
+    """Return why the generator was unfit to measure: the ``reasons`` of each audit section with ``valid: false``."""
+    return _collect_reasons(audit, "valid", "reasons", "the audit gives no reason")
 
 
 def shortfalls(audit: t.Any) -> list[str]:
-    """Why less was offered than planned: ``shortfall`` of every part of the audit that says ``offered: false``."""
-    return _told(audit, "offered", "shortfall", "the generator sent less load than planned")
+    """Return why less load was sent than planned: the ``shortfall`` of each audit section with ``offered: false``."""
+    return _collect_reasons(audit, "offered", "shortfall", "the generator sent less load than planned")
 
 
 def samples_needed(statistic: str, direction: str = "below") -> int:
-    """How many samples a percentile needs for a two-sided 95 % bound on the side that decides.
+    """Return how many samples a percentile needs for its 95 % confidence interval to have the deciding bound.
 
-    6, 72 and 368 for p50, p95 and p99 that are to lie ``below`` a limit; of one that is to lie ``above``, the lower
+    For ``below``, the upper bound decides, and p50, p95 and p99 need 6, 72 and 368 samples. For ``above``, the lower
     bound decides.
     """
     quantile = _quantile(statistic)
@@ -236,30 +236,33 @@ def samples_needed(statistic: str, direction: str = "below") -> int:
 
 
 def limit_text(limit: float, unit: str, direction: str, *, inclusive: bool = False) -> str:
-    """A limit as a person reads it: ``< 512 MB``, ``> 0.5/s``, ``>= 50 nodes``, ``= 0``."""
+    """Format a limit for display: ``< 512 MB``, ``> 0.5/s``, ``>= 50 nodes``, ``= 0``."""
     sign = {"below": "<", "above": ">", "equal": "="}[direction]
     if inclusive and direction != "equal":
         sign += "="
     return f"{sign} {quantity(limit, unit)}"
 
 
-def _told(audit: t.Any, flag: str, reasons: str, without: str) -> list[str]:
-    """The reasons of every part of the audit whose flag is false."""
+def _collect_reasons(audit: t.Any, flag: str, reasons: str, default: str) -> list[str]:
+    """Recursively collect the unique reasons of every audit section whose ``flag`` is false."""
     found: list[str] = []
     if isinstance(audit, dict):
         if audit.get(flag) is False:
-            told = audit.get(reasons) or without
-            found += [str(reason) for reason in (told if isinstance(told, list) else [told])]
+            given = audit.get(reasons) or default
+            found += [str(reason) for reason in (given if isinstance(given, list) else [given])]
         for part in audit.values():
-            found += _told(part, flag, reasons, without)
+            found += _collect_reasons(part, flag, reasons, default)
     elif isinstance(audit, list):
         for part in audit:
-            found += _told(part, flag, reasons, without)
+            found += _collect_reasons(part, flag, reasons, default)
     return list(dict.fromkeys(found))
 
 
-def _apart(row: Row, measurements: t.Any) -> t.Iterator[tuple[Row, t.Any]]:
-    """A row with what it is judged by; one with ``each`` once for each RPC of its kind, as if it were the only one."""
+def _split_by_method(row: Row, measurements: t.Any) -> t.Iterator[tuple[Row, t.Any]]:
+    """Yield (row, measurements) pairs to judge.
+
+    A row with ``each`` is yielded once per matching RPC, with measurements that look as if only that RPC was called.
+    """
     latency = measurements.get("latency") if isinstance(measurements, dict) else None
     methods = latency.get("methods") if isinstance(latency, dict) else None
     rpcs = [one for one in methods if isinstance(one, dict)] if isinstance(methods, list) else []
@@ -315,27 +318,29 @@ def _judge_row(
         judgement["required"] = True
     limits: dict[str, float] = {}
     for level, limit in row.limits_at(scale).items():
-        found = _measured(search(limit, measurements), row) if isinstance(limit, str) else Measured(limit)
+        found = _parse_measurement(search(limit, measurements), row) if isinstance(limit, str) else Measured(limit)
         if isinstance(found, str):
             judgement["note"] = f"its limit, {limit}, {found}"
             return judgement
         limits[level] = found.value
     judgement["limits"] = {"target": limits["target"]} if row.direction == "equal" else limits
-    judgement["limit"] = limits["target" if row.direction == "equal" else _DECIDING[_failing(limits, fail_at)]]
+    judgement["limit"] = limits[
+        "target" if row.direction == "equal" else _DECIDING_LIMIT[_failing_level(limits, fail_at)]
+    ]
     for mark in marks:
         if mark in row.not_judged_with:
             judgement["note"] = row.not_judged_with[mark]
             return judgement
-    measured = _measured(search(row.path, measurements), row)
+    measured = _parse_measurement(search(row.path, measurements), row)
     if isinstance(measured, str):
         judgement["note"] = measured if measured != "was not measured" else row.if_missing or f"{row.path} {measured}"
         return judgement
     judgement |= {name: getattr(measured, name) for name in ("value", "low", "high", "n", "effective", "at_least")}
-    judgement["shown"] = _shown(row, measured)
+    judgement["shown"] = _format_value(row, measured)
     judgement["level"] = level_of(measured.value, limits, row.direction, inclusive=row.inclusive)
-    side = _Side(row, limits, fail_at)
-    judgement["failing"] = side.fails(measured.value)
-    verdict, judgement["by"] = side.verdict(measured)
+    check = _LimitCheck(row, limits, fail_at)
+    judgement["failing"] = check.fails(measured.value)
+    verdict, judgement["by"] = check.verdict(measured)
     if measured.capped and row.direction == "above" and (verdict, judgement["level"]) != ("pass", "target"):
         judgement.pop("required", None)  # the user asked for this rate
         judgement |= {"level": None, "failing": False}
@@ -346,16 +351,16 @@ def _judge_row(
         judgement["note"] = f"{judgement['shown']}: the data is incomplete, so the true value may be worse"
         return judgement
     judgement["note"] = _note(row, judgement, measured, verdict)
-    void = _void(row, measurements, audit, side, measured, verdict)
-    judgement["verdict"] = "invalid" if void else verdict
-    judgement["note"] = void or judgement["note"]
-    if not void and (LEVELS.index(judgement["level"]) >= LEVELS.index("missed") or verdict == "fail"):
+    invalid_reason = _invalid_reason(row, measurements, audit, check, measured, verdict)
+    judgement["verdict"] = "invalid" if invalid_reason else verdict
+    judgement["note"] = invalid_reason or judgement["note"]
+    if not invalid_reason and (LEVELS.index(judgement["level"]) >= LEVELS.index("missed") or verdict == "fail"):
         judgement["advice"] = list(row.advice)
     return judgement
 
 
 def _is_required(row: Row, measurements: dict[str, t.Any], marks: t.Sequence[str]) -> bool:
-    """Whether a lack of evidence keeps the run from being green."""
+    """Return whether the run cannot be green if this row has no evidence."""
     if any(mark in row.not_judged_with for mark in marks):
         return False
     if row.required:
@@ -365,23 +370,23 @@ def _is_required(row: Row, measurements: dict[str, t.Any], marks: t.Sequence[str
     return bool(row.promised and not exempt and search(row.promised, measurements))
 
 
-class _Side:
-    """On which side of the limit that decides something lies."""
+class _LimitCheck:
+    """Compares values with a row's deciding limit."""
 
     def __init__(self, row: Row, limits: dict[str, float], fail_at: str) -> None:
         self._row = row
         self._limits = limits
-        self._worst = LEVELS.index("missed" if row.direction == "equal" else _failing(limits, fail_at))
+        self._worst = LEVELS.index("missed" if row.direction == "equal" else _failing_level(limits, fail_at))
 
     def fails(self, value: float | None) -> bool:
-        """What is not known could be anywhere, so it is as bad as can be."""
+        """Return whether a value fails the limit. An unknown value (None) always fails."""
         if value is None:
             return True
         level = level_of(value, self._limits, self._row.direction, inclusive=self._row.inclusive)
         return LEVELS.index(level) >= self._worst
 
     def verdict(self, measured: Measured) -> tuple[str, str]:
-        """``pass``, ``fail`` or ``inconclusive``, and what decided: the ``point`` or the ``interval``."""
+        """Return the verdict (pass, fail or inconclusive) and its basis (``point`` or ``interval``)."""
         row = self._row
         best: float | None = measured.value
         worst: float | None = measured.value
@@ -402,40 +407,44 @@ class _Side:
 
 
 def _is_sampled(row: Row, measured: Measured) -> bool:
-    """Whether the value is an estimate from samples, whose interval decides."""
+    """Return whether the value is a sample estimate, and must therefore be judged by its confidence interval."""
     if row.exact or row.direction == "equal":
         return False
     bounded = (measured.low, measured.high) != (None, None)
     return bounded or (_quantile(row.statistic) is not None and measured.n is not None)
 
 
-def _void(row: Row, measurements: dict[str, t.Any], audit: t.Any, side: _Side, measured: Measured, verdict: str) -> str:
-    """Why the verdict is invalid; empty where neither the generator nor other programs make a difference."""
-    if side.fails(measured.value) and (excuse := _busy_host(row, measurements, audit, side, measured)):
+def _invalid_reason(
+    row: Row, measurements: dict[str, t.Any], audit: t.Any, check: _LimitCheck, measured: Measured, verdict: str
+) -> str:
+    """Return why the verdict is invalid, or "" if neither the generator nor other programs could have changed it."""
+    if check.fails(measured.value) and (excuse := _busy_host_reason(row, measurements, audit, check, measured)):
         return excuse
     if not (row.timed or row.best):
         return ""
-    best = _measured(search(row.best, measurements), row) if row.best else ""
+    best = _parse_measurement(search(row.best, measurements), row) if row.best else ""
     if row.best.startswith("create.") or ".reads." in row.best:
-        audit = {}  # it is about the calls of the latency phase
+        audit = {}  # the audit covers only the calls of the latency phase
     if verdict == "pass":
-        less = shortfalls(audit) if row.best else []
-        return f"less load was sent than planned: {'; '.join(less)}" if less else ""
-    if isinstance(best, str):  # not known how much of it is the generator's
-        reasons = audit_reasons(audit) if side.fails(measured.value) else []
+        missing_load = shortfalls(audit) if row.best else []
+        return f"less load was sent than planned: {'; '.join(missing_load)}" if missing_load else ""
+    if isinstance(best, str):  # the generator's contribution to the value is unknown
+        reasons = audit_reasons(audit) if check.fails(measured.value) else []
         return "the generator was not fit to measure: " + "; ".join(reasons) if reasons else ""
-    without = side.verdict(best)[0]
-    if verdict == "fail" and without == "fail":
+    best_verdict = check.verdict(best)[0]
+    if verdict == "fail" and best_verdict == "fail":
         return ""
-    if verdict == "inconclusive" and (without != "pass" or not side.fails(measured.value)):
+    if verdict == "inconclusive" and (best_verdict != "pass" or not check.fails(measured.value)):
         return ""
-    told = f"without the generator's possible delay, the value is {_shown(row, best)}"
-    return "; ".join([told, *audit_reasons(audit), *shortfalls(audit)])
+    reason = f"without the generator's possible delay, the value is {_format_value(row, best)}"
+    return "; ".join([reason, *audit_reasons(audit), *shortfalls(audit)])
 
 
-def _busy_host(row: Row, measurements: dict[str, t.Any], audit: t.Any, side: _Side, measured: Measured) -> str:
-    """How a wait for a CPU explains a value that misses its limit; empty if it does not."""
-    for phase in (phase for part, phase in _UNFINISHED.items() if part in row.path):
+def _busy_host_reason(
+    row: Row, measurements: dict[str, t.Any], audit: t.Any, check: _LimitCheck, measured: Measured
+) -> str:
+    """Return a message if waiting for a CPU explains why the value misses its limit, or "" otherwise."""
+    for phase in (phase for part, phase in _CPU_SHORTAGE_PHASES.items() if part in row.path):
         if shortage := search(f"{phase}.cpu_shortage", measurements):
             return str(shortage)
     managers = (audit.get("managers") if isinstance(audit, dict) else None) or {}
@@ -445,12 +454,18 @@ def _busy_host(row: Row, measurements: dict[str, t.Any], audit: t.Any, side: _Si
     if not waited:
         return ""
     if counts_answers:
-        explained = _only_late(search("latency.errors", measurements)) and (starved is None or starved >= _TIMED_OUT)
+        explained = _only_timeouts(search("latency.errors", measurements)) and (
+            starved is None or starved >= _TIMEOUT_EXCUSE_SHARE
+        )
     else:
         # Failed calls count as the timeout, which makes the value a lower bound.
         errors = search(re.sub(r"response_time\.\w+", "errors", row.path), measurements)
-        refused = measured.at_least and "response_time" in row.path and (errors is None or not _only_late(errors))
-        explained = _takes_cpu(row) and not refused and side.verdict(_undisturbed(row, measured, waited))[0] != "fail"
+        refused = measured.at_least and "response_time" in row.path and (errors is None or not _only_timeouts(errors))
+        explained = (
+            _is_cpu_sensitive(row)
+            and not refused
+            and check.verdict(_without_cpu_wait(row, measured, waited))[0] != "fail"
+        )
     if not explained:
         return ""
     if starved is None:
@@ -458,20 +473,20 @@ def _busy_host(row: Row, measurements: dict[str, t.Any], audit: t.Any, side: _Si
     return f"for {starved:.0%} of that time, a manager waited for a CPU that other programs or the hypervisor took"
 
 
-def _only_late(errors: t.Any) -> bool:
-    """Whether all failed calls timed out or were cut off: none was refused, and no reply was wrong."""
+def _only_timeouts(errors: t.Any) -> bool:
+    """Return whether all failed calls timed out or were cut off, as opposed to being refused or answered wrongly."""
     texts = errors if isinstance(errors, dict) else ()
     return all("DEADLINE_EXCEEDED" in text or text.startswith("cut off") for text in texts)
 
 
-def _takes_cpu(row: Row) -> bool:
-    """Whether a manager that waits for a CPU makes the value worse: times grow, and rates of its work fall."""
+def _is_cpu_sensitive(row: Row) -> bool:
+    """Return whether CPU starvation of a manager worsens this row's value: true for durations and throughputs."""
     kind = dimension(row.unit)
     return kind == "time" or (kind == "rate" and row.direction == "above")
 
 
-def _undisturbed(row: Row, measured: Measured, waited: float) -> Measured:
-    """What a time or rate would be if the managers had not ``waited`` so much of the time (1 is all) for a CPU."""
+def _without_cpu_wait(row: Row, measured: Measured, waited: float) -> Measured:
+    """Estimate a duration or rate as if the managers had not spent the fraction ``waited`` waiting for a CPU."""
     left = max(1e-6, 1 - waited)
     factor = left if row.direction == "below" else 1 / left
     names = ("value", "low", "high", "largest")
@@ -481,15 +496,15 @@ def _undisturbed(row: Row, measured: Measured, waited: float) -> Measured:
     return dataclasses.replace(measured, **scaled)
 
 
-def _failing(limits: t.Mapping[str, float], fail_at: str) -> str:
-    """The mildest level at which a row with these limits fails: without a critical limit missed is the worst."""
+def _failing_level(limits: t.Mapping[str, float], fail_at: str) -> str:
+    """Return the mildest level that fails. Without a critical limit, ``critical`` falls back to ``missed``."""
     return "missed" if fail_at == "critical" and "critical" not in limits else fail_at
 
 
 def _note(row: Row, judgement: Judgement, measured: Measured, verdict: str) -> str:
-    """What else there is to say about a verdict."""
+    """Return a note that explains the verdict, or "" if none is needed."""
     if verdict == "inconclusive":
-        return _more_samples(row, judgement, measured)
+        return _inconclusive_note(row, judgement, measured)
     if verdict == "fail" and measured.example:
         return f"for example, {measured.example}"
     if verdict == "pass" and measured.largest is not None and measured.high is None and _is_sampled(row, measured):
@@ -500,10 +515,10 @@ def _note(row: Row, judgement: Judgement, measured: Measured, verdict: str) -> s
     return ""
 
 
-def _more_samples(row: Row, judgement: Judgement, measured: Measured) -> str:
-    """How many more samples would part the interval from the deciding limit; its width shrinks with their root.
+def _inconclusive_note(row: Row, judgement: Judgement, measured: Measured) -> str:
+    """Explain an inconclusive verdict, and estimate how many more samples would decide it.
 
-    The bounds of means and rates lie by a factor away from the value, whose logarithm shrinks so.
+    The interval's width shrinks with the square root of the sample count (on a log scale for means and rates).
     """
     limit: float = judgement["limit"]
     count = measured.n or 0
@@ -528,10 +543,10 @@ def _more_samples(row: Row, judgement: Judgement, measured: Measured) -> str:
     reason = f"the interval {ends[0]} to {ends[1]} spans the limit of {shown}"
     towards = measured.high if limit > measured.value else measured.low
     known = (measured.value, limit, measured.value if towards is None else towards)
-    if row.statistic in _BY_FACTOR and min(known) > 0:
+    if row.statistic in _LOG_SCALE and min(known) > 0:
         known = (math.log(known[0]), math.log(known[1]), math.log(known[2]))
-    value, wall, end = known
-    distance, width = abs(wall - value), abs(end - value)
+    value, threshold, end = known
+    distance, width = abs(threshold - value), abs(end - value)
     if not count or not width or distance * 30 < width:
         return (
             f"{reason}; the value is too close to the limit, so more {row.samples} will not help" if count else reason
@@ -542,7 +557,7 @@ def _more_samples(row: Row, judgement: Judgement, measured: Measured) -> str:
 
 
 def _make_advisory(judgement: Judgement) -> None:
-    """Keep the value, and under ``advisory`` the verdict that it would get, but do not let it count."""
+    """Mark a judgement as not judged, but keep its value and store its original verdict under ``advisory``."""
     judgement.pop("required", None)
     judgement["advisory"] = verdict = judgement["verdict"]
     if verdict != "not judged":
@@ -555,9 +570,9 @@ def _make_advisory(judgement: Judgement) -> None:
 
 
 def _judge_size(judgement: Judgement, others: list[Judgement]) -> None:
-    """Judge a size by whether all ``others`` held at it.
+    """Change a size objective to ``not judged`` unless it passed and the ``others`` held at that size.
 
-    A size that held says what the cluster can carry at least. That no more was tried says nothing.
+    A size that held is only a lower bound on capacity, so a size below the limit is not a failure.
     """
     if judgement["verdict"] not in ("pass", "fail"):
         return
@@ -577,16 +592,16 @@ def _judge_size(judgement: Judgement, others: list[Judgement]) -> None:
     judgement.update(verdict="not judged", level=None, failing=False, note=note, advice=[])
 
 
-def _measured(found: t.Any, row: Row) -> Measured | str:
-    """A measured value in the row's unit, or what is wrong with it."""
+def _parse_measurement(found: t.Any, row: Row) -> Measured | str:
+    """Convert a measurement to the row's unit, or return a message that says why it cannot be judged."""
     given = found if isinstance(found, dict) else {"value": found}
     value = given.get("value")
     if value is None:
         return "was not measured"
     if given.get("unjudged"):
         return str(given["unjudged"])
-    # True and false are what an expression such as "a == b && c" yields where it does not hold: never a zero that
-    # passes.
+    # An expression such as "a == b && c" yields false if its condition does not hold. Reject booleans, so that false
+    # cannot pass as 0.
     if isinstance(value, bool) or not isinstance(value, (int, float)) or not math.isfinite(value):
         return "is not a number"
     factor = convert(1.0, str(given.get("unit") or row.measured_in or row.unit), row.unit)
@@ -627,30 +642,30 @@ def _measured(found: t.Any, row: Row) -> Measured | str:
     )
 
 
-def _shown(row: Row, measured: Measured) -> str:
-    """A value with what it is worth: ``164 ms (96 to –, worth 102 calls)``. Every report shows it so."""
+def _format_value(row: Row, measured: Measured) -> str:
+    """Format a value with its interval and sample size for all reports: ``164 ms (96 to –, worth 102 calls)``."""
     text = number(measured.value) if dimension(row.unit) == "count" else quantity(measured.value, row.unit)
     text = f"≥ {text}" if measured.at_least else text
     parts = []
     if _is_sampled(row, measured):
         ends = [number(end) if end is not None else "–" for end in (measured.low, measured.high)]
         parts.append(f"{ends[0]} to {ends[1]}")
-        worth = measured.n if measured.effective is None else measured.effective
-        parts += [f"worth {_samples(worth, row)}"] if worth is not None else []
+        sample_size = measured.n if measured.effective is None else measured.effective
+        parts += [f"worth {_format_sample_count(sample_size, row)}"] if sample_size is not None else []
     elif row.exact and measured.n:
-        parts.append(f"of {_samples(measured.n, row)}")
+        parts.append(f"of {_format_sample_count(measured.n, row)}")
     parts += [measured.coverage] if measured.coverage else []
     return f"{text} ({', '.join(parts)})" if parts else text
 
 
-def _samples(count: int, row: Row) -> str:
-    """``1 call``, ``102 calls``, ``300 seconds of steady load``."""
+def _format_sample_count(count: int, row: Row) -> str:
+    """Format a sample count: ``1 call``, ``102 calls``, ``300 seconds of steady load``."""
     thing, space, more = row.samples.partition(" ")
     return many(count, singular(thing), thing) + space + more
 
 
 def _quantile(statistic: str) -> float | None:
-    """0.99 for p99, 0.999 for p999, None for what is no percentile."""
+    """Return 0.99 for p99, 0.999 for p999, and None if the statistic is not a percentile."""
     digits = statistic[1:]
     if not statistic.startswith("p") or not digits.isdigit() or not digits.strip("0"):
         return None
@@ -658,7 +673,7 @@ def _quantile(statistic: str) -> float | None:
 
 
 def _round_up(count: int) -> int:
-    """Two significant digits are all that such an estimate is worth."""
+    """Round an estimated count up to two significant digits."""
     step = 10 ** max(0, len(str(count)) - 2)
     return -(-count // step) * step
 
@@ -673,7 +688,7 @@ def _summary(verdict: str, judgements: t.Sequence[Judgement], counts: dict[str, 
     if verdict == "not judged":
         return f"not judged: none of {total} objectives could be judged, so the run proves nothing"
     worst.sort(key=lambda entry: not causes.is_root(entry))
-    shown = some([_failure(entry) for entry in worst], 3, "; ")
+    shown = some([_format_failure(entry) for entry in worst], 3, "; ")
     if verdict == "invalid":
         return f"invalid: something other than Warren may have affected the result: {shown}"
     if verdict == "inconclusive" and all(causes.family(entry) == "capacity" for entry in worst):
@@ -683,7 +698,7 @@ def _summary(verdict: str, judgements: t.Sequence[Judgement], counts: dict[str, 
     return f"{verdict}: {shown}"
 
 
-def _failure(entry: Judgement) -> str:
+def _format_failure(entry: Judgement) -> str:
     value = ("at least " if entry["at_least"] else "") + quantity(entry["value"], entry["unit"])
     limit = limit_text(entry["limit"], entry["unit"], entry["direction"], inclusive=entry["inclusive"])
     return f"{entry['label']} is {value} (limit {limit})"

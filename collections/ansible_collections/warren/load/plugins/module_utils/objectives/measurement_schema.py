@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What ``measurements`` can hold, and whether an expression asks for something that is not there.
+"""The schema of ``measurements``, and a check of JMESPath expressions against it.
 
-A JMESPath expression that names nothing yields null, which looks like "not measured". So expressions are checked
-against this shape before a run begins.
+An expression with a wrong key yields null, which looks like "not measured". Expressions are therefore checked before a
+run starts.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ import typing as t
 
 @dataclasses.dataclass(frozen=True)
 class Leaf:
-    """A value. With a unit it is a number, alone or as ``{"value", "unit", "low", "high", "n"}``."""
+    """A single value. If it has a unit, it is a bare number or ``{"value", "unit", "low", "high", "n"}``."""
 
     unit: str = ""
 
@@ -31,27 +31,27 @@ class Fields:
 
 @dataclasses.dataclass(frozen=True)
 class Each:
-    """An object with any keys (names of nodes, texts of errors), all values alike."""
+    """An object with arbitrary keys (such as node names or error messages) whose values all have the same shape."""
 
     of: Shape
 
 
 @dataclasses.dataclass(frozen=True)
 class Items:
-    """A list."""
+    """A list whose items all have the same shape."""
 
     of: Shape
 
 
 if t.TYPE_CHECKING:
-    Shape: t.TypeAlias = "Leaf | Fields | Each | Items | None"  # None is anything: what a function returns
+    Shape: t.TypeAlias = "Leaf | Fields | Each | Items | None"  # None is an unknown shape, such as a function's result
 
 
 class UnknownPath(Exception):
-    """An expression that asks for what measurements never hold; str() says what, in half a sentence."""
+    """An expression refers to a path that is not in the schema. The message is a clause for a longer sentence."""
 
 
-def _spread(unit: str) -> Fields:
+def _distribution(unit: str) -> Fields:
     return Fields({name: Leaf(unit) for name in ("min", "p50", "p90", "p95", "p99", "p999", "max", "mean")})
 
 
@@ -162,7 +162,7 @@ _ROLLOUT: dict[str, Shape] = {
     **dict.fromkeys(("time", "downtime", "resolution", "duration"), Leaf("s")),
     "refused": Leaf("calls"),
     "causes": _COUNTS,
-    "request_time": _spread("ms"),
+    "request_time": _distribution("ms"),
     "started": Leaf(),
 }
 _CALLS: dict[str, Shape] = {
@@ -170,8 +170,8 @@ _CALLS: dict[str, Shape] = {
     "ok": Leaf("calls"),
     "errors": _COUNTS,
     "error_count": Leaf("calls"),
-    "service_time": _spread("ms"),
-    "server_time": _spread("ms"),
+    "service_time": _distribution("ms"),
+    "server_time": _distribution("ms"),
 }
 _CLOSED_LOOP: dict[str, Shape] = {
     **_CALLS,
@@ -183,7 +183,7 @@ _CLOSED_LOOP: dict[str, Shape] = {
     "generator_waited": Leaf("%"),
 }
 _WARM_UP = Fields(
-    {"seconds": Leaf("s"), "calls": Leaf("calls"), "error_count": Leaf("calls"), "service_time": _spread("ms")}
+    {"seconds": Leaf("s"), "calls": Leaf("calls"), "error_count": Leaf("calls"), "service_time": _distribution("ms")}
 )
 _CALIBRATION = Fields(
     {
@@ -191,7 +191,7 @@ _CALIBRATION = Fields(
         "rate": Leaf("1/s"),
         "reply_bytes": Leaf("B"),
         "error_count": Leaf("calls"),
-        "response_time": _spread("ms"),
+        "response_time": _distribution("ms"),
         "stalled": Leaf("%"),
         "stall_max": Leaf("ms"),
     }
@@ -209,10 +209,10 @@ _PROBE_SERVICES = Fields(
         **{name: Leaf("services") for name in ("sent", "created", "unplaced")},
         "failed": Leaf("creations"),
         "errors": _COUNTS,
-        "create_time": _spread("ms"),
+        "create_time": _distribution("ms"),
         "create_rate": Leaf("1/s"),
         "server_create_rate": Leaf("1/s"),
-        "scheduling_latency": _spread("s"),
+        "scheduling_latency": _distribution("s"),
         "scheduler_period": Leaf("s"),
     }
 )
@@ -234,8 +234,8 @@ _LATENCY = Fields(
         "withheld": Leaf("calls"),
         "rate_planned": Leaf("1/s"),
         "rate_achieved": Leaf("1/s"),
-        "send_lag": _spread("ms"),
-        "response_time": _spread("ms"),
+        "send_lag": _distribution("ms"),
+        "response_time": _distribution("ms"),
         "duration": Leaf("s"),
         "window": Fields({"seconds": Leaf("s"), "needed": Leaf("s"), "enough": Leaf(), "sees": Leaf()}),
         "stalls": Fields(
@@ -253,18 +253,18 @@ _LATENCY = Fields(
                     **dict.fromkeys(("name", "lost"), Leaf()),
                     **dict.fromkeys(("calls", "sent", "ok"), Leaf("calls")),
                     "clock_offset": Leaf("s"),
-                    "response_time": _spread("ms"),
+                    "response_time": _distribution("ms"),
                 }
             )
         ),
-        "rates": Items(Fields({**_CALLS, **_RATE, "response_time": _spread("ms")})),
-        "methods": Items(Fields({**_CALLS, "method": Leaf(), "write": Leaf(), "response_time": _spread("ms")})),
+        "rates": Items(Fields({**_CALLS, **_RATE, "response_time": _distribution("ms")})),
+        "methods": Items(Fields({**_CALLS, "method": Leaf(), "write": Leaf(), "response_time": _distribution("ms")})),
     }
 )
 _READS = Fields(
     {
         **{name: shape for name, shape in _CALLS.items() if name != "service_time"},
-        "response_time": _spread("ms"),
+        "response_time": _distribution("ms"),
         "rate_planned": Leaf("1/s"),
         "started": Leaf(),
         "ended": Leaf(),
@@ -299,7 +299,7 @@ _PROBE = Fields(
                     "answered": Leaf("calls"),
                     "errors": _COUNTS,
                     "writes_acknowledged": Leaf("calls"),
-                    "service_time": _spread("ms"),
+                    "service_time": _distribution("ms"),
                     **_OUTAGES,
                 }
             )
@@ -337,7 +337,7 @@ _FAILOVER = Fields(
         "reads": Each(Leaf("s")),
     }
 )
-_HELD = ("process", "kind", "host", "what", "unit", "grew", "fills", "before", "after", "per_service")
+_HELD_KEYS = ("process", "kind", "host", "what", "unit", "grew", "fills", "before", "after", "per_service")
 _LEAKS = Fields(
     {
         "rounds": Leaf("1"),
@@ -351,7 +351,7 @@ _LEAKS = Fields(
         "database": Leaf("KB"),
         "containers": Leaf("containers"),
         "points": Items(Each(Leaf("1"))),
-        "held": Items(Fields({**{name: Leaf() for name in _HELD}, "points": Items(Items(Leaf()))})),
+        "held": Items(Fields({**{name: Leaf() for name in _HELD_KEYS}, "points": Items(Items(Leaf()))})),
         "goroutine_stacks": Items(
             Fields(
                 {
@@ -410,7 +410,7 @@ _CONTAINERS = Fields(
         "deaths": Items(Fields({**_DEATH})),
         "silent": Items(Fields({"host": Leaf(), "seconds": Leaf("s"), "reason": Leaf()})),
         "silent_hosts": Leaf("nodes"),
-        "create_to_process": _spread("s"),
+        "create_to_process": _distribution("s"),
         "unreadable": _UNREADABLE,
     }
 )
@@ -427,7 +427,7 @@ MEASUREMENTS = Fields(
                 "started": Leaf(),
                 "round_times": Items(Each(Leaf())),
                 "deleted": Leaf("services"),
-                "delete_time": _spread("ms"),
+                "delete_time": _distribution("ms"),
                 "reads": _READS,
                 "services_left": Leaf("services"),
                 "records_left": Leaf("records"),
@@ -457,7 +457,7 @@ MEASUREMENTS = Fields(
                 "retries": Leaf("calls"),
                 "concurrency": Leaf("1"),
                 "rate_planned": Leaf("1/s"),
-                "send_lag": _spread("ms"),
+                "send_lag": _distribution("ms"),
                 "first_sent": Leaf(),
                 "last_acknowledged": Leaf(),
                 "reads": _READS,
@@ -471,8 +471,8 @@ MEASUREMENTS = Fields(
                 "probes_failed": Leaf("creations"),
                 "duration": Leaf("s"),
                 "rate": Leaf("1/s"),
-                "service_time": _spread("ms"),
-                "response_time": _spread("ms"),
+                "service_time": _distribution("ms"),
+                "response_time": _distribution("ms"),
             }
         ),
         "await": Fields(
@@ -489,10 +489,10 @@ MEASUREMENTS = Fields(
                 "cpu_shortage": Leaf(),
                 "duration": Leaf("s"),
                 "states": _COUNTS,
-                "scheduling_latency": _spread("s"),
-                "overall_scheduling_latency": _spread("s"),
+                "scheduling_latency": _distribution("s"),
+                "overall_scheduling_latency": _distribution("s"),
                 "probes": _PROBE_SERVICES,
-                "create_to_running": _spread("s"),
+                "create_to_running": _distribution("s"),
                 "placement": _COUNTS,
                 "nodes_ready": Leaf("nodes"),
                 "polls": Leaf("calls"),
@@ -555,8 +555,8 @@ MEASUREMENTS = Fields(
                         "records_left": Leaf("records"),
                         "records_purged": Leaf("records"),
                         "left_per_service": Leaf("records"),
-                        "create_time": _spread("ms"),
-                        "to_running": _spread("s"),
+                        "create_time": _distribution("ms"),
+                        "to_running": _distribution("s"),
                     }
                 ),
                 "ticks": Items(
@@ -616,7 +616,7 @@ MEASUREMENTS = Fields(
         ),
         "cleanup": Fields(
             {
-                "delete_time": _spread("ms"),
+                "delete_time": _distribution("ms"),
                 "services_found": Leaf("services"),
                 "services_deleted": Leaf("services"),
                 "probes_removed": Leaf("1"),
@@ -663,14 +663,14 @@ MEASUREMENTS = Fields(
     }
 )
 
-_PARTS_OF_A_NUMBER = (
+_NUMBER_KEYS = (
     *("value", "unit", "low", "high", "n", "effective", "largest", "timers", "at_least", "coverage", "complete"),
     *("unjudged", "example", "starved"),
 )
 
 
 def shape_of(node: dict[str, t.Any], within: Shape = MEASUREMENTS) -> Shape:
-    """The shape that a parsed JMESPath expression (``jmespath.compile(...).parsed``) yields. Raises UnknownPath."""
+    """Return the result shape of a parsed expression (``jmespath.compile(...).parsed``), or raise UnknownPath."""
     kind: str = node["type"]
     children: list[dict[str, t.Any]] = node.get("children", [])
     if kind == "field":
@@ -699,7 +699,7 @@ def shape_of(node: dict[str, t.Any], within: Shape = MEASUREMENTS) -> Shape:
         return within
     if kind == "multi_select_list" and len(children) == 1:
         return Items(shape_of(children[0], within))
-    # Comparisons, functions, literals, multi-selects: their parts are checked, what they yield can be anything.
+    # Comparisons, functions, literals and multi-selects: check their operands; the result's shape is unknown.
     for child in children:
         shape_of(child, None if kind == "expref" else within)
     return None
@@ -716,7 +716,7 @@ def _field(within: Shape, name: str) -> Shape:
         raise UnknownPath(f"there is no '{name}' in the measurements ({hint})")
     if isinstance(within, Each):
         return within.of
-    if isinstance(within, Leaf) and within.unit and name in _PARTS_OF_A_NUMBER:
+    if isinstance(within, Leaf) and within.unit and name in _NUMBER_KEYS:
         return Leaf(within.unit) if name in ("value", "low", "high") else Leaf("" if name == "unit" else "1")
     raise UnknownPath(f"'{name}' cannot be read from {'a list' if isinstance(within, Items) else 'a single value'}")
 

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A user's own objectives over the built-in ones: changed, added and switched off by id.
+"""Merge a user's objectives into the built-in ones: change, add or disable rows by id.
 
-Pure and without jmespath, so that a controller can merge; load_rows checks the result.
+The functions are pure and do not need jmespath, so they can run on the controller. load_rows validates the result.
 """
 
 from __future__ import annotations
@@ -16,16 +16,16 @@ from ansible_collections.warren.load.plugins.module_utils.units import UNITS, co
 
 from .rows import REQUIRED, ObjectiveError
 
-_MERGED = ("limits", "not_judged_with")  # key by key; all other keys are replaced
-_IN_UNIT = ("limits", "scales", "timers")
+_MERGED_KEYS = ("limits", "not_judged_with")  # merged key by key; all other keys are replaced
+_KEYS_WITH_UNIT = ("limits", "scales", "timers")
 
 
 def merge(rows: t.Sequence[t.Any], changes: t.Any) -> list[t.Any]:
-    """``rows`` with ``changes`` (a list of rows, or None for no change), as new plain data.
+    """Return a new list of ``rows`` with ``changes`` (a list of rows, or None) applied.
 
-    A change whose id is among ``rows`` needs only the keys that it changes. A limit that it gives without a scale holds
-    at every scale for which it gives none. A new unit converts the limits that the row inherits. ``disabled: true``
-    switches the row off. Any other id adds a row. Raises ObjectiveError for the first change that cannot be placed.
+    A change to an existing id needs only the keys that differ. Its ``limits`` apply at every scale that the change does
+    not override in ``scales``. A new unit converts the inherited limits. ``disabled: true`` switches the row off. A
+    change with a new id adds a row. Raise ObjectiveError for the first invalid change.
     """
     if changes is None:
         return list(rows)
@@ -51,7 +51,7 @@ def merge(rows: t.Sequence[t.Any], changes: t.Any) -> list[t.Any]:
         entry = {key: value for key, value in change.items() if key != "disabled"}
         if name not in merged:
             _check_new(name, entry, built_in, disabled=disabled)
-        row = _changed(_converted(merged[name], entry), entry) if name in merged else entry
+        row = _apply_change(_convert_unit(merged[name], entry), entry) if name in merged else entry
         merged[name] = {**row, "disabled": True} if disabled else row
     return list(merged.values())
 
@@ -73,8 +73,8 @@ def _check_new(name: str, entry: dict[str, t.Any], built_in: list[str], *, disab
     raise _error(entry, f"Objective '{name}' is not a built-in objective ({hint}): {remedy}.")
 
 
-def _converted(row: dict[str, t.Any], change: dict[str, t.Any]) -> dict[str, t.Any]:
-    """The row with its numbers in the unit of the change."""
+def _convert_unit(row: dict[str, t.Any], change: dict[str, t.Any]) -> dict[str, t.Any]:
+    """Return the row with its limits and timers converted to the unit that ``change`` specifies."""
     old, new = row.get("unit"), change.get("unit", row.get("unit"))
     same_path = change.get("path", row.get("path")) == row.get("path")
     row = {key: value for key, value in row.items() if same_path or key != "measured_in"}
@@ -82,10 +82,12 @@ def _converted(row: dict[str, t.Any], change: dict[str, t.Any]) -> dict[str, t.A
         return row
     factor = convert(1.0, old, new)
     if factor is not None:
-        numbers = {key: _scaled(row[key], factor) for key in _IN_UNIT if key in row}
+        numbers = {key: _scaled(row[key], factor) for key in _KEYS_WITH_UNIT if key in row}
         return {**({"measured_in": old} if same_path else {}), **row, **numbers}
-    # Another kind of unit is right only for another measurement, with no limit left of the old one.
-    if same_path or any((_changed(row, change).get(key) or None) != (change.get(key) or None) for key in _IN_UNIT):
+    # An incompatible unit is allowed only if the change replaces the path and all of the old limits.
+    if same_path or any(
+        (_apply_change(row, change).get(key) or None) != (change.get(key) or None) for key in _KEYS_WITH_UNIT
+    ):
         units = ", ".join(unit for unit in UNITS if convert(1.0, old, unit))
         problem = f"its limits are in {old}, which cannot be converted to unit '{new}'"
         raise _error(change, f"Objective '{row['id']}': {problem}: use one of {units}, or add a row with a new id.")
@@ -96,18 +98,18 @@ def _scaled(value: t.Any, factor: float) -> t.Any:
     if isinstance(value, dict):
         return {key: _scaled(one, factor) for key, one in value.items()}
     try:
-        return value if isinstance(value, bool) else float(f"{float(value) * factor:.12g}")  # no 0.30000000000000004
+        return value if isinstance(value, bool) else float(f"{float(value) * factor:.12g}")  # avoid 0.30000000000000004
     except (TypeError, ValueError, OverflowError):
-        return value  # a JMESPath expression, whose value the judge converts
+        return value  # a JMESPath expression; its result is converted during judging
 
 
-def _changed(row: dict[str, t.Any], change: dict[str, t.Any]) -> dict[str, t.Any]:
+def _apply_change(row: dict[str, t.Any], change: dict[str, t.Any]) -> dict[str, t.Any]:
     whole = {**row, **change}
     if "advisory" not in change:
-        whole.pop("advisory", None)  # a row that the user names counts
+        whole.pop("advisory", None)  # a row that the user changes is no longer advisory
     if "sentence" in change and "junit_name" not in change:
-        whole.pop("junit_name", None)  # the user's own sentence names the case
-    for key in _MERGED:
+        whole.pop("junit_name", None)  # name the JUnit test case after the user's sentence
+    for key in _MERGED_KEYS:
         if isinstance(row.get(key), dict) and isinstance(change.get(key), dict):
             whole[key] = {**row[key], **change[key]}
     known, given = row.get("scales"), change.get("scales") or {}

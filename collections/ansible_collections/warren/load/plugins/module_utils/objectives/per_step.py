@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which objectives apply to the steps of a scenario, and with whose measurements. PRIVATE to the collection."""
+"""Select the objectives for a scenario, and match them to its steps' measurements. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ Data = dict[str, t.Any]
 
 
 def applying(rows: Sequence[Row], scenario: str, absent: Collection[str], added: Collection[str] = ()) -> list[Row]:
-    """The rows of the scenario. ``absent``: keys of the measurements that no step fills. ``added``: the user's ids.
+    """Return the rows that apply to the scenario. Raise ObjectiveError if a required row can never be judged.
 
-    Raises ObjectiveError for a required row that can never be judged.
+    ``absent`` lists the measurement keys that no step produces. ``added`` lists the ids of the user's own rows.
     """
     found = []
     for row in (one for one in rows if not one.scenarios or scenario in one.scenarios):
@@ -35,10 +35,10 @@ def applying(rows: Sequence[Row], scenario: str, absent: Collection[str], added:
 def views(
     row: Row, measurements: Data, audit: Data, steps: Sequence[Mapping[str, t.Any]]
 ) -> Iterator[tuple[Row, Data, Data]]:
-    """The row with the measurements and the audit that it is judged by: once for each step that it reads.
+    """Yield (row, measurements, audit) for judging, once for each step whose measurements the row reads.
 
-    ``steps``: ``{key, id, stands_for}`` of those in ``measurements.steps``. ``stands_for`` lists the keys of the
-    measurements that hold only the last of several such steps.
+    ``steps`` has a ``{key, id, stands_for}`` for each step in ``measurements.steps``. ``stands_for`` lists the
+    top-level measurement keys that the step writes, which keep only the result of the last step that wrote them.
     """
     named = next((step["id"] for step in steps if row.reads(f"steps.{step['id']}")), None)
     if named:

@@ -2,43 +2,43 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Objectives as data: one row each, checked before it is used.
+"""Load and validate objectives. Each objective is one row of data.
 
-A row (keys with a * are required)::
+The keys of a row (* marks the required ones)::
 
     id*         stable name, lower case and hyphens
-    sentence*   what is promised, without numbers
+    sentence*   the requirement in words, without numbers
     junit_name  the JUnit case is named "id: junit_name", which must be the same in every run (default: the sentence)
     label       short name for the table, at most 22 characters (default: from id)
     source*     where the objective comes from
-    statistic*  p50, p95, p99, mean, max, count, total, rate, ...: what the value is
+    statistic*  the kind of value: p50, p95, p99, mean, max, count, total, rate, ...
     path*       JMESPath into measurements
     unit*       unit of the limits; measured values are converted
     measured_in unit of a measured value that is a bare number (default: unit, or the row's unit before it was changed)
     direction*  below | above | equal: on which side of a limit a good value lies
-    inclusive   the limit itself is good too (default no: "< 100 ms", "> 1/s"; yes: "100 nodes")
+    inclusive   a value equal to the limit passes (default no: "< 100 ms", "> 1/s"; yes: "100 nodes")
     limits*     {target, acceptable, critical}: numbers, or a JMESPath into measurements ("await.expected").
-                Only target is required. Without acceptable it equals target. Without critical nothing is critical.
-    scales      {scale: limits}: replaces single limits at that scale
-    advice      sentence or list: what to look at when it is missed
-    timed       the value went through the generator's clock, whose delay can only make it worse (default yes)
-    best        JMESPath to the same value without what the generator can have done to it: what misses its limit there
-                too fails, however busy the generator was. Without it a timed value cannot fail over an invalid audit.
-    timers      how much of a time is spent waiting for Warren's timers, which a busy host does not lengthen (default 0)
-    exact       the value counts everything there was; its interval, if it has one, says nothing (default no)
+                Only target is required, and acceptable defaults to it. Without critical, no value is critical.
+    scales      {scale: limits}: overrides individual limits at that scale
+    advice      a sentence or a list: what to check if the objective is missed
+    timed       the generator timed the value, so the generator's delay can make it worse (default yes)
+    best        JMESPath to the value without the generator's possible delay. If that misses the limit too, the row
+                fails, however busy the generator was. Without best, a timed row cannot fail if the audit is invalid.
+    timers      the part of a duration spent waiting for Warren's timers, which a busy host cannot lengthen (default 0)
+    exact       the value is a full count and not a sample, so its interval is ignored (default no)
     size        the value is a size that the run held: judged last, and only if nothing else was missed (default no)
-    each        read | write: the row is judged apart for each RPC of that kind that was measured; its expressions see
-                ``latency`` as if that had been the only one
-    samples     what is counted by n: calls, containers, ... (default calls)
-    marks       which marks of a run touch the value besides simulator: hollow, shared-host (default none)
-    not_judged_with   {mark: reason}: with that mark the value would say nothing
-    if_missing  reason to give where the path yields nothing
-    scenarios   the runs that the row is judged in (default: all)
+    each        read | write: judge the row separately for each measured RPC of that kind; in the row's expressions,
+                ``latency`` covers only that RPC
+    samples     what n counts: calls, containers, ... (default calls)
+    marks       the marks that affect the value, besides simulator: hollow, shared-host (default none)
+    not_judged_with   {mark: reason}: the value is meaningless in a run with that mark
+    if_missing  the reason to report if the path yields nothing
+    scenarios   the scenarios in which the row is judged (default: all)
     required    the run is not green if the row cannot be judged (default no; yes for a row that the user adds)
     promised    JMESPath: the row is required in a run for which this is true
     advisory    the value is reported, and counts only with warren_load_all_targets or if the user changes the row
     origin      the file and line of the row, for error messages
-    disabled    the row is named and not judged (default no)
+    disabled    the row is listed but not judged (default no)
 """
 
 from __future__ import annotations
@@ -56,7 +56,7 @@ from .measurement_schema import MEASUREMENTS, Each, Fields, Items, Leaf, Unknown
 
 try:
     import jmespath
-except ImportError:  # judge.py says so in a sentence
+except ImportError:  # compile_path() reports the missing package
     jmespath = None
 
 SCALES = ("small", "medium", "large", "massive", "custom")
@@ -77,7 +77,7 @@ KINDS = ("read", "write")
 
 _ID = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*$")
 REQUIRED = ("id", "sentence", "source", "statistic", "path", "unit", "direction", "limits")
-_TEXTS = (
+_STRING_KEYS = (
     "id",
     "sentence",
     "source",
@@ -95,9 +95,9 @@ _TEXTS = (
     "measured_in",
     "promised",
 )
-_FLAGS = ("inclusive", "timed", "exact", "size", "disabled", "required", "advisory")
-_OTHERS = ("scales", "advice", "marks", "not_judged_with", "scenarios", "timers")
-_KEYS = (*REQUIRED, *(key for key in (*_TEXTS, *_FLAGS, *_OTHERS) if key not in REQUIRED))
+_BOOLEAN_KEYS = ("inclusive", "timed", "exact", "size", "disabled", "required", "advisory")
+_OTHER_KEYS = ("scales", "advice", "marks", "not_judged_with", "scenarios", "timers")
+_KEYS = (*REQUIRED, *(key for key in (*_STRING_KEYS, *_BOOLEAN_KEYS, *_OTHER_KEYS) if key not in REQUIRED))
 _LIMITS = ("target", "acceptable", "critical")
 
 if t.TYPE_CHECKING:
@@ -105,15 +105,15 @@ if t.TYPE_CHECKING:
 
 
 class ObjectiveError(Exception):
-    """A row that cannot be used; str() is one sentence that names the row and the remedy."""
+    """An objective is invalid. The message is one sentence that names the objective and the remedy."""
 
     def __init__(self, sentence: str) -> None:
-        super().__init__(untrusted.line(sentence))  # it quotes what somebody wrote
+        super().__init__(untrusted.line(sentence))  # sanitize the message, which quotes user input
 
 
 @dataclasses.dataclass(frozen=True)
 class Row:
-    """One objective, checked. Limits are complete: ``acceptable`` is always there, ``critical`` may be missing."""
+    """A validated objective. Use limits_at() to get its limits with the default for ``acceptable`` filled in."""
 
     id: str
     label: str
@@ -146,15 +146,15 @@ class Row:
     promised: str = ""
 
     def limits_at(self, scale: str) -> dict[str, Limit]:
-        """The limits that hold at a scale."""
-        return _complete({**self.limits, **self.scales.get(scale, {})})
+        """Return the limits that apply at the given scale."""
+        return _with_default_limits({**self.limits, **self.scales.get(scale, {})})
 
     def reads(self, key: str) -> bool:
-        """Whether the value comes from that key of the measurements, such as ``latency`` or ``steps.before``."""
+        """Return whether the row's path reads the given measurement key, such as ``latency`` or ``steps.before``."""
         return bool(re.search(rf"(?<!\w\.)(?<!\w){re.escape(key)}\.", self.path))
 
     def of_step(self, key: str) -> Row:
-        """The same row for one step of several."""
+        """Return a copy of the row with the step's key added to its id, label and sentence."""
         return dataclasses.replace(
             self,
             id=f"{self.id}-{key.replace('_', '-')}",
@@ -164,7 +164,7 @@ class Row:
         )
 
     def of_method(self, method: str) -> Row:
-        """The same row for one RPC of several."""
+        """Return a copy of the row with the RPC's name in its id, label and sentence."""
         return dataclasses.replace(
             self,
             id=f"{self.id}-{method.lower()}",
@@ -175,19 +175,19 @@ class Row:
 
 
 def load_rows(raw: t.Any, steps: t.Iterable[t.Mapping[str, t.Any]] = ()) -> list[Row]:
-    """Rows from plain data (a list of dicts). Raises ObjectiveError for the first thing that is wrong.
+    """Validate a list of dicts and return them as rows. Raise ObjectiveError for the first problem.
 
-    ``steps``: ``{id, phase}`` of the steps in ``measurements.steps``.
+    ``steps`` has an ``{id, phase}`` for each step in ``measurements.steps``.
     """
-    of_steps = {step["id"]: MEASUREMENTS.of.get(step["phase"]) for step in steps}
-    shape = Fields({**MEASUREMENTS.of, "steps": Fields(of_steps)}) if of_steps else MEASUREMENTS
+    step_shapes = {step["id"]: MEASUREMENTS.of.get(step["phase"]) for step in steps}
+    shape = Fields({**MEASUREMENTS.of, "steps": Fields(step_shapes)}) if step_shapes else MEASUREMENTS
     if not isinstance(raw, list):
         raise ObjectiveError("The objectives are not a list: write one '- id: ...' entry for each.")
     if not raw:
         raise ObjectiveError("The list of objectives is empty: a run that judges nothing cannot pass.")
     rows: list[Row] = []
     for position, entry in enumerate(raw, 1):
-        row = _row(entry, position, shape)
+        row = _parse_row(entry, position, shape)
         if any(row.id == other.id for other in rows):
             raise ObjectiveError(f"Objective '{row.id}' appears twice: give each a unique id.")
         rows.append(row)
@@ -197,7 +197,7 @@ def load_rows(raw: t.Any, steps: t.Iterable[t.Mapping[str, t.Any]] = ()) -> list
 
 
 def compile_path(path: str) -> t.Any:
-    """A compiled JMESPath expression; raises ValueError (jmespath's own text) if it is none."""
+    """Compile a JMESPath expression. Raise ValueError with jmespath's message if the expression is invalid."""
     if jmespath is None:
         raise ObjectiveError(
             "The Python package jmespath is missing on this host: install it, or run the role warren.load.generator."
@@ -209,15 +209,14 @@ def compile_path(path: str) -> t.Any:
 
 
 def search(path: str, measurements: t.Any) -> t.Any:
-    """What a checked expression yields; None too where a function finds nothing to work on (the sum of what was not
-    measured)."""
+    """Evaluate a validated JMESPath expression. Return None on errors, such as the sum of a missing measurement."""
     try:
         return compile_path(path).search(measurements)
     except jmespath.exceptions.JMESPathError:
         return None
 
 
-def _row(entry: t.Any, position: int, shape: Fields) -> Row:
+def _parse_row(entry: t.Any, position: int, shape: Fields) -> Row:
     if not isinstance(entry, dict):
         raise ObjectiveError(f"Objective number {position} is not a mapping: write 'id: ...', 'path: ...' and so on.")
     name = f"Objective '{entry['id']}'" if isinstance(entry.get("id"), str) else f"Objective number {position}"
@@ -228,10 +227,10 @@ def _row(entry: t.Any, position: int, shape: Fields) -> Row:
     for key in REQUIRED:
         if key not in entry:
             raise ObjectiveError(f"{name} has no '{key}': add it.")
-    for key in _TEXTS:
+    for key in _STRING_KEYS:
         if key in entry and not (isinstance(entry[key], str) and entry[key].strip()):
             raise ObjectiveError(f"{name}: '{key}' must be a string, not {entry[key]!r}.")
-    for key in _FLAGS:
+    for key in _BOOLEAN_KEYS:
         if key in entry and not isinstance(entry[key], bool):
             raise ObjectiveError(f"{name}: '{key}' must be true or false, not {entry[key]!r}.")
     if not _ID.match(entry["id"]):
@@ -252,17 +251,17 @@ def _row(entry: t.Any, position: int, shape: Fields) -> Row:
     if "best" in entry:
         _check_path(name, "best", entry["best"], entry["unit"], shape)
     if "promised" in entry:
-        _shape(name, "promised", entry["promised"], shape)
-    limits = _limits(name, entry, "limits", entry["limits"], shape)
-    scales = _mapping(name, "scales", entry.get("scales"), SCALES)
+        _path_shape(name, "promised", entry["promised"], shape)
+    limits = _parse_limits(name, entry, "limits", entry["limits"], shape)
+    scales = _parse_mapping(name, "scales", entry.get("scales"), SCALES)
     for scale, changed in scales.items():
-        scales[scale] = _limits(name, entry, f"scales.{scale}", changed, shape, limits)
-    not_judged_with = _mapping(name, "not_judged_with", entry.get("not_judged_with"), MARKS)
+        scales[scale] = _parse_limits(name, entry, f"scales.{scale}", changed, shape, limits)
+    not_judged_with = _parse_mapping(name, "not_judged_with", entry.get("not_judged_with"), MARKS)
     advice = entry.get("advice") or []
     if not isinstance(advice, (str, list)):
         raise ObjectiveError(f"{name}: 'advice' must be a string or a list of strings, not {advice!r}.")
-    marks = _words(name, "marks", entry.get("marks"), MARKS)
-    timers = _number(entry.get("timers", 0))
+    marks = _parse_choices(name, "marks", entry.get("marks"), MARKS)
+    timers = _to_float(entry.get("timers", 0))
     if not 0 <= timers < math.inf:
         raise ObjectiveError(f"{name}: 'timers' must be a number of 0 or more, not {reprlib.repr(entry['timers'])}.")
     return Row(
@@ -285,14 +284,14 @@ def _row(entry: t.Any, position: int, shape: Fields) -> Row:
         measured_in=entry.get("measured_in", ""),
         promised=entry.get("promised", ""),
         each=entry.get("each", ""),
-        scenarios=tuple(_words(name, "scenarios", entry.get("scenarios"), SCENARIOS)),
+        scenarios=tuple(_parse_choices(name, "scenarios", entry.get("scenarios"), SCENARIOS)),
         marks=("simulator", *(mark for mark in marks if mark != "simulator")),
         not_judged_with={mark: str(reason) for mark, reason in not_judged_with.items()},
         if_missing=entry.get("if_missing", ""),
     )
 
 
-def _shape(name: str, key: str, path: str, within: Fields) -> object:
+def _path_shape(name: str, key: str, path: str, within: Fields) -> object:
     try:
         return shape_of(compile_path(path).parsed, within)
     except ValueError as error:
@@ -302,7 +301,7 @@ def _shape(name: str, key: str, path: str, within: Fields) -> object:
 
 
 def _check_path(name: str, key: str, path: str, unit: str, within: Fields) -> None:
-    shape = _shape(name, key, path, within)
+    shape = _path_shape(name, key, path, within)
     if isinstance(shape, (Fields, Each, Items)):
         raise ObjectiveError(f"{name}: '{key}' is '{path}', which is a group of values: name one of them.")
     if isinstance(shape, Leaf) and shape.unit and dimension(shape.unit) != dimension(unit):
@@ -311,7 +310,7 @@ def _check_path(name: str, key: str, path: str, unit: str, within: Fields) -> No
         )
 
 
-def _words(name: str, key: str, value: t.Any, allowed: tuple[str, ...]) -> list[str]:
+def _parse_choices(name: str, key: str, value: t.Any, allowed: tuple[str, ...]) -> list[str]:
     if value is None:
         return []
     if not isinstance(value, list) or any(word not in allowed for word in value):
@@ -319,7 +318,7 @@ def _words(name: str, key: str, value: t.Any, allowed: tuple[str, ...]) -> list[
     return list(value)
 
 
-def _mapping(name: str, key: str, value: t.Any, allowed: tuple[str, ...]) -> dict[str, t.Any]:
+def _parse_mapping(name: str, key: str, value: t.Any, allowed: tuple[str, ...]) -> dict[str, t.Any]:
     if value is None:
         return {}
     if not isinstance(value, dict) or any(entry not in allowed for entry in value):
@@ -327,21 +326,21 @@ def _mapping(name: str, key: str, value: t.Any, allowed: tuple[str, ...]) -> dic
     return dict(value)
 
 
-def _limits(
+def _parse_limits(
     name: str, entry: dict[str, t.Any], key: str, value: t.Any, shape: Fields, base: dict[str, Limit] | None = None
 ) -> dict[str, Limit]:
-    """Checked limits as given (a scale gives only what it changes)."""
-    limits: dict[str, Limit] = _mapping(name, key, value, _LIMITS)
+    """Validate and return a row's limits, or one scale's overrides of ``base``, without filling in defaults."""
+    limits: dict[str, Limit] = _parse_mapping(name, key, value, _LIMITS)
     for level, limit in limits.items():
-        number = _number(limit)
+        number = _to_float(limit)
         if math.isfinite(number):
             limits[level] = number
         elif isinstance(limit, str) and not limit.strip()[:1].isdigit():
             _check_path(name, f"{key}.{level}", limit, entry["unit"], shape)
         else:
-            told = f"must be a number or a JMESPath expression, not {reprlib.repr(limit)}"
-            raise ObjectiveError(f"{name}: {key}.{level} {told}.")
-    whole = _complete({**(base or {}), **limits})
+            problem = f"must be a number or a JMESPath expression, not {reprlib.repr(limit)}"
+            raise ObjectiveError(f"{name}: {key}.{level} {problem}.")
+    whole = _with_default_limits({**(base or {}), **limits})
     if "target" not in whole:
         raise ObjectiveError(f"{name}: {key} has no 'target': add it.")
     if entry["direction"] == "equal":
@@ -355,15 +354,15 @@ def _limits(
     return limits
 
 
-def _number(limit: t.Any) -> float:
-    """Also of a text, for which YAML takes 1e3; not a number for what is none, or too large to compare."""
+def _to_float(limit: t.Any) -> float:
+    """Convert a limit to a float, or NaN if that fails. Strings are accepted, because YAML parses 1e3 as a string."""
     try:
         return math.nan if isinstance(limit, bool) else float(limit)
     except (TypeError, ValueError, OverflowError):
         return math.nan
 
 
-def _complete(limits: dict[str, Limit]) -> dict[str, Limit]:
+def _with_default_limits(limits: dict[str, Limit]) -> dict[str, Limit]:
     if "target" in limits and "acceptable" not in limits:
         return {**limits, "acceptable": limits["target"]}
     return limits
