@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The answer of a capacity search, from the sizes that it tried. Pure. PRIVATE to the collection."""
+"""Derive the result of a capacity search from the sizes it tried. Pure functions. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -20,14 +20,15 @@ Data = dict[str, t.Any]
 
 WARREN, GENERATOR, HOLLOW, CPU = "warren", "generator", "hollow-workers", "shared-cpu"
 LIMITED_BY = {GENERATOR: "the generator", HOLLOW: "the hollow workers", CPU: "a shared CPU"}
-# What can fail at a size, causes before their symptoms.
+# The kinds of failure at a load size. Causes are listed before their symptoms.
 CAUSES = ("crash", "unreachable", "creates", "heartbeats", "nodes", "containers", "memory", "scheduler", "calls")
 OF_WORKERS = ("heartbeats", "nodes", "containers")
 NOT_FOR_LACK_OF_CPU = ("crash", "memory", "creates")
-CPU_WAIT_LIMIT = 20.0  # percent of the time that a manager may wait for a CPU that other programs use
+CPU_WAIT_LIMIT = 20.0  # maximum percent of the time that a manager may wait for a CPU held by other programs
 FITTED = {"latency_p50": "ms", "scheduler_time": "s", "memory": "MB", "cpu": "%"}
 PREDICTED = ("memory", "cpu")
-# For each size that the guide has a target for: the dimension that grows it, and the setting that fixes it otherwise.
+# For each size that Warren's load testing guide has a target for: the search dimension that varies the size, and the
+# setting that fixes it in other searches.
 TARGETS = {
     "nodes": ("nodes", "warren_load_workers"),
     "services": ("services", "warren_load_services"),
@@ -36,7 +37,7 @@ TARGETS = {
 
 
 class Failure(t.TypedDict):
-    """One thing that failed at a size. ``of`` is WARREN, or a key of LIMITED_BY."""
+    """A failure at one load size. ``of`` names the component at fault: WARREN, or a key of LIMITED_BY."""
 
     cause: str
     of: str
@@ -44,9 +45,9 @@ class Failure(t.TypedDict):
 
 
 def ranked(row: Mapping[str, t.Any]) -> list[Failure]:
-    """The failures of a size, the deciding one first. A manager that was starved of CPU is not blamed."""
+    """Return the failures at one size, the deciding failure first. A manager that was starved of CPU is not blamed."""
     failures: list[Failure] = sorted(row["failures"], key=lambda one: CAUSES.index(one["cause"]))
-    # The wait is summed over threads, so a manager that uses several cores loses only its share of it on each.
+    # The CPU wait is summed over all threads, so divide it by the number of cores that the manager used.
     waited = (row.get("cpu_wait") or 0.0) / max(1.0, (row.get("cpu") or 0.0) / 100)
     if waited > CPU_WAIT_LIMIT:
         excuse = f", while a manager waited {waited:.0f} % of the time for a CPU that other programs used"
@@ -60,7 +61,7 @@ def ranked(row: Mapping[str, t.Any]) -> list[Failure]:
 
 
 def bracket(rows: Sequence[Data]) -> tuple[Data | None, Data | None]:
-    """The largest size that held, and the smallest that failed. A check for recovery counts for neither."""
+    """Return the rows of the largest size that held and the smallest size that failed, ignoring recovery checks."""
     tried = [row for row in rows if not row["recovery"]]
     failed = min((row for row in tried if row["failures"]), key=lambda row: row["size"], default=None)
     held = [row for row in tried if not row["failures"] and (failed is None or row["size"] < failed["size"])]
@@ -68,21 +69,28 @@ def bracket(rows: Sequence[Data]) -> tuple[Data | None, Data | None]:
 
 
 def concluded(search: Mapping[str, t.Any]) -> Data:
-    """``search`` with what follows from its ``dimension``, ``sizes``, ``max_size``, ``ended`` and ``predict``."""
+    """Return ``search`` with its conclusions added: the limit, its cause, a summary, and the growth fits.
+
+    Reads the keys ``dimension``, ``sizes``, ``max_size`` and ``predict``.
+    """
     held, failed = bracket(search["sizes"])
     failures = ranked(failed) if failed else []
     root: Mapping[str, t.Any] = failures[0] if failures else {}
-    warrens = root.get("of") == WARREN
+    warren_at_fault = root.get("of") == WARREN
     found = {
         **search,
-        "holds": held["size"] if held else 0 if warrens else None,
-        "fails_at": failed["size"] if failed and warrens else None,
+        "holds": held["size"] if held else 0 if warren_at_fault else None,
+        "fails_at": failed["size"] if failed and warren_at_fault else None,
         "gave_out": root.get("of"),
         "cause": root.get("cause"),
         "evidence": [one["evidence"] for one in failures],
         "summary": _summary(search, held, failed, root),
     }
-    return found | {name: _target(name, found, held, failed) for name in TARGETS} | _fitted(search)
+    return (
+        found
+        | {name: _capacity_measurement(name, found, held, failed) for name in TARGETS}
+        | _growth_and_prediction(search)
+    )
 
 
 def _summary(search: Mapping[str, t.Any], held: Data | None, failed: Data | None, root: Mapping[str, t.Any]) -> str:
@@ -97,26 +105,26 @@ def _summary(search: Mapping[str, t.Any], held: Data | None, failed: Data | None
     return f"{bound}; at {at} the limit was {LIMITED_BY[root['of']]}, not Warren: {root['evidence']}"
 
 
-def _target(name: str, found: Data, held: Data | None, failed: Data | None) -> Data:
-    """How many nodes, services or containers the cluster carries, as the judge reads it."""
+def _capacity_measurement(name: str, found: Data, held: Data | None, failed: Data | None) -> Data:
+    """Return the cluster's capacity in nodes, services or containers, as a measurement for objectives to judge."""
     dimension, setting = TARGETS[name]
     value = held[name] if held else found["holds"]
-    carried: Data = {"value": value, "unit": name}
+    capacity: Data = {"value": value, "unit": name}
     if found["dimension"] != dimension:
-        return carried | {"capped": setting} if held else {"value": None, "unit": name}
+        return capacity | {"capped": setting} if held else {"value": None, "unit": name}
     if failed and found["fails_at"]:
-        return carried | {"low": value, "high": failed[name] - 1, "coverage": f"limited by {found['cause']}"}
+        return capacity | {"low": value, "high": failed[name] - 1, "coverage": f"limited by {found['cause']}"}
     if found["holds"] == found["max_size"]:
-        return carried | {"capped": "warren_load_capacity_max"}
-    return carried | {"low": value, "high": None, "at_least": True}
+        return capacity | {"capped": "warren_load_capacity_max"}
+    return capacity | {"low": value, "high": None, "at_least": True}
 
 
 def fits(rows: Sequence[Data]) -> dict[str, Growth]:
-    """The fit of each measurement that enough sizes have. Only sizes that held count: an overload follows no curve."""
+    """Fit a growth curve to each measurement with enough data. Failed sizes are skipped: overload follows no curve."""
     first_failure = next((place for place, row in enumerate(rows) if row["failures"]), len(rows))
     found = {}
     for name in FITTED:
-        # A process does not give back at once what it took during an overload.
+        # Memory stays high for a while after an overload, so ignore memory readings after the first failure.
         usable = rows[:first_failure] if name == "memory" else rows
         points = [row for row in usable if not (row["failures"] or row["recovery"]) and (row[name] or 0) > 0]
         if len({row["size"] for row in points}) >= FEWEST_SIZES:
@@ -124,7 +132,7 @@ def fits(rows: Sequence[Data]) -> dict[str, Growth]:
     return found
 
 
-def _fitted(search: Mapping[str, t.Any]) -> Data:
+def _growth_and_prediction(search: Mapping[str, t.Any]) -> Data:
     curves, size = fits(search["sizes"]), search["predict"]
     growth = {
         name: {"exponent": _interval(curve.exponent, "1"), "superlinear": curve.superlinear}

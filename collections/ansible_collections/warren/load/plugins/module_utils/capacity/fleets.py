@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The hollow workers on the generator during a search: what they report, and those that it adds.
+"""Start, stop and monitor the hollow workers on the generator during a capacity search.
 
 PRIVATE to the collection.
 """
@@ -24,20 +24,20 @@ from ansible_collections.warren.load.plugins.module_utils.units import many
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
-Snapshot = dict[str, dict[str, t.Any]]  # the statistics of each process, by the path of their file
+Snapshot = dict[str, dict[str, t.Any]]  # the statistics of each process, keyed by the path of its stats file
 
-PER_PROCESS = 1000  # hollow workers; a process has one core at most
+PER_PROCESS = 1000  # hollow workers per process, since a process uses at most one core
 STOP_TIMEOUT = 10.0
-STALE = 15.0  # seconds after which statistics are those of a process that is gone
-FEWEST_FAILURES = 2  # a single lost call can be chance
-LATE_SHARE = 0.25  # of the timers; with more, the workers offer less load than real ones would
+STALE = 15.0  # seconds without a statistics update after which a process counts as dead
+FEWEST_FAILURES = 2  # a single failed call can be a fluke
+LATE_SHARE = 0.25  # fraction of calls that may be late; beyond it, hollow workers send less load than real ones
 FEWEST_LATE = 10
 BUSY = 90.0  # percent of a core
 CALLS = {"heartbeats": "heartbeat", "polls": "container poll"}
 
 
 @dataclasses.dataclass
-class _Added:
+class _WorkerProcess:
     process: subprocess.Popen[bytes]
     count: int
     stats_file: Path
@@ -45,47 +45,52 @@ class _Added:
 
 
 class Fleets:
-    """``stats_file``: that of the cluster's own hollow workers, if any. ``command`` starts further ones."""
+    """Manages the processes that run hollow workers.
+
+    ``stats_file`` belongs to the cluster's existing hollow workers, if any. ``command`` starts additional workers.
+    """
 
     def __init__(self, stats_file: Path | None, command: Sequence[str], run_id: str, folder: Path) -> None:
         self._stats_file = stats_file
         self._command = command
         self._prefix = node_prefix(run_id)
         self._folder = folder
-        self._added: list[_Added] = []
-        self._next = 1
+        self._added: list[_WorkerProcess] = []
+        self._next_number = 1
 
     @property
     def added(self) -> int:
         return sum(one.count for one in self._added)
 
     def runs(self, node_id: str) -> bool:
-        """Whether an added hollow worker of that id is still running."""
+        """Return whether an added hollow worker with this node id is still running."""
         return any(node_id in one.node_ids for one in self._added)
 
     async def resize(self, count: int, manager: str) -> None:
-        """Run ``count`` added workers. The newest stop first, and new ones register at the address ``manager``."""
+        """Scale the added workers to ``count``. The newest stop first, and new workers register with ``manager``."""
         while self.added > count:
             await self._stop(self._added.pop())
         while self.added < count:
             self._start(min(PER_PROCESS, count - self.added), manager)
 
     def _start(self, count: int, manager: str) -> None:
-        stats_file = self._folder / f"hollow-workers-{self._next}.json"
-        flags = {"manager": manager, "count": count, "first": self._next, "prefix": self._prefix}
+        stats_file = self._folder / f"hollow-workers-{self._next_number}.json"
+        flags = {"manager": manager, "count": count, "first": self._next_number, "prefix": self._prefix}
         words = [word for name, value in flags.items() for word in (f"--{name}", str(value))]
         with (self._folder / "hollow-workers.log").open("ab") as log:
-            # The pipe closes when this process ends, however it ends, and that stops the workers.
+            # The workers stop when their stdin pipe closes, which happens even if this process is killed.
             argv = [*self._command, *words, "--stats-file", str(stats_file), "--until-eof"]
             process = subprocess.Popen(  # pylint: disable=ansible-bad-function
                 argv, stdin=subprocess.PIPE, stdout=log, stderr=log
             )
-        node_ids = frozenset(f"{self._prefix}{number}" for number in range(self._next, self._next + count))
-        self._added.append(_Added(process, count, stats_file, node_ids))
-        self._next += count
+        node_ids = frozenset(
+            f"{self._prefix}{number}" for number in range(self._next_number, self._next_number + count)
+        )
+        self._added.append(_WorkerProcess(process, count, stats_file, node_ids))
+        self._next_number += count
 
     @staticmethod
-    async def _stop(one: _Added) -> None:
+    async def _stop(one: _WorkerProcess) -> None:
         try:
             await asyncio.to_thread(one.process.communicate, timeout=STOP_TIMEOUT)
         except subprocess.TimeoutExpired:
@@ -99,11 +104,11 @@ class Fleets:
             try:
                 found[str(path)] = json.loads(path.read_text(encoding="utf-8"))
             except (OSError, ValueError):
-                continue  # it has not started yet
+                continue  # the process has not written its statistics yet
         return found
 
     def gave_out(self, before: Snapshot, after: Snapshot) -> str:
-        """How the hollow workers themselves fell short between two snapshots; empty if they did not."""
+        """Describe how the hollow workers exited, hung or were overloaded between two snapshots, or return ""."""
         if any(one.process.poll() is not None for one in self._added):
             return f"a process that runs hollow workers has exited (see {self._folder / 'hollow-workers.log'})"
         for path, now in after.items():
@@ -122,12 +127,12 @@ class Fleets:
 
 
 def failed_calls(snapshot: Snapshot) -> int:
-    """How many calls of the workers have failed so far."""
+    """Return the total number of failed heartbeats and container polls in a snapshot."""
     return sum(stats[kind]["failed"] for stats in snapshot.values() for kind in CALLS)
 
 
 def failing(before: Snapshot, after: Snapshot) -> str:
-    """Which calls of the workers failed between two snapshots, as a clause; empty if hardly any did."""
+    """Describe the worker calls that failed between two snapshots, or return "" if too few failed to matter."""
 
     def gained(*keys: str) -> Counter[str]:
         total: Counter[str] = Counter()

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The options of module capacity. PRIVATE to the collection."""
+"""The options of the ``capacity`` module. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ FIRST_SIZES = {"nodes": 25, "rate": 200}
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """See the documentation of the module."""
+    """The options of a capacity search, as documented in the ``capacity`` module."""
 
     run_id: str
     image: str
@@ -66,7 +66,7 @@ class Options:
         self.rows()
 
     def rows(self) -> list[Row]:
-        """The objectives, checked."""
+        """Validate the objectives and return them as rows. Raise ValueError if any is invalid."""
         try:
             return load_rows(self.objectives)
         except ObjectiveError as error:
@@ -82,11 +82,11 @@ class Options:
 
     @property
     def first(self) -> int:
-        """The first size."""
+        """The size at which the search starts."""
         return min(self.largest, self.start or FIRST_SIZES.get(self.dimension) or getattr(self, self.dimension))
 
     def journaled(self) -> dict[str, t.Any]:
-        """The options as the journal holds them."""
+        """Return the options to record in the journal."""
         return {
             name: getattr(self, name) for name in ("run_id", "dimension", "budget", "services", "replicas", "image")
         }

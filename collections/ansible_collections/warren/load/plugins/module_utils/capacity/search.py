@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which size a capacity search tries next. Pure. PRIVATE to the collection."""
+"""Choose the next size for a capacity search to try. Pure functions. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -12,20 +12,20 @@ import typing as t
 if t.TYPE_CHECKING:
     from collections.abc import Iterable
 
-# The things that each dimension counts.
+# The unit of each search dimension.
 DIMENSIONS = {"services": "services", "replicas": "replicas", "nodes": "nodes", "rate": "calls/s"}
-GROWTH = math.sqrt(2)  # a small overshoot is quick to recover from, and two bisections reach the precision
-PRECISION = 1.1  # the ratio between the ends of a finished bracket
+GROWTH = math.sqrt(2)  # size ratio per step: a small overshoot recovers quickly, and two bisections reach PRECISION
+PRECISION = 1.1  # bisection stops when the failing size is within this factor of the size that held
 
 
 def next_size(
     holds: int, fails_at: int | None, least: int, most: int, landmarks: Iterable[int] = (), *, near: bool = False
 ) -> int | None:
-    """The next size, or None if the search is done. ``holds`` is 0 until a size has held.
+    """Return the next size to try, or None if the search is done. ``holds`` is 0 until a size has held.
 
-    ``landmarks`` are sizes that objectives name. One inside the final bracket is tried too, so that it can be judged.
-    ``near``: the size that held last was close to a limit. The next step is then small enough to need no bisection,
-    because an overload can leave Warren slower for good.
+    ``landmarks`` are the sizes that objectives use as limits. Any inside the final bracket are tried too, so that those
+    objectives can be judged. ``near`` means that the last size came close to a limit. The next step is then small
+    enough to need no bisection, because an overload can slow Warren down permanently.
     """
     if fails_at is None:
         larger = math.floor(holds * PRECISION) if near else _rounded(holds * GROWTH)
@@ -39,9 +39,9 @@ def next_size(
 
 
 def size_text(size: int, dimension: str) -> str:
-    """``420 services``, ``1 node``, ``800 calls/s``."""
-    things = DIMENSIONS[dimension]
-    return f"{size} {things.removesuffix('s') if size == 1 and dimension != 'rate' else things}"
+    """Format a size with its unit: ``420 services``, ``1 node``, ``800 calls/s``."""
+    unit = DIMENSIONS[dimension]
+    return f"{size} {unit.removesuffix('s') if size == 1 and dimension != 'rate' else unit}"
 
 
 def _rounded(size: float) -> int:

@@ -35,13 +35,13 @@ if t.TYPE_CHECKING:
 
 Data = dict[str, t.Any]
 
-# Seconds of Warren's clock without progress after which a size has failed; sooner if heartbeats fail meanwhile.
+# Seconds without progress (on Warren's clock) before a size fails. HOPELESS applies while workers' calls are failing.
 STANDSTILL, HOPELESS = NODE_DOWN_WITHIN, 4 * HEARTBEAT
-SHORTEST_WAIT = 4.0  # real seconds: a clock factor speeds up neither processes nor the network
-RECOVERY_FACTOR = 2  # times as long as STANDSTILL, after a size has failed
-NEAR = 0.7  # share of a limit from which on a value is close to it
-POLL_PAUSE = 10  # times as long as a poll took, so that polling is not the load
-# The cause that an objective stands for, by the measurements that it reads.
+SHORTEST_WAIT = 4.0  # wall-clock seconds, because clock_factor does not speed up processes or the network
+RECOVERY_FACTOR = 2  # multiplies the STANDSTILL timeout when checking for recovery after a failed size
+NEAR = 0.7  # a value above this fraction of its limit counts as close to the limit
+POLL_PAUSE = 10  # pause for this multiple of a poll's duration, so that polling adds little load
+# Maps the measurement key that an objective reads to the failure cause to report if it is missed.
 READS = {"resources": "memory", "await": "scheduler", "latency": "calls"}
 FIGURES = {
     "latency_p50": ("response_time", "p50"),
@@ -51,8 +51,8 @@ FIGURES = {
 
 
 @dataclasses.dataclass(frozen=True)
-class _State:
-    """What a poll shows: containers that are missing, and nodes that are not ready."""
+class _PollResult:
+    """The result of one poll: counts of unplaced containers, containers not running, and nodes not ready."""
 
     unplaced: int
     not_running: int
@@ -64,9 +64,10 @@ class _State:
 
 
 class Trials:
-    """Tries sizes on one cluster, one after another.
+    """Tests one load size after another on a cluster.
 
-    ``memory_limit``: in MB, once a size was judged. ``near``: whether the last size was close to any limit.
+    ``memory_limit`` is the managers' limit in MB, set once a size has been judged. ``near`` is true if the last size
+    came close to any limit.
     """
 
     def __init__(self, cluster: Cluster, options: Options, load: Load, fleets: Fleets, vitals: Vitals) -> None:
@@ -81,7 +82,7 @@ class Trials:
         self._rows = [row for row in options.rows() if any(map(row.reads, READS))]
 
     async def run(self, shape: Shape, reporter: Reporter, *, recovery: bool) -> Data:
-        """The figures and ``failures`` of a size. They mean nothing if ``reporter`` was stopped meanwhile."""
+        """Test one size, and return its measurements and ``failures``. Discard them if ``reporter`` was stopped."""
         began = time.time()
         try:
             async with self._vitals.watching():
@@ -106,38 +107,43 @@ class Trials:
         figures = {name: use and round(getattr(use, name), 2) for name in ("memory", "cpu", "cpu_wait")}
         return {"started": started, "ended": ended, "failures": failures, **dict.fromkeys(FIGURES), **figures}
 
-    async def _poll(self, shape: Shape) -> _State:
+    async def _poll(self, shape: Shape) -> _PollResult:
         wanted, ready = self._load.replicas, ready_workers(await self._observer.nodes())
         records = [one for one in await self._observer.containers() if one.desired_state == "running"]
         placed, running = (Counter(one.service_name for one in some) for some in (records, filter(is_running, records)))
-        return _State(
+        return _PollResult(
             unplaced=sum(max(0, count - placed[name]) for name, count in wanted.items()),
             not_running=sum(max(0, count - running[name]) for name, count in wanted.items()),
             not_ready=max(0, shape.nodes - len(ready)),
         )
 
-    def _seconds(self, on_warrens_clock: float) -> float:
-        return max(SHORTEST_WAIT, on_warrens_clock / self._options.clock_factor)
+    def _wall_seconds(self, warren_seconds: float) -> float:
+        return max(SHORTEST_WAIT, warren_seconds / self._options.clock_factor)
 
     async def _converge(self, shape: Shape, reporter: Reporter, recovery: bool) -> list[Failure]:
-        """Wait until everything runs and the workers' calls succeed. Gives up when nothing moves any more."""
+        """Wait until all containers run and the workers' calls succeed. Return the failures if progress stalls."""
         total, factor = sum(self._load.replicas.values()), self._options.clock_factor
-        timeout = self._seconds(STANDSTILL) * (RECOVERY_FACTOR if recovery else 1)
+        timeout = self._wall_seconds(STANDSTILL) * (RECOVERY_FACTOR if recovery else 1)
         before = last = self._fleets.snapshot()
-        fewest, moved_at, calm_from = None, time.monotonic(), 0.0
+        fewest_left, progress_at, healthy_from = None, time.monotonic(), 0.0
         while not reporter.stopped():
             state, snapshot, now = await self._poll(shape), self._fleets.snapshot(), time.monotonic()
-            if fewest is None or state.left < fewest:
-                fewest, moved_at, before = state.left, now, snapshot
+            if fewest_left is None or state.left < fewest_left:
+                fewest_left, progress_at, before = state.left, now, snapshot
             if failed_calls(snapshot) > failed_calls(last):
-                calm_from = now + 1 + 2 * max(1.0, HEARTBEAT / factor)  # the next heartbeat, and its deadline
+                healthy_from = (
+                    now + 1 + 2 * max(1.0, HEARTBEAT / factor)
+                )  # allow for the next heartbeat and its deadline
             last = snapshot
-            if not state.left and now >= calm_from:
+            if not state.left and now >= healthy_from:
                 break
-            hopeless = not recovery and now < calm_from and failing(before, snapshot)
-            if now - moved_at > (self._seconds(HOPELESS) if hopeless else timeout) or self._vitals.exited():
-                waited = f" after {now - moved_at:.0f} s without progress"
-                return self._of_workers(shape, state, before, snapshot, waited)
+            calls_failing = not recovery and now < healthy_from and failing(before, snapshot)
+            if (
+                now - progress_at > (self._wall_seconds(HOPELESS) if calls_failing else timeout)
+                or self._vitals.exited()
+            ):
+                waited = f" after {now - progress_at:.0f} s without progress"
+                return self._worker_failures(shape, state, before, snapshot, waited)
             running = total - state.not_running
             text = (
                 f"{running} of {total} containers running, {shape.nodes - state.not_ready} of {shape.nodes} nodes ready"
@@ -146,8 +152,10 @@ class Trials:
             await reporter.pause(max(1 / factor, POLL_PAUSE * self._observer.last_time))
         return []
 
-    def _of_workers(self, shape: Shape, state: _State, before: Snapshot, after: Snapshot, when: str) -> list[Failure]:
-        """What is wrong with heartbeats, nodes and containers."""
+    def _worker_failures(
+        self, shape: Shape, state: _PollResult, before: Snapshot, after: Snapshot, when: str
+    ) -> list[Failure]:
+        """Return the failures of heartbeats, nodes, containers and scheduling that a poll and two snapshots show."""
         total = sum(self._load.replicas.values())
         waiting = state.not_running - state.unplaced
         texts = {
@@ -165,7 +173,7 @@ class Trials:
         return failures
 
     async def _measure(self, shape: Shape, reporter: Reporter, step: str) -> tuple[Data, bool]:
-        """One window of timed calls: its row, and whether the failures in it need no second window."""
+        """Measure one window of timed calls. Return its row, and whether its failures are certain without a rerun."""
         options = self._options
         seconds = min(options.seconds, MOST_PLANNED / shape.rate)
         calls = latency.Options(
@@ -174,7 +182,7 @@ class Trials:
             window=seconds,
             clock_factor=options.clock_factor,
             warm_up=seconds / 20,
-            outstanding=max(1000, round(2 * shape.rate)),  # a queue must show as latency before it hits this bound
+            outstanding=max(1000, round(2 * shape.rate)),  # high, so that queueing shows as latency first
             calls=max(1, round(shape.rate * seconds)),
             rate=shape.rate,
             probes=default_count(seconds, options.clock_factor),
@@ -184,7 +192,7 @@ class Trials:
         part = reporter.part(step)
         async with self._vitals.watching():
             timed = await latency.run(self._cluster, calls, part)
-        workers = self._of_workers(
+        workers = self._worker_failures(
             shape, await self._poll(shape), before, self._fleets.snapshot(), " after the timed calls"
         )
         row = self._row(timed["started"], timed["ended"], workers)
@@ -194,7 +202,7 @@ class Trials:
         return row, certain and not workers and all(one["of"] == WARREN for one in ranked(row)[:1])
 
     def _judge(self, timed: Data, audit: Data, memory: float | None) -> tuple[list[Failure], bool]:
-        """The objectives that the window missed, and whether the interval of any lies wholly beyond its limit."""
+        """Return the objectives that the window missed, and whether any failed with its whole confidence interval."""
         options, probes = self._options, timed["probes"]
         measured = {
             "latency": timed,
@@ -212,7 +220,7 @@ class Trials:
                 if one["direction"] == "below" and one["value"] is not None:
                     self.near |= one["value"] > NEAR * one["limit"]
                 if one["failing"] or one["verdict"] == "invalid":
-                    failures.append(_missed(cause, one, generator, timed["errors"]))
+                    failures.append(_objective_failure(cause, one, generator, timed["errors"]))
                     certain |= one["verdict"] == "fail"
         if probes["failed"]:
             error = next(iter(probes["errors"]))
@@ -224,8 +232,8 @@ def _failure(cause: str, evidence: str, of: str = WARREN) -> Failure:
     return Failure(cause=cause, of=of, evidence=evidence)
 
 
-def _missed(cause: str, judged: Data, generator: Use | None, errors: dict[str, int]) -> Failure:
-    """A missed objective. Warren is not blamed for calls if the generator can have made the difference."""
+def _objective_failure(cause: str, judged: Data, generator: Use | None, errors: dict[str, int]) -> Failure:
+    """Build the Failure for a missed objective. Warren is not blamed if the generator may have caused the miss."""
     value = ("at least " if judged["at_least"] else "") + quantity(judged["value"], judged["unit"])
     limit = limit_text(judged["limit"], judged["unit"], judged["direction"], inclusive=judged["inclusive"])
     text = f"{judged['label']} was {value} (limit {limit})"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Memory, CPU and CPU waits of this process and of the managers on its host. PRIVATE to the collection."""
+"""Track memory, CPU use and CPU wait of this process and of managers on the same host. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ OWN = "-"
 
 
 class _Reading(t.NamedTuple):
-    """A process at one moment: Unix s, MB, and seconds so far. ``machine`` is the CPU time of all programs."""
+    """One sample of a process: Unix time, memory in MB, and cumulative seconds. ``machine`` is host-wide CPU time."""
 
     time: float
     memory: float
@@ -33,7 +33,7 @@ class _Reading(t.NamedTuple):
 
 
 class Use(t.NamedTuple):
-    """Peak MB, percent of a core, and percent of the time spent waiting for a CPU that other programs used."""
+    """Resource use: peak MB, CPU in percent of a core, and percent of time waiting for a CPU held by other programs."""
 
     memory: float
     cpu: float
@@ -41,21 +41,25 @@ class Use(t.NamedTuple):
 
 
 class Vitals:
-    """``managers``: how to find each process, as module sampler takes it. One that is not found is left out."""
+    """Samples the resource use of this process and of the managers on its host.
+
+    ``managers`` identifies each process in the ``sampler`` module's format. Processes that are not found are skipped.
+    """
 
     def __init__(self, managers: Sequence[Mapping[str, t.Any]], interval: float) -> None:
-        ways = ("pid_file", "match", "listens")
+        selectors = ("pid_file", "match", "listens")
         found = {
-            one["name"]: one.get("pid") or identity.find(**{way: one.get(way) for way in ways})[0] for one in managers
+            one["name"]: one.get("pid") or identity.find(**{selector: one.get(selector) for selector in selectors})[0]
+            for one in managers
         }
         self._pids = {name: pid for name, pid in found.items() if pid} | {OWN: os.getpid()}
         self._starts = {name: process_table.start_time(pid) for name, pid in self._pids.items()}
-        self._interval = interval if process_table.has_proc() else 5 * interval  # each reading then runs ps
+        self._interval = interval if process_table.has_proc() else 5 * interval  # without /proc, each reading runs ps
         self._readings: dict[str, list[_Reading]] = {}
 
     @contextlib.asynccontextmanager
     async def watching(self) -> AsyncIterator[None]:
-        """Take readings during the block, in place of all earlier ones."""
+        """Discard earlier readings, and take new ones periodically while the block runs."""
 
         async def watch() -> None:
             while True:
@@ -81,15 +85,15 @@ class Vitals:
                 self._readings[name].append(_Reading(time.time(), memory, cpu, waited, machine, stolen))
 
     def exited(self) -> list[str]:
-        """The managers whose process is gone."""
+        """Return the names of the managers whose process has exited."""
         return [name for name, pid in self._pids.items() if process_table.start_time(pid) != self._starts[name]]
 
     def generator(self, start: float, end: float) -> Use | None:
-        """What this process used between two Unix times."""
+        """Return this process's resource use between two Unix times."""
         return self._use(OWN, start, end)
 
     def managers(self, start: float, end: float) -> Use | None:
-        """The most that any manager used between two Unix times; None if none runs on this host."""
+        """Return the maximum use across managers between two Unix times, or None if no manager runs on this host."""
         uses = [use for name in self._pids if name != OWN and (use := self._use(name, start, end))]
         return Use(*map(max, zip(*uses, strict=True))) if uses else None
 
@@ -100,7 +104,7 @@ class Vitals:
         if len(inside) < 2 or inside[-1].time <= inside[0].time:
             return None
         spent = _Reading(*(last - first for first, last in zip(inside[0], inside[-1], strict=True)))
-        # Threads also wait for each other, but no longer than other programs ran can be their doing.
+        # Threads also wait for each other, so blame other programs for no more than the CPU time that they used.
         waited = max(0.0, min(spent.waited, spent.machine - spent.cpu)) + spent.stolen * min(
             1.0, spent.cpu / spent.time
         )
