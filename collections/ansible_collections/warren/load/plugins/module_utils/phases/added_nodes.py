@@ -24,9 +24,9 @@ AT_ONCE = 16
 
 
 async def remove(cluster: Cluster, unwanted: Callable[[str], bool]) -> None:
-    """Remove the nodes whose id is ``unwanted``. Raises WarrenError.
+    """Remove the nodes for which ``unwanted(id)`` is true. Raise WarrenError on failure.
 
-    A node that still has container records stays, because Warren never deletes the records of a removed node.
+    Nodes that still have container records are kept, because Warren never deletes the records of a removed node.
     """
     observer = Observer(cluster)
     node_ids = {node.id for node in await observer.nodes() if unwanted(node.id)}

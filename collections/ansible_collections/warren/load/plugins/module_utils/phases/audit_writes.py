@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""After a fault: is every acknowledged create there once, and no refused one at all?"""
+"""Check after a fault that every acknowledged create exists exactly once, and that no refused create exists."""
 
 from __future__ import annotations
 
@@ -32,12 +32,12 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
 LEADER_PATIENCE = 30.0  # seconds
-SETTLES = ENQUEUE_TIMEOUT + ENQUEUE_SLACK  # seconds after which a write can take effect no more, and may be sent again
+SETTLES = ENQUEUE_TIMEOUT + ENQUEUE_SLACK  # seconds until a pending write can no longer take effect and may be resent
 
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """``run_id``: whose creates; its journal lies in the phase's work_dir."""
+    """``run_id`` selects the run whose creates are audited. Its journal is in the phase's run directory."""
 
     run_id: str
 
@@ -46,19 +46,19 @@ class Options:
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """Compare the journal with what the leader lists; measurements as M(audit_writes) documents them."""
+    """Compare the journal with the leader's service list. Return the ``audit_writes`` module's measurements."""
     damaged = Tally()
     events = journal.read(reporter.run_dir / "journal.jsonl", damaged.of("journal.jsonl"))
-    said = {name: write for name, write in writes(events).items() if run_id_of(name) == options.run_id}
-    if not said:
+    journaled = {name: write for name, write in writes(events).items() if run_id_of(name) == options.run_id}
+    if not journaled:
         raise ValueError(
             f"the journal in {reporter.run_dir} has no creates of run {options.run_id}: run the create phase first"
         )
-    reporter.progress(0, len(said), "writes", f"{len(said)} creates to check", now=True)
-    # What was sent last and never answered may be proposed until then.
-    unsettled = max((write.time for write in said.values() if write.said == AMBIGUOUS), default=0.0)
+    reporter.progress(0, len(journaled), "writes", f"{len(journaled)} creates to check", now=True)
+    # Wait until the last unanswered create can no longer take effect.
+    unsettled = max((write.time for write in journaled.values() if write.said == AMBIGUOUS), default=0.0)
     await reporter.pause(unsettled + SETTLES - time.time())
-    # A write without effect: its leader has taken all those before it once it is acknowledged.
+    # A no-op write as a barrier: once it is acknowledged, the leader has applied all earlier writes.
     barrier = message("DeleteServiceRequest")(id=f"barrier-audit-{options.run_id}")
     deadline = max(1.0, min(LEADER_PATIENCE, reporter.time_left()))
     retries = Retries(reporter)
@@ -68,10 +68,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         return list((await retries(lambda: cluster.read("ListServices", manager=answer.manager))).services)
 
     listed = await ConfirmedList().read(fetch)
-    found = audit(said, [(one.name, one.id) for one in listed if run_id_of(one.name) == options.run_id], SETTLES)
+    found = audit(journaled, [(one.name, one.id) for one in listed if run_id_of(one.name) == options.run_id], SETTLES)
     reporter.problems.extend(sentences(found))
     verdict = "all as acknowledged" if found.kept else f"{measurements(found)['broken']} are not as acknowledged"
-    reporter.progress(len(said), len(said), "writes", f"{len(said)} creates checked, {verdict}", now=True)
+    reporter.progress(
+        len(journaled), len(journaled), "writes", f"{len(journaled)} creates checked, {verdict}", now=True
+    )
     measured = {"manager": answer.manager, "listed": len(listed), **measurements(found)}
     if damaged.rows():
         # A damaged line may have acknowledged a create that is now lost.

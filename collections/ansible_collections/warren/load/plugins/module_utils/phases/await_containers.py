@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Wait until the containers of a run are running, and see how long each took."""
+"""Wait until a run's containers are running, and measure how long each one took."""
 
 from __future__ import annotations
 
@@ -31,12 +31,12 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
-LOOK_SHARE = 20  # a look takes at most one part in so many of the time: looking must not be the load
-DECODE = 7.4e-6  # seconds of a manager's CPU for each record that a look reads (measured on Warren's own decoder)
-NODES_EVERY = 10.0  # seconds between two looks at the nodes
-HOPELESS = 60.0  # seconds without a ready worker after which nothing will run any more: Warren takes 40 to lose one
-CLOCKS = 5.0  # seconds by which clocks may differ, and be no finding
-ATTEMPTS = 3  # of each container, after which another one will not do better
+LOOK_SHARE = 20  # the poll interval is at least this multiple of a poll's duration, so polling adds little load
+DECODE = 7.4e-6  # manager CPU seconds per record returned by a poll (measured with Warren's own decoder)
+NODES_EVERY = 10.0  # seconds between polls of the node list
+HOPELESS = 60.0  # give up after this many seconds without a ready worker; Warren takes 40 s to mark one down
+CLOCKS = 5.0  # seconds of clock skew that are tolerated
+ATTEMPTS = 3  # give up after this many failed attempts per container
 COLUMNS = (
     *("container", "service", "node", "scheduling_latency_s", "create_to_running_s", "state", "placed_unix_s"),
     *("created_unix_s", "not_running_unix_s", "running_unix_s"),
@@ -45,9 +45,10 @@ COLUMNS = (
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """``expected`` containers (None: as journal and cluster say), looked at every ``interval`` s or more seldom.
+    """Wait for ``expected`` containers, polling at most every ``interval`` seconds.
 
-    ``first``: the number of the first service that counts, as phase create was given it.
+    If ``expected`` is None, it is derived from the journal and the cluster. ``first`` is the number of the first
+    service to wait for, as passed to the create phase.
     """
 
     run_id: str
@@ -67,51 +68,52 @@ class Options:
             check_positive(expected=self.expected)
 
     def owns(self, name: str) -> bool:
-        """Whether a service of that name is waited for."""
+        """Return whether the phase waits for the service with this name."""
         return run_id_of(name) == self.run_id and index_of(name) >= self.first
 
 
 @dataclasses.dataclass
-class _Wanted:
-    """A service of the run: how many containers it asks for, and when its create was sent (Unix s) if we know."""
+class _ExpectedService:
+    """A service to wait for: its replica count, and the Unix time at which its create was sent, if known."""
 
     replicas: int
     sent: float | None = None
 
 
-def _journaled(events: list[dict[str, t.Any]], options: Options) -> dict[str, _Wanted]:
-    """The services that were acknowledged or found, by name."""
-    sent: dict[str, _Wanted] = {}
-    there: dict[str, _Wanted] = {}
+def _journaled_services(events: list[dict[str, t.Any]], options: Options) -> dict[str, _ExpectedService]:
+    """Return the services that the journal records as created or found, by name."""
+    sent: dict[str, _ExpectedService] = {}
+    created: dict[str, _ExpectedService] = {}
     for event in events:
         name = str(event.get("service", ""))
         if event.get("phase") != "create" or not options.owns(name):
             continue
         if event["event"] == "create":
-            sent[name] = _Wanted(int(event["replicas"]), float(event["t"]))
+            sent[name] = _ExpectedService(int(event["replicas"]), float(event["t"]))
         elif event["event"] in ("created", "found") and name in sent:
-            there[name] = sent[name]
-    return there
+            created[name] = sent[name]
+    return created
 
 
-class _Sightings:
-    """What looks have shown so far of the run's containers."""
+class _ContainerTracker:
+    """The state of the run's containers, accumulated over all polls."""
 
     def __init__(self, options: Options, early: Seen) -> None:
         self._options = options
         self.records: dict[str, t.Any] = {}  # the latest record of each container
-        self.running_at = early.running_at  # Unix s of the first look that saw it running
-        self.not_running_at = early.not_running_at  # and of the last look before, where there was one
-        self.records_read = 0  # of all looks together, whoever's they are
-        self.grew_at = time.monotonic()  # when a look last showed a record that none had shown before
-        # Service name and error, also of those that the reconciler has deleted since. A record would keep its reply.
+        self.running_at = early.running_at  # Unix time of the first poll that saw each container running
+        self.not_running_at = early.not_running_at  # Unix time of the poll before that in running_at, if any
+        self.records_read = 0  # total over all polls, including other runs' records
+        self.grew_at = time.monotonic()  # when a poll last returned a new record
+        # Service name and error of each ended container, even if the reconciler has since deleted it. Storing the
+        # record itself would keep its whole reply in memory.
         self._ended: dict[str, tuple[str, str]] = {}
         self._known: set[str] = set()
         self._ran: set[str] = set()
-        self._looked_at = early.polled_at
+        self._polled_at = early.polled_at
 
     def take(self, containers: list[t.Any]) -> list[t.Any]:
-        """Add a look; returns the records that this phase sees running for the first time."""
+        """Record a poll, and return the records that this phase sees running for the first time."""
         now = time.time()
         self.records_read += len(containers)
         self.records = {one.id: one for one in containers if self._options.owns(one.service_name)}
@@ -123,32 +125,32 @@ class _Sightings:
             for one in self.records.values()
             if one.actual_state in ENDED
         }
-        begun = [one for one in self.records.values() if is_running(one) and one.id not in self._ran]
-        self._ran.update(one.id for one in begun)
-        for one in (each for each in begun if each.id not in self.running_at):
+        newly_running = [one for one in self.records.values() if is_running(one) and one.id not in self._ran]
+        self._ran.update(one.id for one in newly_running)
+        for one in (each for each in newly_running if each.id not in self.running_at):
             self.running_at[one.id] = now
-            if self._looked_at is not None:
-                self.not_running_at[one.id] = self._looked_at
-        self._looked_at = now
-        return begun
+            if self._polled_at is not None:
+                self.not_running_at[one.id] = self._polled_at
+        self._polled_at = now
+        return newly_running
 
     @property
     def running(self) -> int:
         return sum(is_running(one) for one in self.records.values())
 
-    def complete(self, wanted: dict[str, _Wanted]) -> bool:
-        """Whether each service has all of its own: one container too many does not stand in for another's."""
+    def complete(self, wanted: dict[str, _ExpectedService]) -> bool:
+        """Return whether every service runs all its replicas. A surplus in one service does not cover another."""
         running = Counter(one.service_name for one in self.records.values() if is_running(one))
         return all(running[name] >= service.replicas for name, service in wanted.items())
 
-    def lost(self, wanted: dict[str, _Wanted]) -> str | None:
-        """That no container can run, as a clause for a sentence: all were tried several times, and none runs."""
-        over = self._ended.values()
-        ended = Counter(name for name, _error in over)
+    def lost(self, wanted: dict[str, _ExpectedService]) -> str | None:
+        """Return a reason to give up if no container runs and all have repeatedly failed with the same error."""
+        failures = self._ended.values()
+        ended = Counter(name for name, _error in failures)
         if self.running or not all(ended[name] >= ATTEMPTS * service.replicas for name, service in wanted.items()):
             return None
-        if len({error for _name, error in over}) > 1:
-            return None  # what fails each time for another reason may come to run
+        if len({error for _name, error in failures}) > 1:
+            return None  # the errors differ, so a later attempt may succeed
         return (
             f"{sum(ended.values())} containers exited or never started ({ATTEMPTS} attempts per requested container), "
             "and none is running: the report's findings list the first errors from the workers"
@@ -159,96 +161,97 @@ class _Sightings:
         return sum(one.desired_state == "running" for one in self.records.values())
 
 
-class _Workers:
-    """Looks at the nodes now and then: without a worker that is ready nothing comes to run."""
+class _WorkerMonitor:
+    """Polls the nodes periodically, because no container can start without a ready worker."""
 
     def __init__(self, observer: Observer, reporter: Reporter) -> None:
         self._observer = observer
         self._reporter = reporter
-        self._looked = self._ready_at = time.monotonic()
-        self.text = ""  # for who watches, where some are not ready
+        self._last_poll = self._ready_at = time.monotonic()
+        self.text = ""  # suffix for the progress line if some nodes are not ready
 
     async def look(self) -> str | None:
-        """Why there is no more to hope, as a clause for a sentence; None as long as there is."""
+        """Poll the nodes if due. Return a reason to give up if no worker has been ready for too long, else None."""
         now = time.monotonic()
-        if now - self._looked >= NODES_EVERY:
-            self._looked = now
+        if now - self._last_poll >= NODES_EVERY:
+            self._last_poll = now
             try:
                 nodes = await self._observer.nodes()
             except WarrenError:
-                return None  # the next look at the containers tells it
+                return None  # the next container poll will report the error
             ready = len(ready_workers(nodes))
             self._reporter.event("workers", ready=ready)
             self.text = f", {ready} of {many(len(nodes), 'node')} ready" if ready < len(nodes) else ""
             if ready:
                 self._ready_at = now
-        silence = self._looked - self._ready_at
+        silence = self._last_poll - self._ready_at
         return f"no worker has been ready for {silence:.0f} s" if silence >= HOPELESS else None
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """Wait for them all, or until the deadline; measurements as M(await_containers) documents them."""
+    """Wait for all containers or the deadline. Return the ``await_containers`` module's measurements."""
     observer = Observer(cluster)
     events = list(journal.read(reporter.journal.path))
-    wanted = _journaled(events, options)
-    stamps: dict[str, int] = {}  # ns at which the leader took note of each service
+    wanted = _journaled_services(events, options)
+    stamps: dict[str, int] = {}  # each service's creation time on the leader's clock, in ns
     retries = Retries(reporter)
     rolled_out = {row["id"]: row["rollouts"][-1][2] for row in of_run(events) if "rollouts" in row}
     for service in await retries(observer.services):
         if options.owns(service.name):
-            wanted.setdefault(service.name, _Wanted(service.replicas))
-            if service.id in rolled_out:  # its containers no longer date from its create
-                wanted[service.name] = _Wanted(rolled_out[service.id])
+            wanted.setdefault(service.name, _ExpectedService(service.replicas))
+            if service.id in rolled_out:  # scaled or updated, so its containers cannot be timed from its create
+                wanted[service.name] = _ExpectedService(rolled_out[service.id])
             stamps[service.name] = nanoseconds(service.created_at)
     expected = options.expected or sum(one.replicas for one in wanted.values())
     if not expected:
         raise ValueError(
             f"run_id: run {options.run_id} has no services on the cluster; create them first, under the same run id"
         )
-    sightings = _Sightings(options, from_journal(events, options.owns))
+    sightings = _ContainerTracker(options, from_journal(events, options.owns))
     capped = any(event.get("event") == CAPPED and event["first"] >= options.first for event in events)
     polls = Observer(cluster)
-    workers = _Workers(observer, reporter)
+    workers = _WorkerMonitor(observer, reporter)
     changes = Changes(reporter)
     started = time.monotonic()
     settled = False
     slowest = options.interval
-    # These rows are for a run that is killed. One that ends replaces them by the last state of every container.
+    # Write rows as containers start, in case the run is killed. A phase that finishes replaces them with the final
+    # state of every container.
     with reporter.table(COLUMNS) as table:
         while True:
-            looked = time.monotonic()
+            poll_started = time.monotonic()
             try:
                 begun = sightings.take(await polls.containers())
-                table.append(samples.lines(_sample(one, wanted, stamps, sightings) for one in begun))
+                table.append(samples.lines(_sample_row(one, wanted, stamps, sightings) for one in begun))
                 retries.answered()
                 changes.take(sightings.records.values(), time.time())
             except WarrenError as error:
                 retries.failed(error)
             running = sightings.running
             settled = running >= expected and (options.expected is not None or sightings.complete(wanted))
-            hopeless = await workers.look() or retries.gone() or (None if settled else sightings.lost(wanted))
+            give_up_reason = await workers.look() or retries.gone() or (None if settled else sightings.lost(wanted))
             text = f"{running} of {expected} containers running, {sightings.placed} placed on nodes{workers.text}"
-            reporter.progress(running, expected, "containers", text, now=settled or hopeless is not None)
+            reporter.progress(running, expected, "containers", text, now=settled or give_up_reason is not None)
             if settled:
                 break
-            if reporter.stopped() or hopeless:
-                reporter.end_early(hopeless or "it was stopped")
+            if reporter.stopped() or give_up_reason:
+                reporter.end_early(give_up_reason or "it was stopped")
                 break
             interval = max(options.interval, LOOK_SHARE * polls.last_time)
             slowest = max(slowest, interval)
-            await reporter.pause(interval - (time.monotonic() - looked))
+            await reporter.pause(interval - (time.monotonic() - poll_started))
     duration, ended = time.monotonic() - started, time.time()
     nodes: list[t.Any] | None = None
     try:
         nodes = await observer.nodes()
     except WarrenError as error:
         reporter.problems.append(f"the ready nodes could not be counted at the end of the phase ({error})")
-    times = _times(wanted, stamps, sightings)
+    times = _compute_times(wanted, stamps, sightings)
     reporter.samples(COLUMNS, times.rows)
-    rows = _ticks(wanted, stamps, sightings)
-    scheduler = _scheduler(wanted, stamps, sightings)
+    rows = _tick_rows(wanted, stamps, sightings)
+    scheduler = _scheduler_summary(wanted, stamps, sightings)
     creating = (max(stamps.values(), default=0) - min(stamps.values(), default=0)) / 1e9
-    if capped and creating >= (scheduler["duration"]["value"] or 0.0) / 2:  # it mostly waited for the next create
+    if capped and creating >= (scheduler["duration"]["value"] or 0.0) / 2:  # the scheduler mostly waited for creates
         scheduler["rate"]["capped"] = CAP
     sentences = []
     if not settled:
@@ -273,7 +276,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "scheduling_latency": censored(
             by_ticks(summary(times.scheduling, "s"), scheduler["ticks"]), times.unscheduled_for
         ),
-        "create_to_running": _to_running(times),
+        "create_to_running": _create_to_running(times),
         "placement": dict(
             sorted(Counter(one.node_id for one in sightings.records.values() if one.desired_state == "running").items())
         ),
@@ -293,23 +296,28 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "last_running": max(sightings.running_at.values(), default=None),
     }
     found["probes"] = await ProbeServices(cluster, options, reporter).finish() if settled else None
-    return found | _by_clocks(found, times.impossible)
+    return found | _clock_caveats(found, times.impossible)
 
 
-def _by_clocks(found: dict[str, t.Any], impossible: int) -> dict[str, t.Any]:
-    """What clocks that were set make of the times that were measured by them: they can fail, but not pass."""
-    told: dict[str, t.Any] = {"impossible": impossible}
+def _clock_caveats(found: dict[str, t.Any], impossible: int) -> dict[str, t.Any]:
+    """Return overrides that keep the timings from passing if a clock adjustment made some of them impossible."""
+    overrides: dict[str, t.Any] = {"impossible": impossible}
     if impossible:
-        known = {"complete": False, "coverage": f"the times of {many(impossible, 'container')} are impossible"}
+        caveat = {"complete": False, "coverage": f"the times of {many(impossible, 'container')} are impossible"}
         for name in ("scheduling_latency", "create_to_running"):
-            told[name] = {key: {**one, **known} for key, one in found[name].items()}
-        rate = {**found["scheduler"]["rate"], "unjudged": known["coverage"]}  # one wrong stamp decides it
-        told["scheduler"] = {**found["scheduler"], "rate": rate}
-    return told
+            overrides[name] = {key: {**one, **caveat} for key, one in found[name].items()}
+        rate = {**found["scheduler"]["rate"], "unjudged": caveat["coverage"]}  # one bad timestamp can skew it
+        overrides["scheduler"] = {**found["scheduler"], "rate": rate}
+    return overrides
 
 
-def _ticks(wanted: dict[str, _Wanted], stamps: dict[str, int], sightings: _Sightings) -> list[dict[str, t.Any]]:
-    """The rows of ``ticks``: records by the leader's stamps since its first, running by our looks since our first."""
+def _tick_rows(
+    wanted: dict[str, _ExpectedService], stamps: dict[str, int], sightings: _ContainerTracker
+) -> list[dict[str, t.Any]]:
+    """Return the ``ticks`` rows: cumulative container counts over time, starting at the first create.
+
+    Creation and placement use the leader's timestamps. Running uses this host's poll times.
+    """
     if not stamps:
         return []
     first = min(stamps.values())
@@ -320,8 +328,10 @@ def _ticks(wanted: dict[str, _Wanted], stamps: dict[str, int], sightings: _Sight
     return ticks(created, assigned, [at - sent for at in sightings.running_at.values()])
 
 
-def _scheduler(wanted: dict[str, _Wanted], stamps: dict[str, int], sightings: _Sightings) -> dict[str, t.Any]:
-    """What the scheduler did, in its own ticks, by the leader's stamps; of what replaces others it tells nothing."""
+def _scheduler_summary(
+    wanted: dict[str, _ExpectedService], stamps: dict[str, int], sightings: _ContainerTracker
+) -> dict[str, t.Any]:
+    """Summarize the scheduler's ticks from the leader's timestamps, ignoring replacement containers."""
     first = min(stamps.values(), default=0)
     sent = min((one.sent for one in wanted.values() if one.sent is not None), default=first / 1e9)
     placed = [
@@ -343,16 +353,16 @@ def _scheduler(wanted: dict[str, _Wanted], stamps: dict[str, int], sightings: _S
     }
 
 
-def _by_service(sightings: _Sightings) -> dict[str, list[t.Any]]:
-    """The records of each service, by name, in the order in which they were made."""
+def _by_service(sightings: _ContainerTracker) -> dict[str, list[t.Any]]:
+    """Group the container records by service name, oldest first."""
     records: dict[str, list[t.Any]] = defaultdict(list)
     for one in sorted(sightings.records.values(), key=lambda each: nanoseconds(each.created_at)):
         records[one.service_name].append(one)
     return records
 
 
-def _to_running(times: _Times) -> dict[str, Number]:
-    """The times from create to running. A long gap between polls lowers the bounds only of the containers in it."""
+def _create_to_running(times: _Times) -> dict[str, Number]:
+    """Summarize create-to-running times. A long gap between polls lowers the bounds only for containers in that gap."""
     spread = by_looks(censored(summary(times.to_running, "s"), times.not_running_for), times.resolution)
     for name, earliest in summary(times.earliest, "s").items():
         low = spread[name]["low"]
@@ -365,38 +375,38 @@ def _to_running(times: _Times) -> dict[str, Number]:
 class _Times:
     scheduling: list[float] = dataclasses.field(default_factory=list)
     to_running: list[float] = dataclasses.field(default_factory=list)
-    earliest: list[float] = dataclasses.field(default_factory=list)  # the least that each of those can have been
-    gaps: list[float] = dataclasses.field(default_factory=list)  # between the two, for containers that ran
+    earliest: list[float] = dataclasses.field(default_factory=list)  # the lower bound of each to_running time
+    gaps: list[float] = dataclasses.field(default_factory=list)  # the poll gap in which each container started
     unscheduled: int = 0
     not_running: int = 0
-    unscheduled_for: float | None = None  # the shortest wait for a container that never came,
-    not_running_for: float | None = None  # and for one that never ran
-    impossible: int = 0  # times that are less than nothing, or longer than was waited
+    unscheduled_for: float | None = None  # the shortest wait among containers that were never scheduled
+    not_running_for: float | None = None  # the shortest wait among containers that never ran
+    impossible: int = 0  # the number of durations that are negative or longer than the total wait
     rows: list[tuple[t.Any, ...]] = dataclasses.field(default_factory=list)
 
     @property
     def resolution(self) -> float | None:
-        """Within how many seconds the time from create to running is known for at least half of the containers."""
+        """The median poll gap in seconds: at least half of the create-to-running times are this precise."""
         return statistics.median_high(self.gaps) if self.gaps else None
 
     def keep_running(self, taken: float, earliest: float, waited: float) -> None:
-        """Add a time from create to running that lies between ``earliest`` and ``taken``."""
+        """Record a create-to-running time that lies between ``earliest`` and ``taken``."""
         self.keep(self.to_running, taken, waited)
         if len(self.earliest) < len(self.to_running):
             self.earliest.append(min(earliest, taken))
 
     def keep(self, times: list[float], taken: float, waited: float) -> None:
-        """Add to ``times`` what two stamps make of a container, unless a clock was set, or a stamp never was."""
+        """Append the duration ``taken`` to ``times``, or count it as impossible (clock change or missing timestamp)."""
         if 0 <= taken <= waited + CLOCKS:
             times.append(taken)
         else:
             self.impossible += 1
 
 
-def _sample(
-    record: t.Any, wanted: dict[str, _Wanted], stamps: dict[str, int], sightings: _Sightings
+def _sample_row(
+    record: t.Any, wanted: dict[str, _ExpectedService], stamps: dict[str, int], sightings: _ContainerTracker
 ) -> tuple[t.Any, ...]:
-    """A container's row in COLUMNS."""
+    """Return a container's sample row, in the order of COLUMNS."""
     name = record.service_name
     seen, sent = sightings.running_at.get(record.id), wanted[name].sent if name in wanted else None
     placed = nanoseconds(record.created_at)
@@ -406,10 +416,10 @@ def _sample(
     return record.id, name, record.node_id, latency, taken, record.actual_state, placed / 1e9, *moments
 
 
-def _times(wanted: dict[str, _Wanted], stamps: dict[str, int], sightings: _Sightings) -> _Times:
-    """How long the first ``replicas`` containers of each service took.
+def _compute_times(wanted: dict[str, _ExpectedService], stamps: dict[str, int], sightings: _ContainerTracker) -> _Times:
+    """Compute the scheduling and start times of the first ``replicas`` containers of each service.
 
-    Later ones replace others, which is not scheduling. What never came counts with the time waited so far.
+    Later containers are replacements and are not timed. A missing container counts with the time waited so far.
     """
     times = _Times()
     records = _by_service(sightings)
@@ -417,7 +427,7 @@ def _times(wanted: dict[str, _Wanted], stamps: dict[str, int], sightings: _Sight
     for name, service in sorted(wanted.items()):
         first = records[name][: service.replicas]
         stamp = stamps.get(name)
-        times.rows += [_sample(one, wanted, stamps, sightings) for one in records[name]]
+        times.rows += [_sample_row(one, wanted, stamps, sightings) for one in records[name]]
         waited = now - service.sent if service.sent is not None else float("inf")
         if stamp is not None:
             for one in first:

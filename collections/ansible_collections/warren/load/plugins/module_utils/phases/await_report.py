@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How the containers of a run came, tick by tick, and why some are missing, as far as it can be seen from the API.
+"""Summarize how a run's containers started over time, and explain missing ones from what the API shows.
 
-Pure functions of the records of a cluster. They assume nothing about the periods of Warren's timers.
+These are pure functions of a cluster's records. They assume nothing about the periods of Warren's timers.
 """
 
 from __future__ import annotations
@@ -24,25 +24,26 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number
 
 ROW = 5.0  # seconds that a row of ticks() covers
-QUIET = 10.0  # seconds without a heartbeat that are worth a mention
-RECENT = 5.0  # seconds since the last new record within which the scheduler counts as busy
-MOST_TICKS = 200  # rows; a longer wait has longer ones
-MOST_NODES = 3  # that are named in a sentence each
-PAUSE = 1.0  # seconds without a new record that part two ticks: within one they are some ms apart
+QUIET = 10.0  # report a node's heartbeat as late after this many seconds
+RECENT = 5.0  # the scheduler counts as busy for this many seconds after its last new record
+MOST_TICKS = 200  # maximum number of rows; for a longer wait, each row of ticks() covers more time
+MOST_NODES = 3  # maximum number of nodes that are reported individually
+PAUSE = 1.0  # a gap of this many seconds separates two scheduler ticks; records within a tick are ms apart
 
 Row = dict[str, t.Any]
 
 
 def tick_length(seconds: float) -> float:
-    """Seconds of a row: ROW, or the multiple of it that gives at most MOST_TICKS rows."""
+    """Return the seconds per row: the smallest multiple of ROW that covers ``seconds`` in at most MOST_TICKS rows."""
     return ROW * max(1, math.ceil(seconds / ROW / MOST_TICKS))
 
 
 def ticks(created: Sequence[tuple[float, int]], assigned: Sequence[float], running: Sequence[float]) -> list[Row]:
-    """Rows ``{t, created, assigned, running}``: how many containers were so far ``t`` s after the first create.
+    """Return rows ``{t, created, assigned, running}``: cumulative container counts ``t`` s after the first create.
 
-    ``created``: when each service was created, and of how many containers; ``assigned``: when each got its record and
-    node (one step in Warren); ``running``: when each was first seen running. All in s since the first create.
+    ``created`` has a (time, replicas) pair per service. ``assigned`` has the time at which each container got its
+    record and node (a single step in Warren), and ``running`` the time at which it was first seen running. All times
+    are in seconds since the first create.
     """
     last = max((0.0, *(moment for moment, _count in created), *assigned, *running))
     step = tick_length(last)
@@ -61,13 +62,14 @@ def ticks(created: Sequence[tuple[float, int]], assigned: Sequence[float], runni
 
 
 def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[float]) -> dict[str, t.Any]:
-    """``{count, largest, placing, rows}``: what each tick of the scheduler did, told by the records that it made.
+    """Group container placements into scheduler ticks, and return ``{count, largest, placing, rows}``.
 
-    ``placed``: when each container got its record, of which service (its id), and its node; ``running`` as for
-    ticks(). Rows are ``{t, duration, containers, services, nodes: {name: containers}, running}``: begun ``t`` s after
-    the first create, ``running`` in all by its end; the first MOST_TICKS of them. ``placing``: how long a container
-    waited on average for those that its tick placed before it, in s. A tick goes through the services in
-    the order of their ids, so that a new one has begun where that order does, or after a pause.
+    ``placed`` has a (time, service id, node) per container, and ``running`` is as for ticks(). The scheduler visits
+    services in id order, so a new tick starts when that order restarts, or after a pause.
+
+    ``rows`` describes the first MOST_TICKS ticks as ``{t, duration, containers, services, nodes, running}``. ``t`` is
+    the tick's start in seconds since the first create, ``nodes`` counts its containers per node, and ``running`` is the
+    total at its end. ``placing`` is the mean time in seconds from the start of a tick to a container's placement.
     """
     groups: list[list[tuple[float, str, str]]] = []
     for one in sorted(placed, key=lambda each: each[0]):
@@ -96,11 +98,11 @@ def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[
 
 
 def by_ticks(spread: dict[str, Number], count: int, period: float | None = None) -> dict[str, Number]:
-    """Scheduling latency with what it is worth: so many ticks of the scheduler, however many containers they placed.
+    """Set the interval of the scheduling latency, whose effective sample size is ``count`` ticks, not containers.
 
-    Of a container's latency, anything up to a tick is the moment of its create between two ticks. Another run of the
-    same cluster may get any other moment, so that its value lies anywhere within a tick of the excess over it.
-    Without the scheduler's measured ``period`` (s) there is no interval.
+    Up to one tick of a container's latency depends only on when its create fell between two ticks. Another run could
+    therefore measure anything from ``value - period`` to ``value``. If the scheduler's ``period`` (in seconds) was not
+    measured, there is no interval.
     """
     for one in spread.values():
         if one["value"] is not None:
@@ -113,9 +115,10 @@ def by_ticks(spread: dict[str, Number], count: int, period: float | None = None)
 
 
 def by_looks(spread: dict[str, Number], between: float | None) -> dict[str, Number]:
-    """Times that looks ended, which lie ``between`` s apart at most: what was seen may have been so much earlier.
+    """Adjust times that were measured by polling every ``between`` seconds.
 
-    Digits that no look can tell are left out.
+    An event may have happened a whole interval before it was seen, so reduce each lower bound by ``between``. Round
+    away the digits that polling cannot resolve.
     """
     if not between:
         return spread
@@ -138,11 +141,11 @@ def missing(
     silent: float,
     now: float,
 ) -> list[str]:
-    """Sentences on what is missing and why, as far as it can be seen.
+    """Return sentences that say which containers are missing and, as far as the API shows, why.
 
-    ``records``: the run's, as last seen; ``nodes``: None where they could not be read; ``unscheduled``: containers
-    without a record; ``lost``: acknowledged services that the cluster does not have; ``silent``: s since a new record
-    was seen; ``now``: Unix s.
+    ``records`` are the run's latest container records. ``nodes`` is None if the nodes could not be read.
+    ``unscheduled`` counts containers without a record, and ``lost`` acknowledged services that no longer exist.
+    ``silent`` is the number of seconds since the last new record, and ``now`` is a Unix time.
     """
     wanted = [one for one in records if one.desired_state == "running" and not is_running(one)]
     down = {node.id for node in nodes or () if node.status == "down"}
@@ -152,29 +155,31 @@ def missing(
     if lost:
         found.append(f"{many(lost, 'acknowledged service')} cannot be found on the cluster any more.")
     if unscheduled:
-        found.append(_unscheduled(unscheduled, ready, silent))
+        found.append(_describe_unscheduled(unscheduled, ready, silent))
     unassigned = sum(not one.node_id for one in wanted)
     if unassigned:
         found.append(f"{many(unassigned, 'container')} with a record but no node: the scheduler did not assign them.")
     waiting = Counter(one.node_id for one in wanted if one.node_id and one.actual_state != "failed")
     by_id = {node.id: node for node in nodes or ()}
     for name, count in waiting.most_common(MOST_NODES):
-        trouble = _node_trouble(by_id.get(name), nodes is not None, now)
+        trouble = _describe_node(by_id.get(name), nodes is not None, now)
         found.append(f"{many(count, 'container')} on {name} not running yet{trouble}.")
     if len(waiting) > MOST_NODES:
         others = sum(count for _name, count in waiting.most_common()[MOST_NODES:])
         found.append(f"{many(others, 'container')} on {len(waiting) - MOST_NODES} other nodes not running yet.")
-    found += [_down(node, now) for node in nodes or () if node.id not in waiting and node.status == "down"][:MOST_NODES]
+    found += [
+        _describe_down_node(node, now) for node in nodes or () if node.id not in waiting and node.status == "down"
+    ][:MOST_NODES]
     if nodes and not ready:
         found.append(
             f"None of {many(len(nodes), 'node')} is ready: a worker always reports to the same manager, and only the "
             "leader accepts heartbeats, so all workers are lost when the leader changes; playbook cluster-up restarts "
             "them."
         )
-    return found + _failures(failed)
+    return found + _describe_failures(failed)
 
 
-def _unscheduled(count: int, ready: list[str] | None, silent: float) -> str:
+def _describe_unscheduled(count: int, ready: list[str] | None, silent: float) -> str:
     what = f"{many(count, 'container')} without a record"
     if ready == []:
         return f"{what}: no worker is ready, and Warren creates no containers without one."
@@ -183,8 +188,8 @@ def _unscheduled(count: int, ready: list[str] | None, silent: float) -> str:
     return f"{what}: the scheduler was still creating them."
 
 
-def _node_trouble(node: t.Any, known: bool, now: float) -> str:
-    """What ails a node whose containers do not run, as the end of a sentence."""
+def _describe_node(node: t.Any, known: bool, now: float) -> str:
+    """Describe the state of a node whose containers are not running, as the end of a sentence."""
     if not known:
         return ""
     if node is None:
@@ -197,13 +202,13 @@ def _node_trouble(node: t.Any, known: bool, now: float) -> str:
     return ", though its last heartbeat is recent"
 
 
-def _down(node: t.Any, now: float) -> str:
+def _describe_down_node(node: t.Any, now: float) -> str:
     age = now - nanoseconds(node.last_heartbeat) / 1e9
     return f"{node.id} is {node.status}: its last heartbeat was {age:.0f} s ago."
 
 
-def _failures(failed: list[t.Any]) -> list[str]:
-    """A sentence for each text of an error, the most frequent three, and one for those without a text."""
+def _describe_failures(failed: list[t.Any]) -> list[str]:
+    """Return a sentence for each of the three most common errors, and one for containers that gave no error."""
     texts = Counter(" ".join(one.error.split()) for one in failed)
     silent = texts.pop("", 0)
     found = [f"{many(count, 'container')} failed: {text[:200].rstrip('.')}." for text, count in texts.most_common(3)]

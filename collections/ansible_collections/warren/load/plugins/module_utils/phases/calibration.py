@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the generator's own host takes today, measured before the run: calls to a server that does nothing.
+"""Measure the generator's own overhead before a run, by calling a null server that replies immediately.
 
-Nothing that is measured afterwards can be faster than this floor, and a host that stalls here stalls later, too.
+No later measurement can be faster than this baseline, and a host that stalls here will also stall during the run.
 """
 
 from __future__ import annotations
@@ -26,17 +26,17 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
-RATES = (200.0, 2000.0)  # calls a second: in 2 s, fewer tell no p99, and more tell nothing else
-MOST_BYTES = 100_000  # of a reply
-DRAIN = 0.5  # seconds that the last replies are waited for
+RATES = (200.0, 2000.0)  # min and max calls/s: in 2 s, fewer calls give no p99, and more add no information
+MOST_BYTES = 100_000  # maximum size of a null server reply
+DRAIN = 0.5  # seconds to wait for the last replies
 
 
 async def calibrate(
     seconds: float, arrivals: str, rate: float, reply_bytes: int, reporter: Reporter
 ) -> dict[str, t.Any] | None:
-    """Call a server that does nothing for so many seconds, by the same schedule; None for 0 s, or where it fails.
+    """Call the null server for ``seconds`` and return the timings, or None if ``seconds`` is 0 or calibration fails.
 
-    The rate is kept within RATES, and the server's replies are as long as ``reply_bytes``, up to MOST_BYTES.
+    The calls use the run's arrival pattern. The rate is clamped to RATES, and ``reply_bytes`` is capped at MOST_BYTES.
     """
     if not seconds:
         return None

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Many clocked calls to one manager, and what they add up to: what the phases latency and throughput share."""
+"""Send timed calls to one manager and summarize them. Shared by the latency and throughput phases."""
 
 from __future__ import annotations
 
@@ -42,24 +42,25 @@ if t.TYPE_CHECKING:
     from .retries import Retries
 
 LEADER_PATIENCE = 15.0  # seconds
-LATE = 1.0  # seconds; a plan that is over so much later was not kept
-HOPELESS = 0.2  # of the planned calls; with so many of them unserved, no other call can bring p95 and p99 back
-TOLERANCE = 0.98  # of the window that is needed: rates are rounded
+LATE = 1.0  # seconds by which sending may overrun the schedule (plus 5 %) before a shortfall is reported
+HOPELESS = 0.2  # once this fraction of the planned calls is unserved, p95 and p99 cannot recover
+TOLERANCE = 0.98  # fraction of the required window that is enough, since rates are rounded
 COLUMNS = (*engine.COLUMNS, "method")
-_OF_A_PART = ("calls", "ok", "errors", "error_count", "service_time", "response_time", "server_time")
-TAIL, TAIL_SPANS = 0.02, 30  # the share of calls that holds the lower bound of a p99, and how many spans of it are kept
-SLOWEST = 10  # calls whose moments are in the results
+_BREAKDOWN_KEYS = ("calls", "ok", "errors", "error_count", "service_time", "response_time", "server_time")
+TAIL, TAIL_SPANS = 0.02, 30  # fraction of slowest calls that covers a p99's lower bound; maximum time spans kept
+SLOWEST = 10  # number of slowest calls that are listed in the results
 GAVE_UP = "the verdict was already certain (to send all calls anyway, set warren_load_give_up=false)"
-TRIES = 3  # of the call that warms a connection
+TRIES = 3  # attempts for each setup call, such as warming up a connection
 
 
 @dataclasses.dataclass(frozen=True)
 class CallOptions:
-    """What is called, by which plan, and where; ``timeout`` in s. The options of doc fragment calls.
+    """The options of the ``calls`` doc fragment: which methods to call, on what schedule, and on which manager.
 
-    Less than ``window`` seconds do not see all that the server does regularly; ``clock_factor`` is that of its timers.
-    Before them come ``calibration`` seconds of calls to a server that does nothing, and ``warm_up`` seconds of calls
-    that do not count. ``give_up``: planned calls stop once so many have failed that the outcome is certain.
+    Times are in seconds. ``window`` is the shortest measurement that covers all of the server's periodic work, and
+    ``clock_factor`` is the speed-up of its timers. Measuring starts after ``calibration`` seconds of calls to a null
+    server and ``warm_up`` seconds of uncounted calls. With ``give_up``, sending stops once so many calls have failed
+    that the verdict is certain.
     """
 
     run_id: str
@@ -91,12 +92,12 @@ class CallOptions:
 
     @property
     def drawn_from(self) -> int:
-        """The seed of the calls' moments and order: the one that is given, or else the run's own."""
+        """The random seed for the calls' timing and order: ``seed`` if given, else a hash of the run id."""
         return zlib.crc32(self.run_id.encode()) if self.seed is None else self.seed
 
 
 async def find_manager(cluster: Cluster, name: str | None) -> tuple[str, Client]:
-    """The manager to measure, by default the leader; ValueError for one that is not there."""
+    """Return the name and client of the manager to measure (default: the leader). Raise ValueError if unavailable."""
     if name is None:
         return await cluster.leader(LEADER_PATIENCE)
     if name in cluster.clients:
@@ -105,14 +106,14 @@ async def find_manager(cluster: Cluster, name: str | None) -> tuple[str, Client]
 
 
 def describe(error: BaseException) -> str:
-    """A failed call's text."""
+    """Return the error message to record for a failed call."""
     return str(error if isinstance(error, WarrenError) else WarrenError(str(error), type(error).__name__))
 
 
 async def encoded_requests(client: Client, run_id: str, mix: Mix) -> dict[str, list[bytes]]:
-    """Requests for a mix, about the services of the run; ValueError where a method needs one and there is none."""
+    """Encode the requests for the run's services. Raise ValueError if a method needs a service and there is none."""
     updates: list[list[bytes]] = []
-    # One wrong list must neither end the phase, nor make UpdateService write a wrong number of replicas.
+    # List again if needed: one wrong reply must not fail the phase or make UpdateService write a wrong replica count.
     for _attempt in range(TRIES):
         services = (await client.call("ListServices")).services
         encoded = requests(run_id, [one for one in services if run_id_of(one.name) == run_id])
@@ -127,23 +128,23 @@ async def encoded_requests(client: Client, run_id: str, mix: Mix) -> dict[str, l
     return encoded
 
 
-async def _tried(call: Callable[[], Awaitable[t.Any]], retries: Retries) -> t.Any:
-    """The first reply in TRIES calls: a server that refuses some of them is measured, one that refuses all is not."""
+async def _first_reply(call: Callable[[], Awaitable[t.Any]], retries: Retries) -> t.Any:
+    """Return the first successful reply in TRIES attempts, so that a server that refuses some calls is measured."""
     for _refused in range(TRIES - 1):
         try:
             return await retries(call)
         except WarrenError as error:
-            if is_transient(error):  # it was repeated for as long as there was hope
+            if is_transient(error):  # retries() has already retried this error until it gave up
                 raise
     return await retries(call)
 
 
 class Calls:
-    """Calls of a mix of methods, planned before the first is sent: all requests are encoded, their order is drawn.
+    """A sequence of calls to a mix of methods, with all requests encoded and shuffled before the first is sent.
 
-    ``encoded`` is what encoded_requests() gave; ``reply_bytes`` becomes the length of the first method's reply,
-    ``streams`` how many calls the server takes at a time on a connection, and ``closed`` counts why the server closed
-    connections meanwhile.
+    ``encoded`` comes from encoded_requests(). through() sets ``reply_bytes`` (the size of the first method's reply),
+    ``streams`` (the server's limit of concurrent calls per connection), and ``closed`` (the connections that the server
+    closed, counted by reason).
     """
 
     def __init__(self, mix: Mix, calls: int, seed: int, encoded: dict[str, list[bytes]]) -> None:
@@ -154,19 +155,22 @@ class Calls:
         self.closed = Counter[str]()
         turns = {name: itertools.cycle(encoded[name]) for name in mix}
         self._requests = [next(turns[name]) for name in self.plan]
-        self._first = {name: encoded[name][0] for name in mix}
+        self._first_request = {name: encoded[name][0] for name in mix}
 
     @contextlib.asynccontextmanager
     async def through(
         self, client: Client, timeout: float, retries: Retries
     ) -> AsyncIterator[Callable[[int], Awaitable[object]]]:
-        """``call(index)`` over a new connection, which is warm: each method has been called once, before any clock."""
+        """Open a connection, warm it up with one untimed call per method, and yield a ``call(index)`` function."""
         async with contextlib.AsyncExitStack() as stack:
             lean = await retries(lambda: stack.enter_async_context(client.lean()))
-            ways = {name: lean.raw(name, timeout) for name in self.mix}
-            replies = [await _tried(functools.partial(way, self._first[name]), retries) for name, way in ways.items()]
+            senders = {name: lean.raw(name, timeout) for name in self.mix}
+            replies = [
+                await _first_reply(functools.partial(send, self._first_request[name]), retries)
+                for name, send in senders.items()
+            ]
             self.reply_bytes, self.streams = len(replies[0]), lean.streams
-            plan, encoded = [ways[name] for name in self.plan], self._requests
+            plan, encoded = [senders[name] for name in self.plan], self._requests
 
             def call(index: int) -> Awaitable[object]:
                 return plan[index](encoded[index])
@@ -175,39 +179,39 @@ class Calls:
             self.closed.update(lean.closed)
 
     def closings(self) -> list[str]:
-        """Sentences on connections that the server closed: no call fails of that, but some had to wait."""
+        """Describe the connections that the server closed. A closed connection delays calls but does not fail them."""
         counts = self.closed.most_common()
         return [f"{why} {'once' if times == 1 else f'{times} times'} while calls were made" for why, times in counts]
 
     def slowest(self, recording: Recording) -> list[dict[str, t.Any]]:
-        """The calls that were waited for longest, as ``latency.slowest`` in the results."""
+        """Return the calls with the longest response times, for ``latency.slowest`` in the results."""
         return slowest_calls(recording, lambda index: self.plan[index])
 
     def by_method(
         self, recording: Recording, options: CallOptions, seconds: float | None, stalls: Stalls | None = None
     ) -> list[dict[str, t.Any]]:
-        """What became of each method's calls, as ``latency.methods`` in the results; see of_plan().
+        """Summarize the calls of each method, for ``latency.methods`` in the results. See of_plan().
 
-        ``seconds`` is None where they were not planned.
+        ``seconds`` is None for a closed loop.
         """
         found = []
         counts = Counter(self.plan)
         for name in self.mix:
-            part = recording.only(lambda index, name=name: self.plan[index] == name)  # type: ignore[misc]
+            method_calls = recording.only(lambda index, name=name: self.plan[index] == name)  # type: ignore[misc]
             if seconds is None:
-                times = totals(part, counts[name], timeout=options.timeout, planned=False)
+                times = totals(method_calls, counts[name], timeout=options.timeout, planned=False)
             else:
-                times = of_plan(part, counts[name], _seen(recording, seconds), options, stalls)
-            row = {"method": name, "write": name in WRITES} | {key: times[key] for key in _OF_A_PART}
-            found.append(row | ({"slow_spans": slow_spans(part)} if len(self.mix) > 1 else {}))
+                times = of_plan(method_calls, counts[name], _covered_seconds(recording, seconds), options, stalls)
+            row = {"method": name, "write": name in WRITES} | {key: times[key] for key in _BREAKDOWN_KEYS}
+            found.append(row | ({"slow_spans": slow_spans(method_calls)} if len(self.mix) > 1 else {}))
         return found
 
     def by_rate(
         self, recording: Recording, options: CallOptions, rate: float, offsets: Sequence[float], stalls: Stalls
     ) -> list[dict[str, t.Any]]:
-        """What became of each method's calls at each rate, as ``latency.rates``; nothing where it is steady.
+        """Summarize each method's calls at each step of a rising rate, for ``latency.rates`` in the results.
 
-        ``rate`` is the highest.
+        ``rate`` is the peak rate. The list is empty if the rate is constant.
         """
         found = []
         spans = parts(options.arrivals, rate, lasting(options.arrivals, rate, len(offsets)))
@@ -216,15 +220,15 @@ class Calls:
             wanted = {index for index in due if self.plan[index] == name}
             times = totals(recording.only(wanted.__contains__), len(wanted), timeout=options.timeout, stalls=stalls)
             row = {"method": name, "low": span.low, "high": span.high, "seconds": span.end - span.begin}
-            found.append(row | {key: times[key] for key in _OF_A_PART})
+            found.append(row | {key: times[key] for key in _BREAKDOWN_KEYS})
         return found
 
     def rows(self, recording: Recording) -> list[tuple[t.Any, ...]]:
-        """Deprecated, use samples.calls_into(): ``(intended, sent, done, failure, method)`` of every call."""
+        """Return ``(intended, sent, done, failure, method)`` for every call. Deprecated: use samples.calls_into()."""
         return [(*row, self.plan[index]) for row, index in zip(recording.rows(), recording.index, strict=True)]
 
     async def settle(self, reporter: Reporter, *recordings: Recording) -> None:
-        """Where a write got no answer, wait until it can no longer take effect: cleanup must not come before it."""
+        """If a write may have gone unanswered, wait until it can no longer take effect, so it cannot follow cleanup."""
         if any(one.failed for one in recordings) and any(name in WRITES for name in self.mix):
             await reporter.pause(ENQUEUE_TIMEOUT + ENQUEUE_SLACK)
 
@@ -232,37 +236,37 @@ class Calls:
 def of_plan(
     recording: Recording, calls: int, seconds: float, options: CallOptions, paused: Stalls | None = None
 ) -> dict[str, t.Any]:
-    """What calls add up to that were planned over so many seconds, and what of the server's clock they saw.
+    """Summarize open-loop calls that were scheduled over ``seconds``, including any periodic server stalls.
 
-    ``paused``: when the generator stood still. Of a window that is too short the tail is not known, whatever the calls
-    say. Where their rate rose, no limit is for all of them.
+    ``paused`` holds the generator's own stalls. If the window was too short, p99 and p999 are marked incomplete. If the
+    rate was rising, the response times are marked as unjudged, because the limits assume a constant rate.
     """
-    starts, seconds = recording.due(), _seen(recording, seconds)
+    starts, seconds = recording.due(), _covered_seconds(recording, seconds)
     waits = recording.waits(options.timeout)
     ends = [start + wait / 1e3 for start, wait in zip(starts, waits, strict=True)]
     cycle = server_stalls.cycle(server_stalls.stalls(starts, ends), seconds, periods(options.clock_factor))
     regular = cycle.calls if cycle is not None and cycle.steady else ()
     found = totals(recording, calls, timeout=options.timeout, stalls=paused, regular=regular)
-    if recording.sending:  # the last call is sent before its share of the time is over
+    if recording.sending:  # the last call is sent before its time slot ends
         found["rate_achieved"] = number(found["ok"] / max(recording.sending, seconds), "1/s", found["ok"])
     enough = seconds >= TOLERANCE * options.window
-    sees = f"over {seconds:.3g} s" + ("" if enough else f" of the {options.window:g} s required")
+    coverage = f"over {seconds:.3g} s" + ("" if enough else f" of the {options.window:g} s required")
     for tail in ("p99", "p999"):
         if found["response_time"][tail]["value"] is not None:
-            found["response_time"][tail] |= {"coverage": sees, "complete": enough}
+            found["response_time"][tail] |= {"coverage": coverage, "complete": enough}
     if options.arrivals in RISING:
         for one in found["response_time"].values():
             one["unjudged"] = "the call rate was rising, but the limit is for a constant rate"
     return {
         **found,
-        "window": {"seconds": seconds, "needed": options.window, "enough": enough, "sees": sees},
-        "stalls": None if cycle is None else _stalls(cycle, waits),
+        "window": {"seconds": seconds, "needed": options.window, "enough": enough, "sees": coverage},
+        "stalls": None if cycle is None else _stall_summary(cycle, waits),
         "slow_spans": slow_spans(recording),
     }
 
 
 def slow_spans(recording: Recording) -> list[dict[str, t.Any]]:
-    """When the slowest calls were under way, as ``{start, end, calls}`` in Unix s. Overlapping calls share a span."""
+    """Return when the slowest calls were in flight, as ``{start, end, calls}`` in Unix time, merging overlaps."""
     calls = zip(recording.intended, recording.done, strict=True)
     slowest = heapq.nlargest(math.ceil(TAIL * len(recording)), calls, key=lambda call: call[1] - call[0])
     spans: list[tuple[float, float, int]] = []
@@ -277,7 +281,7 @@ def slow_spans(recording: Recording) -> list[dict[str, t.Any]]:
 
 
 def slowest_calls(recording: Recording, method: Callable[[int], str]) -> list[dict[str, t.Any]]:
-    """The SLOWEST longest waits. ``method`` names the method of a call, given its index in the plan."""
+    """Return the SLOWEST calls with the longest response times. ``method`` maps a call's index to its method name."""
     columns = (recording.index, recording.intended, recording.done, recording.outcome)
     found = heapq.nlargest(SLOWEST, zip(*columns, strict=True), key=lambda call: call[2] - call[1])
     return [
@@ -291,8 +295,8 @@ def slowest_calls(recording: Recording, method: Callable[[int], str]) -> list[di
     ]
 
 
-def _stalls(cycle: server_stalls.Cycle, waits: Sequence[float]) -> dict[str, t.Any]:
-    """What is told of a cycle. ``slower``: how many times longer calls within its stalls took than the others did."""
+def _stall_summary(cycle: server_stalls.Cycle, waits: Sequence[float]) -> dict[str, t.Any]:
+    """Summarize a periodic server stall. ``slower`` is the ratio of median latency inside to outside the stalls."""
     within = [wait for index, wait in enumerate(waits) if index in cycle.calls]
     others = [wait for index, wait in enumerate(waits) if index not in cycle.calls]
     usual = statistics.median(others) if others else 0.0
@@ -306,8 +310,8 @@ def _stalls(cycle: server_stalls.Cycle, waits: Sequence[float]) -> dict[str, t.A
     }
 
 
-def _seen(recording: Recording, seconds: float) -> float:
-    """For how many of the planned seconds calls came: fewer where the phase was ended."""
+def _covered_seconds(recording: Recording, seconds: float) -> float:
+    """Return how many of the planned ``seconds`` the calls covered, which is less if the phase ended early."""
     return max(recording.due(), default=0.0) if recording.left_out else seconds
 
 
@@ -320,11 +324,11 @@ def totals(
     planned: bool = True,
     regular: Collection[int] = (),
 ) -> dict[str, t.Any]:
-    """What ``calls`` planned calls add up to; ``timeout`` in s, ``regular`` as summary() takes it.
+    """Summarize a recording of ``calls`` intended calls. ``timeout`` is in seconds; for ``regular``, see summary().
 
-    Without a plan a stalled server stalls its questions as well: there is no response time then, only service time.
-    Calls that failed, or were never answered, are in ``response_time`` as at least the timeout. ``server_time`` is the
-    least that it can have been: without what the generator added, and with the calls that it withheld as fast ones.
+    In a closed loop (``planned`` is false), a stalled server also delays the requests, so only service time is
+    reported. Failed and unanswered calls count in ``response_time`` as at least the timeout. ``server_time`` is a lower
+    bound: it excludes the generator's delay, and counts calls that the generator did not send as instant.
     """
     service_time, errors = recording.service_time(), Counter(recording.errors())
     answered = len(service_time)
@@ -353,12 +357,12 @@ def totals(
 
 
 def hopeless(calls: int) -> Callable[[Recording], bool]:
-    """Whether so many of ``calls`` were not served that the outcome of a recording is certain."""
+    """Return a predicate that is true once so many of ``calls`` are unserved that the verdict is certain."""
     return lambda recording: recording.unserved >= max(1.0, HOPELESS * calls)
 
 
 def shortfall(recording: Recording, offsets: Sequence[float]) -> str:
-    """A sentence where the generator offered less than ``offsets`` (s) planned, else nothing."""
+    """Describe how the generator fell short of the schedule ``offsets`` (in seconds), or return "" if it did not."""
     withheld = recording.refused + recording.left_out
     if recording.gave_up:
         return (
@@ -374,5 +378,5 @@ def shortfall(recording: Recording, offsets: Sequence[float]) -> str:
 
 
 def mix_facts(calls: Calls) -> dict[str, t.Any]:
-    """What was called, for the results."""
+    """Return the called methods, their weights and the reply size, for the results."""
     return {"method": joined(calls.mix), "mix": calls.mix, "reply_bytes": calls.reply_bytes}

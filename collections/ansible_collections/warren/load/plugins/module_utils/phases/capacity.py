@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Grow one dimension of the load until an objective fails, then narrow the limit. PRIVATE to the collection."""
+"""Grow one dimension of the load until an objective fails, then bisect the limit. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -40,11 +40,11 @@ if t.TYPE_CHECKING:
 __all__ = ["Options", "run"]
 
 Data = dict[str, t.Any]
-READINGS = 20  # of memory and CPU in a window
+READINGS = 20  # memory and CPU readings per measurement window
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
-    """Search; measurements as M(capacity) documents them. The services of the last size are left to the cleanup."""
+    """Run the search and return the ``capacity`` module's measurements. Cleanup removes the last size's services."""
     started, observer, retries = time.monotonic(), Observer(cluster), Retries(reporter)
     nodes = len(ready_workers(await retries(observer.nodes)))
     others = [name for name in foreign(await retries(observer.services)) if not claiming_run(name)]
@@ -61,7 +61,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
     try:
         ended = await search.run()
     finally:
-        with contextlib.suppress(WarrenError):  # the cleanup removes the node records that are left
+        with contextlib.suppress(WarrenError):  # the cleanup phase removes any remaining node records
             await load.resize_fleets(0)
     if reporter.stopped():
         reporter.end_early()
@@ -79,24 +79,24 @@ class _Search:
         self._load = load
         self._trials = trials
         self._reporter = reporter
-        self._least = max(1, load.nodes) if options.dimension == "nodes" else 1
-        self.most = max(self._least, options.largest)
-        self._end = time.monotonic() + options.budget
+        self._min_size = max(1, load.nodes) if options.dimension == "nodes" else 1
+        self.most = max(self._min_size, options.largest)
+        self._deadline = time.monotonic() + options.budget
 
     async def run(self) -> str:
-        """Try sizes until the search is done. Returns why it ended before that, or an empty text."""
+        """Try sizes until the search is done. Return the reason if it ended early, else an empty string."""
         options = self._options
-        size: int | None = max(self._least, options.first)
+        size: int | None = max(self._min_size, options.first)
         spent = f"the time budget of {clock(options.budget)} ran out"
         while size is not None:
             held, _failed = bracket(self.rows)
             if held and self.rows[-1]["failures"]:
-                if (row := await self._try(held["size"], recovery=True)) is None:
+                if (row := await self._try_size(held["size"], recovery=True)) is None:
                     return self._reporter.stopped() or spent
                 if row["failures"]:
                     at = size_text(held["size"], options.dimension)
                     return f"the cluster did not recover at {at}: {ranked(row)[0]['evidence']}"
-            if (row := await self._try(size, recovery=False)) is None:
+            if (row := await self._try_size(size, recovery=False)) is None:
                 return self._reporter.stopped() or spent
             if any(one["cause"] == "crash" for one in row["failures"]):
                 return ranked(row)[0]["evidence"]
@@ -106,22 +106,22 @@ class _Search:
             size = next_size(
                 held["size"] if held else 0,
                 failed["size"] if failed else None,
-                self._least,
+                self._min_size,
                 self.most,
                 self._landmarks(),
                 near=self._trials.near,
             )
         return ""
 
-    async def _try(self, size: int, *, recovery: bool) -> Data | None:
-        """The row of a size; None if the time ran out first."""
+    async def _try_size(self, size: int, *, recovery: bool) -> Data | None:
+        """Test one size and return its result row, or None if time ran out or the phase was stopped."""
         options, began = self._options, time.monotonic()
-        if self._end - began < options.seconds or self._reporter.stopped():
+        if self._deadline - began < options.seconds or self._reporter.stopped():
             return None
         base = Shape(options.services, options.replicas, self._load.nodes, options.rate)
         shape = dataclasses.replace(base, **{options.dimension: size})
         step = f"{self._reporter.step}-{len(self.rows) + 1}"
-        part = self._reporter.part(step, self._label(size, recovery), self._end - began)
+        part = self._reporter.part(step, self._label(size, recovery), self._deadline - began)
         measured = await self._trials.run(shape, part, recovery=recovery)
         if part.stopped():
             return None
@@ -138,7 +138,7 @@ class _Search:
         return f"{text} ({', '.join(known)}): " if known else f"{text}: "
 
     def _landmarks(self) -> list[int]:
-        """The sizes at which the objectives on this dimension change their level."""
+        """Return the sizes that the objectives for this dimension use as limits."""
         options = self._options
         each = options.services if options.dimension == "replicas" else 1
         paths = [

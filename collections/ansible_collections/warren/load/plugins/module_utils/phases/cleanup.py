@@ -2,12 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Delete what runs created, drive their container records out, and count what is left.
+"""Delete the services that runs created, purge their container records, and count what is left.
 
-Warren has no call that deletes a container record, and in v1.6.0 DeleteService leaves them for ever. Its reconciler
-turns a record that is failed and should run into one that should not, and deletes one that should not run and is
-complete. So a purge takes two of its passes: everything is reported failed at once, to catch the first, and complete
-as soon as that has turned it, to catch the second. One pass before those shows whether it is needed (leftovers.py).
+Warren has no call that deletes a container record, and in v1.6.0 DeleteService leaves the records forever. The
+reconciler, however, marks a failed record for shutdown, and deletes a record that is marked for shutdown and complete.
+A purge therefore takes two reconciler passes: report every record as failed, then report it as complete as soon as it
+is marked for shutdown. One pass before the purge shows whether it is needed (see leftovers.py).
 """
 
 from __future__ import annotations
@@ -48,23 +48,24 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
-WRITE_DEADLINE = 10.0  # seconds for one write, changes of the leader included
-HURRY = 0.1  # seconds between two looks while workers write "running" back
-LOOK_SHARE = 10  # a look takes at most one part in so many of the time: looking must not be the load
-ASK_AGAIN = 20.0  # seconds: hollow workers are quiet for 60 s, lest they stay so when this process is killed
-REPORTED, STOPPING, GONE = {"failed": 1, "complete": 3}, 2, 4  # the steps of a record on its way out
-QUIET = 1.0  # seconds after the last delete before an empty list is believed: a scheduler tick may still be writing
+WRITE_DEADLINE = 10.0  # seconds per write, including retries after a leader change
+HURRY = 0.1  # seconds between polls while workers keep resetting records to "running"
+LOOK_SHARE = 10  # the poll interval is at least this multiple of a poll's duration, so polling adds little load
+# Seconds between signals that keep hollow workers quiet. Their quiet mode expires after 60 s, in case this process is
+# killed.
+ASK_AGAIN = 20.0
+REPORTED, STOPPING, GONE = {"failed": 1, "complete": 3}, 2, 4  # the numbered steps of a record's purge, for progress
+QUIET = 1.0  # seconds after the last delete before an empty list is trusted: a scheduler tick may still be writing
 
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """What to delete: one run's, those of ``runs`` or ``all_runs``'; ``outstanding`` writes at a time, a look each
-    ``interval`` s.
+    """Select what to delete: the run ``run_id``, the runs listed in ``runs``, or ``all_runs``.
 
-    ``all_runs`` are also those that begin meanwhile. ``claim_only``: give up the cluster, delete nothing.
-    ``losses_judged``: whether another phase judges services that vanished.
-    ``hollow_workers``: the pid file of a fleet of ours, None without one. ``tell_containers``: whether to return which
-    containers the run had.
+    ``all_runs`` includes runs that start during the cleanup. ``outstanding`` is the number of concurrent writes, and
+    ``interval`` the seconds between polls. ``claim_only`` releases the claim on the cluster and deletes nothing else.
+    ``losses_judged`` means that another phase judges vanished services. ``hollow_workers`` is the pid file of the
+    hollow workers, if any. ``tell_containers`` adds the run's containers to the result.
     """
 
     run_id: str | None
@@ -88,17 +89,17 @@ class Options:
 
     @property
     def one_run(self) -> bool:
-        """Whether only this run is cleaned up. Otherwise nothing is measured."""
+        """Whether only the run ``run_id`` is cleaned up. A cleanup of several runs takes no measurements."""
         return not (self.all_runs or self.runs)
 
     def owns(self, name: str) -> bool:
-        """Whether a service or node of that name is to go; never one that does not carry the name of a run."""
+        """Return whether to delete the service or node with this name. A name without a run id never matches."""
         run_id = owning_run(name) or claiming_run(name) or adding_run(name)
         return run_id is not None and (self.all_runs or run_id == self.run_id or run_id in self.runs)
 
 
 class Known(t.NamedTuple):
-    """What is kept of a container record. The record itself would keep its whole reply in memory."""
+    """The retained fields of a container record. Storing the record itself would keep its whole reply in memory."""
 
     id: str
     service_id: str
@@ -106,7 +107,7 @@ class Known(t.NamedTuple):
 
 
 class Owner(t.Protocol):
-    """What a Cleanup asks of its options."""
+    """The options that a Cleanup needs."""
 
     @property
     def outstanding(self) -> int: ...
@@ -119,7 +120,7 @@ class Owner(t.Protocol):
 
 @contextlib.asynccontextmanager
 async def quiet(pid_file: str | None) -> AsyncIterator[None]:
-    """Have the hollow workers leave container states out of their heartbeats: they would undo the purge."""
+    """Make the hollow workers omit container states from heartbeats during the block, or they would undo the purge."""
     if pid_file is None:
         yield
         return
@@ -130,7 +131,7 @@ async def quiet(pid_file: str | None) -> AsyncIterator[None]:
             await asyncio.sleep(ASK_AGAIN)
 
     asking = asyncio.create_task(ask())
-    await asyncio.sleep(0)  # they hear of it before the first write
+    await asyncio.sleep(0)  # let the task signal the workers before the first write
     try:
         yield
     finally:
@@ -139,9 +140,10 @@ async def quiet(pid_file: str | None) -> AsyncIterator[None]:
 
 
 class Cleanup:
-    """Deletes what ``options.owns()`` and drives its records out: run() until nothing is left, or for no longer.
+    """Deletes the services that ``options.owns()`` selects, and purges their container records.
 
-    A ``silent`` one does not say how far it is: it is a part of another phase.
+    run() continues until nothing is left or the phase must stop. Use ``silent`` inside another phase, to suppress
+    progress reports.
     """
 
     def __init__(self, cluster: Cluster, options: Owner, reporter: Reporter, *, silent: bool = False) -> None:
@@ -152,15 +154,15 @@ class Cleanup:
         self._observer = Observer(cluster, time_left=reporter.time_left)
         self._leader = Observer(cluster, leader_only=True, time_left=reporter.time_left)
         self.retries = Retries(reporter)
-        self._steps: dict[str, int] = {}  # how far each service and record has come, by id
+        self._steps: dict[str, int] = {}  # the furthest purge step that each service and record has reached, by id
         self._steps_taken = 0
-        self._ids, self._deleted = _journaled(journal.read(reporter.journal.path), options)
+        self._ids, self._deleted = _journaled_ids(journal.read(reporter.journal.path), options)
         self._never_listed = self._ids - self._deleted
         self._roll = Roll(reporter)
         self.deletes = TimedDeletes(cluster, reporter)
         self.leftovers = Leftovers()
-        self.services: dict[str, t.Any] = {}  # every service of ours that was ever seen, by id
-        self.containers: dict[str, Known] = {}  # every container record of ours that was ever seen, by id
+        self.services: dict[str, t.Any] = {}  # every owned service seen so far, by id
+        self.containers: dict[str, Known] = {}  # every owned container record seen so far, by id
         self.services_left: set[str] = set()
         self.claims: set[str] = set()  # services that claim the cluster for a run
         self.containers_left: dict[str, t.Any] = {}
@@ -175,35 +177,35 @@ class Cleanup:
         self.last_gone: float | None = None
 
     async def look(self) -> None:
-        """See what is there of ours, now. That nothing is, only the leader is believed: a follower may lag."""
+        """Poll the remaining services and records. Confirm an empty result with the leader, as a follower may lag."""
         await self._read(self._observer)
         if not self.left:
             await self._read(self._leader)
 
     async def first_look(self) -> None:
-        """See what is there, also in the middle of an outage; raises what ails it where there is no more to hope."""
+        """Poll like look(), but retry through an outage. Raise the last error if the retries give up."""
         await self.retries(self.look)
 
     def failed(self, error: WarrenError) -> None:
-        """Count a call that failed."""
+        """Record a failed call."""
         self.failures[str(error)] += 1
         self.retries.failed(error)
 
-    def _reached(self, thing: str, step: int) -> None:
-        """Let the deadline begin again where a service or record is a step further than ever: it is for a standstill.
+    def _record_step(self, item_id: str, step: int) -> None:
+        """Record that a service or record has reached a purge step, and extend the deadline if that is progress.
 
-        Workers that write states back take records back, so no step counts twice.
+        The deadline only guards against a stall. Workers can reset a record's state, so each step counts only once.
         """
-        if step > self._steps.get(thing, 0):
-            self._steps_taken += step - self._steps.get(thing, 0)
-            self._steps[thing] = step
+        if step > self._steps.get(item_id, 0):
+            self._steps_taken += step - self._steps.get(item_id, 0)
+            self._steps[item_id] = step
             if not self._silent:
                 self._reporter.extend()
                 self.progress()
 
     async def _read(self, observer: Observer) -> None:
         services = [service for service in await observer.services() if self._options.owns(service.name)]
-        services += await self._unlisted({service.id for service in services})
+        services += await self._find_unlisted({service.id for service in services})
         self.retries.answered()
         self.claims = {service.id for service in services if claiming_run(service.name)}
         services = [service for service in services if service.id not in self.claims]
@@ -220,14 +222,14 @@ class Cleanup:
                 new, self.containers_left[new].service_id, self.containers_left[new].service_name
             )
         self.leftovers.observe(self.containers_left, self.services_left)
-        for thing in self.containers.keys() - self.containers_left.keys():
-            self._reached(thing, GONE)
+        for record_id in self.containers.keys() - self.containers_left.keys():
+            self._record_step(record_id, GONE)
         for one in self.containers_left.values():
-            self._reached(one.id, STOPPING if one.desired_state != "running" else 0)
+            self._record_step(one.id, STOPPING if one.desired_state != "running" else 0)
         self._roll.take(self.containers_left.values())
 
-    async def _unlisted(self, listed: set[str]) -> list[t.Any]:
-        """Acknowledged services that no list has shown, and that exist if asked for by id."""
+    async def _find_unlisted(self, listed: set[str]) -> list[t.Any]:
+        """Return the acknowledged services that no list has included, but that GetService finds by id."""
         self._never_listed -= listed
         found = []
         for service_id in sorted(self._never_listed):
@@ -235,7 +237,7 @@ class Cleanup:
                 reply = await self._cluster.read("GetService", message("GetServiceRequest")(id=service_id))
             except NotFound:
                 reply = None
-            except WarrenError as error:  # what is listed can be deleted all the same
+            except WarrenError as error:  # the listed services can still be deleted
                 self.failures[str(error)] += 1
                 break
             if reply is not None and reply.service.id == service_id and self._options.owns(reply.service.name):
@@ -246,17 +248,17 @@ class Cleanup:
 
     @property
     def vanished(self) -> int:
-        """How many services this run created and did not delete are gone all the same."""
+        """The number of services that this run created and did not delete, but that no longer exist."""
         return len(self._ids - self._deleted - self.services.keys())
 
     @property
     def purged(self) -> int:
-        """How many records are gone because this cleanup drove them out."""
+        """The number of container records that this cleanup has purged."""
         return len(self.containers) - len(self.containers_left) - len(self.leftovers.removed_by_warren)
 
     @property
     def probes(self) -> set[str]:
-        """The ids of the probe services that were seen, and of their records."""
+        """The ids of all probe services seen so far, and of their container records."""
         services = {one.id for one in self.services.values() if probing_run(one.name)}
         return services | {one.id for one in self.containers.values() if probing_run(one.service_name)}
 
@@ -279,7 +281,7 @@ class Cleanup:
             self._reporter.progress(gone, len(self.containers), "records", text, now=now)
 
     async def write(self, method: str, requests: Iterable[t.Any]) -> None:
-        """Send requests, several at a time. All may be sent twice without harm: a failure is left to the next look."""
+        """Send idempotent requests concurrently. Stop at the first failure; the next poll finds what to resend."""
         waiting = iter(list(requests))
         broken = False
 
@@ -296,29 +298,29 @@ class Cleanup:
                         await self._cluster.write(method, request, deadline)
                 except WarrenError as error:
                     self.failed(error)
-                    broken = True  # most likely there is no leader now: look again before the others wait in vain
+                    broken = True  # probably no leader: poll again rather than let the other writes time out
                 else:
                     self.retries.answered()
                     if method == "DeleteService":
                         self._reporter.event("deleted", ids=[request.id])
-                        self._reached(request.id, GONE)
+                        self._record_step(request.id, GONE)
                     else:
-                        self._reached(request.container_id, REPORTED[request.actual_state])
+                        self._record_step(request.container_id, REPORTED[request.actual_state])
 
         self.first_delete = self.first_delete or time.time()
         await asyncio.gather(*(sender() for _sender in range(self._options.outstanding)))
 
     async def delete_services(self) -> None:
         request = message("DeleteServiceRequest")
-        doomed = sorted(self.services_left)
-        self._reporter.event("delete", ids=doomed)
+        service_ids = sorted(self.services_left)
+        self._reporter.event("delete", ids=service_ids)
         self.leftovers.deleting()
         async with self.deletes.batch():
-            await self.write("DeleteService", [request(id=service_id) for service_id in doomed])
+            await self.write("DeleteService", [request(id=service_id) for service_id in service_ids])
         self.last_delete = time.monotonic()
 
     async def push_containers(self) -> bool:
-        """Report each record as what makes the reconciler take it a step further; False if there was none to report."""
+        """Report the state that makes the reconciler advance each record's purge. Return whether any was reported."""
         updates = []
         for one in self.leftovers.to_purge():
             if one.desired_state == "running" and one.actual_state != "failed":
@@ -329,7 +331,7 @@ class Cleanup:
             elif one.desired_state != "running" and one.actual_state != "complete":
                 state = "complete"
             else:
-                continue  # the reconciler's turn
+                continue  # waiting for the reconciler
             updates.append(
                 message("UpdateContainerStatusRequest")(
                     container_id=one.id,
@@ -343,7 +345,7 @@ class Cleanup:
         return bool(updates)
 
     async def find_stuck(self) -> None:
-        """Records whose node is gone: the reconciler passes them by before it comes to deleting."""
+        """Find the records whose node is no longer registered. The reconciler never deletes these."""
         nodes = {node.id for node in await self._leader.nodes()}
         self.stuck = {
             one.id
@@ -352,7 +354,7 @@ class Cleanup:
         }
 
     async def step(self) -> bool:
-        """One look and what follows from it; False once nothing more can be done."""
+        """Poll once, then delete services or advance the purge. Return False when nothing more can be done."""
         await self.look()
         self.progress()
         if self.services_left:
@@ -383,32 +385,32 @@ class Cleanup:
                 await self._reporter.pause(self._pause() - (time.monotonic() - started))
 
     def _pause(self) -> float:
-        """Seconds between two looks: short where workers write states back, and never in step with their heartbeats.
+        """Return the seconds until the next poll: randomized, and short while workers keep resetting record states.
 
-        If the reconciler's period is a multiple of the heartbeat's, a record that is "running" again at one tick is so
-        at every tick, unless our looks wander.
+        Without jitter, if the reconciler's period is a multiple of the heartbeat's, a record that is back to "running"
+        at one reconciler pass would be so at every pass.
         """
         interval = min(self._options.interval, HURRY) if self.forced else self._options.interval
         return max(interval * random.uniform(0.5, 1.5), LOOK_SHARE * self._observer.last_time)
 
 
 def why_left(records: Iterable[t.Any]) -> list[str]:
-    """Clauses on records that are still there: whose turn it was with them, as far as their states tell."""
-    turns: Counter[tuple[bool, str]] = Counter()
+    """Explain why container records remain, with one message per combination of desired and actual state."""
+    states: Counter[tuple[bool, str]] = Counter()
     for one in records:
         wanted = one.desired_state == "running"
-        turns[wanted, one.actual_state if one.actual_state == ("failed" if wanted else "complete") else ""] += 1
+        states[wanted, one.actual_state if one.actual_state == ("failed" if wanted else "complete") else ""] += 1
     reasons = {
         (True, "failed"): "reported failed, but not yet processed by Warren's reconciler",
         (True, ""): "reported running again by the worker, each time before Warren's reconciler saw the failure",
         (False, "complete"): "complete, but not deleted by Warren's reconciler",
         (False, ""): "marked for shutdown, but still reported by the worker",
     }
-    return [f"{many(count, 'leftover container record')}: {reasons[turn]}" for turn, count in turns.most_common()]
+    return [f"{many(count, 'leftover container record')}: {reasons[state]}" for state, count in states.most_common()]
 
 
-def _journaled(events: Iterable[dict[str, t.Any]], options: Owner) -> tuple[set[str], set[str]]:
-    """The ids of the services that a run created, and of those that it has deleted since."""
+def _journaled_ids(events: Iterable[dict[str, t.Any]], options: Owner) -> tuple[set[str], set[str]]:
+    """Return two sets of ids from the journal: the services that a run created, and those that it deleted."""
     created: set[str] = set()
     deleted: set[str] = set()
     for event in events:
@@ -420,7 +422,7 @@ def _journaled(events: Iterable[dict[str, t.Any]], options: Owner) -> tuple[set[
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """Delete, purge and count; measurements as M(cleanup) documents them."""
+    """Delete services, purge records and count leftovers. Return the ``cleanup`` module's measurements."""
     started = time.monotonic()
     cleanup = Cleanup(cluster, options, reporter)
     cleanup.leftovers.waiting = options.one_run
@@ -449,7 +451,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             0, 0, "records", "the services are kept, and the cluster is released for other runs", now=True
         )
         return {"services_vanished": vanished}
-    probes = cleanup.probes if options.one_run else set()  # one run's counts are those of its load
+    probes = cleanup.probes if options.one_run else set()  # a single run's counts exclude its probe services
     orphans = sum(
         one.service_id not in cleanup.services_left for one in cleanup.containers_left.values() if one.id not in probes
     )
@@ -464,7 +466,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         except WarrenError as error:
             reporter.problems.append(f"the final count of leftovers failed ({error}); the previous count is reported")
     if options.tell_containers:
-        # With what came meanwhile, and when each service was deleted.
+        # Reread the journal to include containers that appeared during the cleanup, and the deletion times.
         reporter.returned["containers"]["services"] = of_run(journal.read(reporter.journal.path))
     cleanup.progress(now=True)
     if not options.check_mode:

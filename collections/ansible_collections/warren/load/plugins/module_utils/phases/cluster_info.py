@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Look at a cluster, once or until it is as it should be."""
+"""Read the state of a cluster, either once or repeatedly until it is ready."""
 
 from __future__ import annotations
 
@@ -30,16 +30,16 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
 
-PAUSE = 0.5  # seconds between two looks while waiting
-MOST_ENDED = 50  # containers that are told of
-ANSWER = 2.0  # seconds in which a manager must say who leads
+PAUSE = 0.5  # seconds between polls while waiting
+MOST_ENDED = 50  # maximum number of ended containers to report
+ANSWER = 2.0  # seconds for a manager to report who the leader is
 
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """``wait_for``: {managers, leader, ready_workers}, each None where it does not matter; ``timeout`` in s.
+    """``wait_for`` is the state to wait for, as {managers, leader, ready_workers}; None values are not checked.
 
-    ``tell_containers``: whether to return whose each container is.
+    ``timeout`` is in seconds. ``tell_containers`` adds each run's container ids to the result.
     """
 
     wait_for: dict[str, t.Any] | None = None
@@ -51,8 +51,8 @@ class Options:
 
 
 async def look(cluster: Cluster, leader_timeout: float, tell_containers: bool = False) -> dict[str, t.Any]:
-    """All that is returned, of a cluster of which at least one manager answers; ``leader`` is None if there is none."""
-    listed = set(cluster.managers)  # the search for a leader may add one
+    """Return the cluster's state. At least one manager must answer. ``leader`` is None if there is no leader."""
+    listed = set(cluster.managers)  # copied now, because finding the leader may add a manager
     leader: str | None = None
     unlisted = ""
     try:
@@ -64,7 +64,7 @@ async def look(cluster: Cluster, leader_timeout: float, tell_containers: bool = 
     managers = []
     for name, manager in cluster.managers.items():
         resolved = cluster.resolved.get(name)
-        view = await _view(cluster, name)
+        view = await _manager_view(cluster, name)
         managers.append(
             {
                 "name": name,
@@ -85,7 +85,7 @@ async def look(cluster: Cluster, leader_timeout: float, tell_containers: bool = 
     everything, containers, nodes = await observer.services(), await observer.containers(), await observer.nodes()
     claims = claims_among(everything)
     services = [service for service in everything if claiming_run(service.name) is None]
-    speaker = cluster.resolved.get(leader or "") or next(iter(cluster.resolved.values()))
+    connection = cluster.resolved.get(leader or "") or next(iter(cluster.resolved.values()))
     found = {
         "leader": leader,
         "unlisted_leader": unlisted,
@@ -93,10 +93,10 @@ async def look(cluster: Cluster, leader_timeout: float, tell_containers: bool = 
         "voters": sorted(_voters(info)),
         "voter_addresses": _voters(info),
         "dialect": cluster.dialect.value,
-        "security": speaker.how,
+        "security": connection.how,
         "workers_ready": ready_workers(nodes),
         "nodes": dict(Counter(node.status for node in nodes)),
-        "node_list": _nodes(nodes, containers),
+        "node_list": _node_rows(nodes, containers),
         "orphans": sum(one.service_id not in {service.id for service in services} for one in containers),
         "services": len(services),
         "services_foreign": foreign(services),
@@ -105,33 +105,34 @@ async def look(cluster: Cluster, leader_timeout: float, tell_containers: bool = 
         "time": leaders_time(nodes),
         "container_records": len(containers),
         "containers": dict(Counter(one.actual_state for one in containers)),
-        "ended": _ended(containers, {service.id for service in services}),
+        "ended": _ended_containers(containers, {service.id for service in services}),
     }
     if tell_containers:
-        found["container_ids"] = _by_run(containers)
+        found["container_ids"] = _container_ids_by_run(containers)
     return dict(untrusted.clean(found))
 
 
-def _by_run(containers: t.Any) -> dict[str, list[str]]:
-    """The ids of the containers of each run, and under an empty name those of all others."""
+def _container_ids_by_run(containers: t.Any) -> dict[str, list[str]]:
+    """Group container ids by run id. Containers that belong to no run are listed under an empty string."""
     found: dict[str, list[str]] = {}
     for one in containers:
         found.setdefault(owning_run(one.service_name) or "", []).append(one.id)
     return found
 
 
-def _ended(containers: t.Any, services: set[str]) -> dict[str, float]:
-    """The latest containers that have ended, or never began, of services that there are: their ages in s, by id."""
+def _ended_containers(containers: t.Any, services: set[str]) -> dict[str, float]:
+    """Return the age in seconds of the newest ended or failed containers of existing services, by container id."""
     now = time.time()
     ended = [one for one in containers if one.actual_state in ENDED and one.service_id in services]
     ages = {one.id: round(now - nanoseconds(one.created_at) / 1e9, 1) for one in ended}
     return dict(sorted(ages.items(), key=lambda each: each[1])[:MOST_ENDED])
 
 
-def _nodes(nodes: t.Any, containers: t.Any) -> list[dict[str, t.Any]]:
-    """A row a node, with the age of its heartbeat in s (by this machine's clock) and its containers by state.
+def _node_rows(nodes: t.Any, containers: t.Any) -> list[dict[str, t.Any]]:
+    """Return one row per node, with its heartbeat age (seconds, by this host's clock) and container counts by state.
 
-    ``held`` counts those that are to run: Warren keeps records of others, too, some of which say that they run.
+    ``held`` counts the containers that should be running. Warren also keeps records of other containers, and some of
+    those still claim to be running.
     """
     now = time.time()
     rows = []
@@ -153,12 +154,12 @@ def _nodes(nodes: t.Any, containers: t.Any) -> list[dict[str, t.Any]]:
 
 
 def _voters(info: t.Any) -> dict[str, str]:
-    """Raft address by node id."""
+    """Return the Raft address of each voter, by node id."""
     return {server.id: server.address for server in info.servers if server.suffrage == "Voter"}
 
 
-async def _view(cluster: Cluster, name: str) -> t.Any:
-    """The cluster as one manager sees it; None where it does not answer."""
+async def _manager_view(cluster: Cluster, name: str) -> t.Any:
+    """Return one manager's GetClusterInfo reply, or None if it does not answer."""
     if name not in cluster.clients:
         return None
     try:
@@ -167,8 +168,8 @@ async def _view(cluster: Cluster, name: str) -> t.Any:
         return None
 
 
-def _lacking(found: dict[str, t.Any], wait_for: dict[str, t.Any]) -> str | None:
-    """What of ``wait_for`` is not so, as a clause of a sentence."""
+def _unmet_condition(found: dict[str, t.Any], wait_for: dict[str, t.Any]) -> str | None:
+    """Describe the first condition of ``wait_for`` that is not met, or return None if all are met."""
     if wait_for.get("leader", True) and found["leader"] is None:
         return found["unlisted_leader"] or "it has no leader"
     managers, ready_workers_wanted = wait_for.get("managers"), wait_for.get("ready_workers")
@@ -180,13 +181,13 @@ def _lacking(found: dict[str, t.Any], wait_for: dict[str, t.Any]) -> str | None:
 
 
 async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> dict[str, t.Any]:
-    """What look() finds; with ``wait_for``, as soon as it is so. WarrenError or ValueError if it is not in time."""
+    """Return the result of look(), once it meets ``wait_for`` if given. Raise WarrenError or ValueError on timeout."""
     query = Query(options.timeout)
     retries = Retries(query, patient=options.wait_for is not None)
     while True:
         async with await retries(open_cluster) as cluster:
             try:
-                return await _ready(cluster, options, query)
+                return await _wait_until_ready(cluster, options, query)
             except WarrenError as error:
                 if not is_transient(error) or query.stopped():
                     raise
@@ -194,11 +195,11 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
         await query.pause(PAUSE)
 
 
-async def _ready(cluster: Cluster, options: Options, query: Query) -> dict[str, t.Any]:
-    """Look until it is as asked for."""
+async def _wait_until_ready(cluster: Cluster, options: Options, query: Query) -> dict[str, t.Any]:
+    """Poll until the cluster meets ``wait_for``, and return its state. Raise ValueError on timeout."""
     while True:
         found = await look(cluster, min(ANSWER, options.timeout), options.tell_containers)
-        lacking = _lacking(found, options.wait_for) if options.wait_for is not None else None
+        lacking = _unmet_condition(found, options.wait_for) if options.wait_for is not None else None
         if lacking is None:
             return {**found, "retries": dict(query.retries)}
         if query.stopped():

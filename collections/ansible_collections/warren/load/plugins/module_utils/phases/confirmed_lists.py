@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Reads a list again before believing that something is not in it. PRIVATE to the collection.
+"""Read a list again before concluding that an item is missing. PRIVATE to the collection.
 
 A phase that trusts one wrong list loses its evidence, or leaves services behind. Counting wrong replies is the job of
 reply_checks.py.
@@ -19,9 +19,10 @@ MAX_READS = 4
 
 
 class ConfirmedList:
-    """One kind of list over time. It is read again if it is the first, or lacks something that the last one had.
+    """Reads one kind of list repeatedly, and confirms the first result and any that lacks a previously seen item.
 
-    A ``polled`` one is large and is read again soon anyway, so it is confirmed only if it has done nothing but shrink.
+    A ``polled`` list is large and will soon be read again anyway, so it is confirmed only if it lost items and gained
+    none.
     """
 
     def __init__(self, *, polled: bool = False) -> None:
@@ -29,10 +30,13 @@ class ConfirmedList:
         self._ids: set[str] | None = None
 
     async def read(self, fetch: Callable[[], Awaitable[list[t.Any]]]) -> list[t.Any]:
-        """Every item that any of the reads had, in its latest form. Two reads that agree end it, unless empty."""
+        """Fetch the list. If in doubt, refetch until two non-empty reads agree, and return the union of all reads.
+
+        Each item is returned in its latest form.
+        """
         items = await fetch()
         ids = {item.id for item in items}
-        if self._doubtful(ids):
+        if self._needs_confirming(ids):
             found = {item.id: item for item in items}
             for _read in range(MAX_READS - 1):
                 again = {item.id: item for item in await fetch()}
@@ -44,7 +48,7 @@ class ConfirmedList:
         self._ids = ids
         return items
 
-    def _doubtful(self, ids: set[str]) -> bool:
+    def _needs_confirming(self, ids: set[str]) -> bool:
         if self._ids is None:
             return not self._polled
         return ids < self._ids if self._polled else not ids >= self._ids

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which containers a run had. Warren forgets them before their hosts do, so the journal keeps every id."""
+"""Record the ids of a run's containers in the journal, because Warren forgets containers before their hosts do."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
 EVENT = "containers"
-RECORDS = "records"  # the event of record_watch.py
-CLEANUP = "cleanup"  # the folder of playbook cleanup, which sees the containers that came after their run had died
+RECORDS = "records"  # the journal event that record_watch.py writes
+CLEANUP = "cleanup"  # the cleanup playbook's folder; its journal has the containers that appeared after their run died
 
 
 class Roll:
-    """Journals each container of the run when a look shows its record for the first time.
+    """Journals each of the run's containers the first time a poll returns its record.
 
-    ``into``: the run's journal, for a phase that has a separate one.
+    A phase that has a separate journal passes the run's journal as ``into``.
     """
 
     def __init__(self, reporter: Reporter, into: journal.Journal | None = None) -> None:
@@ -35,7 +35,7 @@ class Roll:
         self._known = {each for row in of_run(journal.read(self._journal.path)) for each in row["ids"]}
 
     def take(self, records: Iterable[t.Any], at: float | None = None) -> None:
-        """``records``: container records of the run, as they were at Unix time ``at`` (None: now)."""
+        """Journal the new containers among ``records``, which were polled at Unix time ``at`` (default: now)."""
         new: dict[str, list[str]] = {}
         for one in records:
             if one.id not in self._known:
@@ -47,12 +47,12 @@ class Roll:
 
 
 def of_run(events: Iterable[dict[str, t.Any]]) -> list[dict[str, t.Any]]:
-    """A row a service that had containers: their ``ids``, when its create was ``sent``, and when it was ``deleted``.
+    """Return one row for each service that had containers, built from journal events.
 
-    Also its ``id`` and ``replicas``, and ``running``: how many Warren reported from when on, as (time, count).
-    A service that was scaled or updated also has ``rollouts``, as [began, converged, replicas], and may have
-    ``retired``: the containers that those stopped. Unix times in s, None where the journal does not tell.
-    The row of a probe service has ``probe``.
+    A row has the service's ``id`` and ``replicas``, its container ``ids``, the times at which its create was ``sent``
+    and it was ``deleted``, and ``running``: a (time, count) pair for each change in the number of running containers. A
+    scaled or updated service also has ``rollouts``, as [began, converged, replicas], and may have ``retired``, the
+    containers that the rollouts stopped. A probe service has ``probe``. Times are Unix times, or None if unknown.
     """
     sent: dict[str, dict[str, t.Any]] = {}  # by name
     rows: dict[str, dict[str, t.Any]] = {}
@@ -84,12 +84,12 @@ def of_run(events: Iterable[dict[str, t.Any]]) -> list[dict[str, t.Any]]:
         elif kind == RECORDS:
             for service_id, count in (event.get("of") or {}).items():
                 _row(rows, str(service_id))["running"].append((event["at"], count))
-    # Phases that go on at the same time may both have seen one first.
+    # Remove duplicate ids: two concurrent phases may both have journaled the same container.
     return [{**row, "ids": list(dict.fromkeys(row["ids"]))} for row in rows.values() if row["ids"]]
 
 
 def of_runs(runs_dir: str) -> dict[str, list[str]]:
-    """The ids of the containers of every run that has a journal below ``runs_dir``, by run."""
+    """Return the container ids of every run that has a journal under ``runs_dir``, by run id."""
     names = sorted(filter(is_run_id, os.listdir(runs_dir))) if os.path.isdir(runs_dir) else []
     names.append(CLEANUP)
     found = {name: of_run(journal.read(os.path.join(runs_dir, name, "journal.jsonl"))) for name in names}

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Track services on their way to a new replica count or image, poll by poll. Pure. PRIVATE to the collection.
+"""Track services as they converge to a new replica count or image. No I/O. PRIVATE to the collection.
 
 A replica is available while both the desired and the actual state of its record are running. Polls alone could miss
 a short gap, so availability has two bounds: the replicas that a poll saw, and those that consecutive polls both saw.
@@ -23,12 +23,14 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
 Bounded = dict[str, t.Any]  # a Number without a sample count
-HANDOVER = 1.0  # seconds between polls, at most; a worker reports a start up to 5 s late anyway
+# A starting replica counts as taking over from another only if the polls are at most this many seconds apart. Workers
+# report a start up to 5 s late anyway.
+HANDOVER = 1.0
 
 
 @dataclasses.dataclass
 class Target:
-    """A service that is to go from ``before`` to ``replicas`` replicas. With an ``image``, all must be replaced."""
+    """A service that is changing from ``before`` to ``replicas`` replicas. A new ``image`` replaces all of them."""
 
     id: str
     before: int
@@ -37,23 +39,23 @@ class Target:
     original: frozenset[str] = frozenset()  # the containers that were available before the request
     available: frozenset[str] = frozenset()
     starting: frozenset[str] = frozenset()
-    retired: set[str] = dataclasses.field(default_factory=set)  # stopped because of the request
+    retired: set[str] = dataclasses.field(default_factory=set)  # containers stopped by the scale or update
     died: set[str] = dataclasses.field(default_factory=set)
-    updated: int = 0  # available replicas that are as requested
-    stopping: int = 0  # told to stop, and still reported running
+    updated: int = 0  # available replicas that match the request
+    stopping: int = 0  # replicas marked for shutdown but still reported as running
     fewest: int = 0
     fewest_bound: int = 0
     downtime: float = 0.0
     downtime_bound: float = 0.0
-    converged: tuple[float, float] | None = None  # between these two times
+    converged: tuple[float, float] | None = None  # the times of the two polls between which the service converged
 
     def start(self, records: Iterable[t.Any]) -> None:
-        """Take the state before the request."""
+        """Record the service's state before the scale or update request is sent."""
         self.original = self.available = frozenset(one.id for one in records if is_running(one))
         self.fewest = self.fewest_bound = len(self.original)
 
     def update(self, records: Sequence[t.Any], since: float, now: float) -> None:
-        """Take a poll. ``since`` is the time of the previous one."""
+        """Update the state from the poll at ``now``. ``since`` is the time of the previous poll."""
         available = frozenset(one.id for one in records if is_running(one))
         ready = self.available | self.starting if now - since <= HANDOVER else self.available
         throughout = min(len(available & ready), len(self.available))
@@ -77,7 +79,7 @@ class Target:
         return not self.image or (record.image == self.image and record.id not in self.original)
 
     def _retire(self, records: Sequence[t.Any]) -> None:
-        """Tell the containers that Warren stopped as requested from those that died meanwhile."""
+        """Classify stopped containers as ``retired`` (stopped by Warren as requested) or ``died``."""
         for one in records:
             crashed = one.actual_state == "failed" or (one.actual_state in ENDED and one.desired_state == "running")
             if crashed and one.id not in self.retired:
@@ -90,7 +92,7 @@ class Target:
 
 
 def by_service(records: Iterable[t.Any]) -> dict[str, list[t.Any]]:
-    """Container records by the id of their service."""
+    """Group container records by service id."""
     grouped: dict[str, list[t.Any]] = defaultdict(list)
     for one in records:
         grouped[one.service_id].append(one)
@@ -98,7 +100,7 @@ def by_service(records: Iterable[t.Any]) -> dict[str, list[t.Any]]:
 
 
 def time_to_converge(targets: Sequence[Target], waited: float) -> Bounded:
-    """Seconds until the last service converged. If one never did, all that is known is that it takes longer."""
+    """Return the seconds until the last service converged. If any never did, return ``waited`` as a lower bound."""
     times = [one.converged for one in targets if one.converged]
     if len(times) < len(targets):
         return {**_bounded(waited, "s", waited, None), "at_least": True}
@@ -107,7 +109,7 @@ def time_to_converge(targets: Sequence[Target], waited: float) -> Bounded:
 
 
 def availability(targets: Sequence[Target]) -> dict[str, Bounded]:
-    """The worst that a service went through. Values are what polls saw; intervals cover the time between polls."""
+    """Return the worst availability across services. Values are as polled; intervals allow for gaps between polls."""
     fewest = min(one.fewest for one in targets)
     missing = max(min(one.before, one.replicas) - one.fewest for one in targets)
     missing_bound = max(min(one.before, one.replicas) - one.fewest_bound for one in targets)
@@ -125,5 +127,5 @@ def availability(targets: Sequence[Target]) -> dict[str, Bounded]:
 
 
 def _bounded(value: float, unit: str, low: float, high: float | None) -> Bounded:
-    """The bounds do not come from sampling, so there is no sample count."""
+    """Return a measurement with hard bounds. It has no sample count, because the bounds are not statistical."""
     return {**number(value, unit, low=low, high=high), "n": None}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Create the services of a run and clock each."""
+"""Create a run's services, and time each create."""
 
 from __future__ import annotations
 
@@ -40,19 +40,18 @@ STATUSES = ("created", "found", "failed", "ambiguous")
 COLUMNS = ("origin_unix_s", "service", "sent_s", "done_s", "status", "attempts", "id", "error")
 LEAST_DEADLINE = 0.1
 CAP = "warren_load_create_rate"
-CAPPED = "capped"  # the journal's event for creates that kept up with it
-ON_PLAN = 1.05  # times the planned duration
-DRAIN = 30.0  # seconds that creates under way are waited for once no more are sent
+CAPPED = "capped"  # the journal event for creates that kept up with the rate cap
+ON_PLAN = 1.05  # creates are on schedule if they take at most this multiple of the planned duration
+DRAIN = 30.0  # seconds to wait for in-flight creates after the last one is sent
 
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """``services`` of ``replicas`` containers, or as ``kinds`` says (see workload.py).
+    """Create ``services`` services with ``replicas`` containers each, or as set by ``kinds`` (see workload.py).
 
-    ``concurrency`` creates at a time, each for ``service_deadline`` s.
-
-    ``rate``: creates planned a second, evenly spaced; 0 to send each as soon as there is room for it. ``first``: the
-    number of the first service, more than 1 where the run has created some before. ``linger``: see Poller.linger().
+    Up to ``concurrency`` creates are in flight, each with a timeout of ``service_deadline`` seconds. ``rate`` is the
+    number of evenly spaced creates per second; 0 sends them as fast as ``concurrency`` allows. ``first`` is the number
+    of the first service, above 1 if the run has already created some. For ``linger``, see Poller.linger().
     """
 
     run_id: str
@@ -84,11 +83,11 @@ class Options:
         self.workload()
 
     def workload(self) -> Workload:
-        """What the services ask for; ValueError."""
+        """Return the Workload that defines the services. Raise ValueError if ``kinds`` is invalid."""
         return workload(self.kinds, self.image, self.replicas)
 
     def journaled(self) -> dict[str, t.Any]:
-        """The options as the journal holds them."""
+        """Return the options to record in the journal."""
         return {**dataclasses.asdict(self), "kinds": [kind.journaled() for kind in self.workload().kinds]}
 
 
@@ -103,11 +102,11 @@ class _Row(t.NamedTuple):
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """Create them all, or as many as the deadline allows; measurements as M(create) documents them."""
+    """Create services until all exist or the deadline passes. Return the ``create`` module's measurements."""
     rows: list[_Row] = []
     counts: Counter[str] = Counter()
     acknowledged: set[int] = set()
-    # Found and connected before the first clock starts.
+    # Find the leader and connect to it before any timing starts.
     await Retries(reporter)(lambda: cluster.leader(options.service_deadline))
     work = options.workload()
 
@@ -120,7 +119,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         deadline = max(LEAST_DEADLINE, min(options.service_deadline, reporter.time_left()))
         try:
             created = await cluster.create_service(request, deadline)
-        except BaseException as lost:  # cut off, or a defect: whether it is there nobody knows
+        except BaseException as lost:  # cancelled, or a bug: the service may or may not exist
             text = CUT_OFF if isinstance(lost, asyncio.CancelledError) else describe_by_type(lost)
             reporter.event("ambiguous", service=name, id="", attempts=1, error=text)
             raise
@@ -139,9 +138,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     def progress(_done: int) -> None:
         nonlocal counted
         elapsed = max(time.monotonic() - start, _planned_time(len(rows), options.rate), 1e-6)
-        there = counts["created"] + counts["found"]
+        existing = counts["created"] + counts["found"]
         bad = counts["failed"] + counts["ambiguous"]
-        counted = f"{there} of {options.services} services created, {there / elapsed:.1f}/s, {bad} failed"
+        counted = f"{existing} of {options.services} services created, {existing / elapsed:.1f}/s, {bad} failed"
         reporter.progress(
             len(rows), options.services, "services", counted + figures.percentiles(), now=len(rows) == options.services
         )
@@ -180,18 +179,18 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     reporter.progress(len(rows), options.services, "services", counted + figures.percentiles(fresh=True), now=True)
     if recording.unsent or len(rows) < options.services:
         reporter.end_early()
-    unfollowed = recording.errors()
-    for failure, times in unfollowed.items():  # each was under way, so what became of it nobody knows
+    untracked = recording.errors()
+    for failure, times in untracked.items():  # these creates were in flight, so their outcome is unknown
         counts["ambiguous"] += times
         reporter.problems.append(f"{times} creates were not tracked to completion ({failure})")
-    there = [row for row in rows if row.status in ("created", "found")]
-    duration = max(row.done for row in there) - min(row.sent for row in rows) if there else None
+    existing = [row for row in rows if row.status in ("created", "found")]
+    duration = max(row.done for row in existing) - min(row.sent for row in rows) if existing else None
     answered = recording.only(acknowledged.__contains__)
-    causes = Counter(row.error for row in rows if row.status in ("failed", "ambiguous")) + Counter(unfollowed)
+    causes = Counter(row.error for row in rows if row.status in ("failed", "ambiguous")) + Counter(untracked)
     since = min((row.sent for row in rows), default=0.0)
-    stalled = [audit.stalls.within(start + since, start + row.done) for row in there]
+    stalled = [audit.stalls.within(start + since, start + row.done) for row in existing]
     planned = _planned_time(len(rows), options.rate)
-    rate = _rate([row.done for row in there], since, planned)
+    rate = _rate([row.done for row in existing], since, planned)
     if _kept_up(rows, options.rate):
         rate["capped"] = CAP
         reporter.event(CAPPED, first=options.first)
@@ -210,28 +209,28 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "duration": duration,
         "rate": rate,
         "stalled": max(stalled, default=0.0),
-        "server_rate": _rate([row.done - lost for row, lost in zip(there, stalled, strict=True)], since, planned),
-        "service_time": _spread(answered.service_time(), len(recording)),
-        "response_time": _spread(answered.response_time() if options.rate else [], len(recording)),
+        "server_rate": _rate([row.done - lost for row, lost in zip(existing, stalled, strict=True)], since, planned),
+        "service_time": _summarize_times(answered.service_time(), len(recording)),
+        "response_time": _summarize_times(answered.response_time() if options.rate else [], len(recording)),
         "first_sent": start_wall + min(row.sent for row in rows) if rows else None,
-        "last_acknowledged": start_wall + max(row.done for row in there) if there else None,
+        "last_acknowledged": start_wall + max(row.done for row in existing) if existing else None,
         "reads": reads.measurements(),
         "polls": poller.polls,
     }
 
 
 def _planned_time(creates: int, rate: float) -> float:
-    """Seconds that paced creates stand for. Each has a whole interval, also the last. 0 if they are not paced."""
+    """Return the scheduled duration of ``creates`` creates, with one full interval each, or 0 without a rate."""
     return creates / rate if rate else 0.0
 
 
 def _rate(done: list[float], since: float, planned: float) -> Number:
-    """Creates a second, over at least the ``planned`` seconds."""
+    """Return creates per second, measured over at least ``planned`` seconds."""
     return rate_number(done, min(since, max(done, default=0.0) - planned), "1/s")
 
 
 def _kept_up(rows: list[_Row], rate: float) -> bool:
-    """Whether paced creates ended on plan, or only as much later as each of them takes: no backlog grew."""
+    """Return whether rate-limited creates finished on schedule, allowing for the duration of a single create."""
     if not (rate and rows):
         return False
     elapsed = max(row.done for row in rows) - min(row.sent for row in rows)
@@ -239,8 +238,8 @@ def _kept_up(rows: list[_Row], rate: float) -> bool:
     return elapsed <= max(ON_PLAN * len(rows) / rate, ON_PLAN * (len(rows) - 1) / rate + fastest)
 
 
-def _spread(times: list[float], sent: int) -> dict[str, Number]:
-    """Times in ms of the creates that succeeded. Unless all ``sent`` did, they can fail a limit but not pass it."""
+def _summarize_times(times: list[float], sent: int) -> dict[str, Number]:
+    """Summarize the successful creates' times in ms. Mark them incomplete (unable to pass) if any create failed."""
     spread = summary(times, "ms")
     if 0 < len(times) < sent:
         for one in spread.values():

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Poll containers while services are still created, and hand what was seen to phase await through the journal.
+"""Poll containers during the create phase, and pass the results to the await phase through the journal.
 
 PRIVATE to the collection.
 """
@@ -29,21 +29,21 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
 EVENT = "polled"
-INTERVAL = 1.0  # seconds between polls, where they are cheap
-SHARE = 20  # polls keep a manager busy for at most one part in so many of the time
-RECORD_COST = 50e-6  # seconds: a poll that takes longer for each record has waited, which is no load on the manager
-DEADLINE_MARGIN = 2.0  # seconds of the phase that lingering leaves
-SLICE = 200  # records that are read before the timed calls get their turn
+INTERVAL = 1.0  # minimum seconds between polls
+SHARE = 20  # the poll interval is at least this multiple of the time that a poll keeps the manager busy
+RECORD_COST = 50e-6  # seconds of manager work per record; any further poll time is waiting, not load
+DEADLINE_MARGIN = 2.0  # lingering ends this many seconds before the phase's deadline
+SLICE = 200  # records to process before yielding to the timed calls
 
 
 def poll_interval(took: float, records: int) -> float:
-    """Seconds from one poll to the next, if the last ``took`` so many for that many ``records``."""
+    """Return the seconds between polls, given that the last poll ``took`` seconds and returned ``records`` records."""
     return max(INTERVAL, SHARE * min(took, RECORD_COST * records))
 
 
 @dataclasses.dataclass
 class Seen:
-    """Unix times by container: the first poll that saw it running, and the poll before. Also the last poll of all."""
+    """Poll times (Unix): when each container was first seen running and last seen not running, and the latest poll."""
 
     running_at: dict[str, float] = dataclasses.field(default_factory=dict)
     not_running_at: dict[str, float] = dataclasses.field(default_factory=dict)
@@ -51,7 +51,7 @@ class Seen:
 
 
 def from_journal(events: Iterable[dict[str, t.Any]], owns: Callable[[str], bool]) -> Seen:
-    """What the polls saw of the services whose name ``owns`` accepts."""
+    """Rebuild the poll results from journal events, for the services whose name ``owns`` accepts."""
     seen = Seen()
     for event in (one for one in events if one.get("event") == EVENT):
         for container in (one for name, ids in event["running"].items() if owns(name) for one in ids):
@@ -63,7 +63,7 @@ def from_journal(events: Iterable[dict[str, t.Any]], owns: Callable[[str], bool]
 
 
 class Poller:
-    """Polls inside ``async with``, from INTERVAL seconds on, so that fast creates have the cluster to themselves."""
+    """Polls containers inside ``async with``. It first waits INTERVAL seconds, so fast creates are undisturbed."""
 
     def __init__(self, cluster: Cluster, run_id: str, reporter: Reporter) -> None:
         self._run_id = run_id
@@ -74,7 +74,7 @@ class Poller:
         self._task: asyncio.Task[None] | None = None
 
     async def __aenter__(self) -> Poller:
-        self._task = asyncio.create_task(self._repeat())
+        self._task = asyncio.create_task(self._poll_forever())
         return self
 
     async def __aexit__(self, *_exc: object) -> None:
@@ -84,13 +84,13 @@ class Poller:
 
     @property
     def polls(self) -> int:
-        """How many were answered."""
+        """The number of polls that were answered."""
         return self._observer.looks
 
     async def linger(self, replicas: Mapping[str, int], seconds: float) -> None:
-        """If these services' containers have begun to run, poll until all do, for at most ``seconds``.
+        """If some of these services' containers are running, keep polling until all are, for at most ``seconds``.
 
-        Else the last of them would start while Ansible starts the next module, and nothing polls.
+        Otherwise the remaining containers would start unobserved, while Ansible launches the next module.
         """
         reporter, total = self._reporter, sum(replicas.values())
         end = time.monotonic() + min(seconds, reporter.time_left() - DEADLINE_MARGIN)
@@ -101,12 +101,12 @@ class Poller:
             reporter.progress(running, total, "containers", f"{running} of {total} containers running")
             await reporter.pause(INTERVAL / 10)
 
-    async def _repeat(self) -> None:
+    async def _poll_forever(self) -> None:
         pause, records = INTERVAL, 0
         while True:
             await asyncio.sleep(pause)
             began = time.monotonic()
-            with contextlib.suppress(WarrenError):  # it shows as a wider resolution
+            with contextlib.suppress(WarrenError):  # a failed poll only makes the timing resolution coarser
                 records = await self._poll()
             pause = poll_interval(self._observer.last_time, records) - (time.monotonic() - began)
 

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a run's journal says about its services: when each was acknowledged, changed and deleted, and with which fields.
+"""Read from a run's journal when each service was acknowledged, changed and deleted, and with which fields.
 
-PRIVATE to the collection. Times are Unix times, and infinite for what has not happened.
+PRIVATE to the collection. Times are Unix times, and infinite for events that have not happened.
 """
 
 from __future__ import annotations
@@ -26,10 +26,10 @@ FAULT_PHASES = ("fault_target", "recovery")
 
 @dataclasses.dataclass
 class Service:
-    """One acknowledged service. ``fields`` are those that the journal knows; ``env`` holds names only.
+    """An acknowledged service. ``fields`` holds the values known from the journal; its ``env`` has only the names.
 
-    ``command`` is never among them: Warren accepts it and does not store it. ``resent``: the create was sent more than
-    once, so a second service of this name may be our own doing.
+    ``fields`` never has ``command``, which Warren accepts but does not store. ``resent`` means that the create was sent
+    more than once, so a duplicate of this service may not be Warren's fault.
     """
 
     name: str
@@ -42,33 +42,36 @@ class Service:
 
 
 class Expected:
-    """``services`` by id. From ``updates_began`` on their fields may differ. ``faults``: the run injects some."""
+    """The services that should exist according to the journal, in ``services`` by id.
+
+    Their fields may differ after the time ``updates_began``. ``faults`` is true if the run injects faults.
+    """
 
     def __init__(self, events: Iterable[Mapping[str, t.Any]]) -> None:
         self.services: dict[str, Service] = {}
         self.updates_began = math.inf
         self.faults = False
-        self._asked: dict[str, dict[str, t.Any]] = {}
-        self._options: dict[str, list[tuple[range | None, Workload]]] = {}
+        self._requested_fields: dict[str, dict[str, t.Any]] = {}
+        self._workloads: dict[str, list[tuple[range | None, Workload]]] = {}
         for event in events:
             try:
-                self._take(event)
+                self._apply_event(event)
             except (KeyError, TypeError, ValueError):
-                continue  # a damaged event proves nothing
+                continue  # skip a damaged event
         self.by_name = {service.name: service for service in self.services.values()}
 
-    def _take(self, event: Mapping[str, t.Any]) -> None:
+    def _apply_event(self, event: Mapping[str, t.Any]) -> None:
         kind, phase, when = event["event"], event["phase"], float(event["t"])
         self.faults = self.faults or phase in FAULT_PHASES
         if phase in UPDATING_PHASES:
             self.updates_began = min(self.updates_began, when)
         if kind == BEGINS and phase in ("create", "hold"):
-            self._options.setdefault(phase, []).append(_workload(event["options"]))
+            self._workloads.setdefault(phase, []).append(_workload(event["options"]))
         elif kind in ("create", "probe"):
-            self._asked[event["service"]] = self._fields(event)
+            self._requested_fields[event["service"]] = self._fields(event)
         elif kind in ("created", "found", "probed") and event["id"]:
             name, resent = event["service"], event.get("attempts") != 1
-            self.services[event["id"]] = Service(name, event["id"], self._asked.pop(name, {}), when, resent)
+            self.services[event["id"]] = Service(name, event["id"], self._requested_fields.pop(name, {}), when, resent)
         elif kind in ("delete", "deleted"):
             for service in filter(None, map(self.services.get, event["ids"])):
                 service.delete_sent = min(service.delete_sent, when)
@@ -78,7 +81,7 @@ class Expected:
     def _fields(self, event: Mapping[str, t.Any]) -> dict[str, t.Any]:
         fields = {key: event[key] for key in ("replicas", "image") if key in event}
         number = index_of(event["service"])
-        for numbers, work in reversed(self._options.get(event["phase"], [])):
+        for numbers, work in reversed(self._workloads.get(event["phase"], [])):
             if number and (numbers is None or number in numbers):
                 kind = work.of(number)
                 return {"image": kind.image, "mode": "replicated", "env": sorted(kind.env), **fields}
@@ -86,7 +89,7 @@ class Expected:
 
 
 def _workload(options: Mapping[str, t.Any]) -> tuple[range | None, Workload]:
-    """The service numbers that a phase creates (None for any), and their kinds."""
+    """Return the service numbers that a phase creates (None for any), and their Workload."""
     numbers = range(options["first"], options["first"] + options["services"]) if "first" in options else None
     kinds = options.get("kinds") or ""
     if isinstance(kinds, str):

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The target of a fault: chosen by role when the fault is due, and refused where the cluster would not recover."""
+"""Choose a fault's target by role when the fault is due, and refuse a fault that the cluster would not survive."""
 
 from __future__ import annotations
 
@@ -27,18 +27,18 @@ if t.TYPE_CHECKING:
 
 ROLES = ("leader", "follower", "worker")
 LEADER_PATIENCE = 10.0  # seconds
-LOAD_PATIENCE = 120.0  # seconds for the first create to be sent
-LOOK = 0.1  # seconds between two looks at the journal
+LOAD_PATIENCE = 120.0  # seconds to wait for the first create to be sent
+LOOK = 0.1  # seconds between polls of the journal
 WORKERS_LEFT = 1
 ANYWAY = "set warren_load_fault_anyway to true to inject the fault anyway"
 
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """``role`` is one of ROLES, ``kind`` a fault's, ``count`` how many in turn; ``anyway``: refusals become notes.
+    """Choose ``count`` nodes with the given ``role`` (one of ROLES) to receive a fault of this ``kind`` in turn.
 
-    ``hit``: those whose turn has been. ``beside``: the folder of a journal whose first create is ``after`` s ago when
-    the choice is made.
+    ``hit`` lists the nodes that already received the fault. ``anyway`` turns refusals into notes. If ``beside`` is set,
+    the choice is made ``after`` seconds after the first create in that folder's journal.
     """
 
     role: str
@@ -57,13 +57,13 @@ class Options:
 
     @property
     def gone(self) -> list[str]:
-        """Those that were hit and stay away, whatever the cluster says of them yet."""
+        """The nodes that an earlier fatal fault took down, even if the cluster still lists them as healthy."""
         return self.hit if self.kind in FATAL else []
 
 
 @dataclasses.dataclass(frozen=True)
 class Choice:
-    """``targets`` in the order in which they are hit, ``refusals`` and ``notes`` as sentences."""
+    """The ``targets`` of a fault in injection order, with ``refusals`` and ``notes`` as sentences for the user."""
 
     targets: list[str]
     refusals: list[str]
@@ -71,14 +71,14 @@ class Choice:
 
 
 def choose(found: Mapping[str, t.Any], options: Options) -> Choice:
-    """The target, from what cluster_info.look() found; ValueError where there is nobody of the role."""
-    choice = _worker(found, options) if options.role == "worker" else _manager(found, options)
+    """Choose the targets from the result of cluster_info.look(). Raise ValueError if too few nodes have the role."""
+    choice = _choose_workers(found, options) if options.role == "worker" else _choose_managers(found, options)
     if options.anyway:
         return Choice(choice.targets, [], [*choice.refusals, *choice.notes])
     return choice
 
 
-def _manager(found: Mapping[str, t.Any], options: Options) -> Choice:
+def _choose_managers(found: Mapping[str, t.Any], options: Options) -> Choice:
     leader, voters = found["leader"], list(found["voters"])
     if leader is None:
         raise ValueError(
@@ -89,15 +89,15 @@ def _manager(found: Mapping[str, t.Any], options: Options) -> Choice:
     alone = len(voters) == 1
     if options.role == "follower" and len(followers) < options.count:
         raise ValueError(
-            f"a fault on {_followers(options.count)} needs that many reachable followers, but {leader} has "
-            f"{len(followers)}{_more(options)}: start a cluster of 3 managers, or set warren_load_fault_target to "
+            f"a fault on {_followers_text(options.count)} needs that many reachable followers, but {leader} has "
+            f"{len(followers)}{_besides(options)}: start a cluster of 3 managers, or set warren_load_fault_target to "
             "leader"
         )
     targets = [leader] if options.role == "leader" else followers[: options.count]
     refusals, notes = [], []
     fatal, silent = options.kind in FATAL, options.kind in SILENCING
     if alone and silent:
-        # From v1.1 on there is no cluster of more.
+        # Warren v1.1 and later support only one manager.
         of = " with a Warren older than v1.1" if found["dialect"] == Dialect.CONTAINERS.value else ""
         refusals.append(
             f"The cluster has one manager, {leader}: no other manager can take over, so nothing is written or read "
@@ -136,18 +136,18 @@ def _manager(found: Mapping[str, t.Any], options: Options) -> Choice:
     return Choice(targets, refusals, notes)
 
 
-def _worker(found: Mapping[str, t.Any], options: Options) -> Choice:
+def _choose_workers(found: Mapping[str, t.Any], options: Options) -> Choice:
     ready = set(found["workers_ready"]) - set(options.gone)
     held = {row["name"]: row["held"] for row in found["node_list"] if row["name"] in ready}
-    # The one that holds most shows most; of equals, the same one each time.
+    # Prefer the worker with the most containers, where a fault shows best. Break ties by name, for repeatability.
     ranked = sorted(held.keys() - set(options.hit), key=lambda name: (-held[name], name))
     if len(ranked) < options.count:
         raise ValueError(
-            f"a fault on {_workers(options.count)} needs that many ready workers, but there are "
-            f"{len(ranked)}{_more(options)}: start more workers (-e workers=N), or lower warren_load_fault_count"
+            f"a fault on {_workers_text(options.count)} needs that many ready workers, but there are "
+            f"{len(ranked)}{_besides(options)}: start more workers (-e workers=N), or lower warren_load_fault_count"
         )
     targets, refusals, notes = ranked[: options.count], [], []
-    # In a later turn, those of who was hit before may be nowhere yet.
+    # After an earlier fault, that target's containers may not have been rescheduled yet.
     if not held[targets[0]] and not options.hit:
         raise ValueError("no worker holds a container, so there is nothing to replace: put load on the cluster first")
     left = len(held) - len(targets)
@@ -164,9 +164,9 @@ def _worker(found: Mapping[str, t.Any], options: Options) -> Choice:
 
 
 async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> dict[str, t.Any]:
-    """What M(fault_target) returns. ValueError with the first refusal."""
+    """Return the ``fault_target`` module's result. Raise ValueError with the first refusal, if there is any."""
     if options.beside:
-        await _due(Path(options.beside), options.after)
+        await _wait_until_due(Path(options.beside), options.after)
     async with await open_cluster() as cluster:
         found = await cluster_info.look(cluster, LEADER_PATIENCE)
     choice = choose(found, options)
@@ -182,25 +182,25 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
     }
 
 
-async def _due(folder: Path, after: float) -> None:
-    """Wait until the first create is so many s ago. ValueError where there is none any more to wait for."""
+async def _wait_until_due(folder: Path, after: float) -> None:
+    """Wait until ``after`` seconds after the first create. Raise ValueError if the load never starts or ends first."""
     end, begun = time.monotonic() + LOAD_PATIENCE, None
     while begun is None:
         begun = next(
             (event["t"] for event in journal.read(folder / "journal.jsonl") if event["event"] == "create"), None
         )
-        _under_load(folder)
+        _check_load_running(folder)
         if begun is None and time.monotonic() > end:
             raise ValueError(
                 f"no service was created within {LOAD_PATIENCE:.0f} s, so the fault cannot be injected under load"
             )
         await asyncio.sleep(LOOK)
     while time.time() < begun + after:
-        _under_load(folder)
+        _check_load_running(folder)
         await asyncio.sleep(LOOK)
 
 
-def _under_load(folder: Path) -> None:
+def _check_load_running(folder: Path) -> None:
     if (folder / LOAD_OVER).exists():
         raise ValueError(
             "the load was over before the fault was due, so no fault was injected: set a lower "
@@ -208,13 +208,13 @@ def _under_load(folder: Path) -> None:
         )
 
 
-def _more(options: Options) -> str:
+def _besides(options: Options) -> str:
     return f" besides {all_of(options.hit)}" if options.hit else ""
 
 
-def _followers(count: int) -> str:
+def _followers_text(count: int) -> str:
     return "a follower" if count == 1 else f"{count} followers"
 
 
-def _workers(count: int) -> str:
+def _workers_text(count: int) -> str:
     return "a worker" if count == 1 else f"{count} workers"

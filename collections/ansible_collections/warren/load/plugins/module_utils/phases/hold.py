@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Hold the load of a run for a time, look whether it stays, and replace a share of it now and then if asked to.
+"""Hold a run's load for a given time, check that it keeps running, and optionally replace services (churn).
 
-What is kept in memory does not grow with the time: rows are a fixed number of equal parts of it, and of the latest
-times alone there are percentiles.
+Memory use does not grow with the duration: the timeline has a fixed number of rows, and percentiles use only the most
+recent samples.
 """
 
 from __future__ import annotations
@@ -31,23 +31,22 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
-LOOK_SHARE = 50  # a look takes at most one part in so many of the time
+LOOK_SHARE = 50  # polling uses at most 1/50 of the time
 ROWS = 120
-KEPT = 20_000  # times that percentiles are made of
-YOUNG = 60.0  # seconds in which a service that goes may be replaced, and the containers of the new one come to run
-PURGE_GRACE = 120.0  # seconds more for a service whose replacement waits for a purge
+KEPT = 20_000  # number of recent samples kept for percentiles
+YOUNG = 60.0  # grace period in seconds for replacing a deleted service, and for a new service's containers to start
+PURGE_GRACE = 120.0  # extra grace period in seconds for a service whose replacement waits for a purge
 WRITE_DEADLINE = 10.0
 CREATE_DEADLINE = 30.0
 
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """Hold for ``seconds``, with a look each ``interval`` s or more seldom.
+    """Hold the load for ``seconds``, polling at most every ``interval`` seconds.
 
-    ``churn``: percent of the services that are deleted each ``churn_interval`` s, as many being created again;
-    ``purge``: whether what Warren leaves of them is removed, so that the load stays what it is. ``hollow_workers``:
-    the pid file of a fleet of ours, None without one. ``replicas`` and ``image`` are of what is created, or
-    ``kinds`` is (see workload.py).
+    ``churn`` is the percentage of services to replace every ``churn_interval`` seconds. ``purge`` removes the records
+    that Warren leaves behind, so that the load stays constant. ``hollow_workers`` is the pid file of the hollow
+    workers, if any. New services use ``replicas`` and ``image``, or ``kinds`` (see workload.py).
     """
 
     run_id: str
@@ -76,13 +75,13 @@ class Options:
         self.workload()
 
     def workload(self) -> Workload:
-        """What the services ask for; ValueError."""
+        """Return the Workload that defines the services. Raise ValueError if ``kinds`` is invalid."""
         return workload(self.kinds, self.image, self.replicas)
 
 
 @dataclasses.dataclass(frozen=True)
 class _Batch:
-    """The services that one churn deletes, as Cleanup asks for them."""
+    """The Cleanup options that select the services to delete in one churn cycle."""
 
     names: frozenset[str]
     outstanding: int = 16
@@ -97,25 +96,25 @@ class _Hold:
         self._cluster = cluster
         self._options = options
         self._reporter = reporter
-        self._work = options.workload()
+        self._workload = options.workload()
         self._observer = Observer(cluster, time_left=reporter.time_left)
         self._retries = Retries(reporter)
         self._changes = Changes(reporter)
         self._start = time.monotonic()
-        self._part = 0  # of the time, that the last row is of
-        self._next = 1  # the number of the next service
-        self.live: dict[str, int] = {}  # replicas by name of the services that should be there, the oldest first
-        self.young: dict[str, float] = {}  # since when those are, whose containers have not all been seen running yet
-        # A service that is deleted stays in ``live`` until another one has its place: until then it is missing.
-        self.leaving: dict[str, float] = {}  # since when those are being deleted
-        self.gone: list[str] = []  # those that are seen to be deleted, and have no successor yet
-        self.rest: set[str] = set()  # others to delete: perhaps created, nobody could tell; or with records left
-        self.orphans: dict[str, float] = {}  # without purge: when the service of each record was deleted
-        self.removal = 0.0  # the longest that Warren took to remove such a record, in s
-        self.purge_time = 0.0  # of the last purge, in s
+        self._slice_index = 0  # the index of the time slice that the last row covers
+        self._next_number = 1
+        self.live: dict[str, int] = {}  # replica count of each service that should exist, by name, oldest first
+        self.young: dict[str, float] = {}  # creation time of each new service that is not yet fully running
+        # A deleted service stays in ``live``, and so counts as missing, until its replacement is created.
+        self.leaving: dict[str, float] = {}  # when the deletion of each outgoing service began
+        self.gone: list[str] = []  # services that are confirmed deleted and not yet replaced
+        self.rest: set[str] = set()  # more services to delete: ambiguous creates, and those with leftover records
+        self.orphans: dict[str, float] = {}  # without purge: the deletion time of each leftover record's service
+        self.removal = 0.0  # the longest time in seconds that Warren took to remove an orphaned record
+        self.purge_time = 0.0  # duration of the last purge, in seconds
         self.looks = self.failed_looks = 0
         self.short_looks = 0
-        self.least = 100.0  # percent of the containers that should run
+        self.least = 100.0  # the lowest percentage of expected containers seen running
         self.records_last = 0
         self.records_most = 0
         self.rows: list[dict[str, t.Any]] = []
@@ -132,7 +131,7 @@ class _Hold:
         return self.elapsed >= self._options.seconds or self._reporter.stopped() is not None
 
     async def begin(self) -> None:
-        """Learn what there is to hold."""
+        """Find the run's services, and start the clock. Raise ValueError if there are none."""
         ours = [
             one for one in await self._retries(self._observer.services) if run_id_of(one.name) == self._options.run_id
         ]
@@ -145,13 +144,13 @@ class _Hold:
             self.live[service.name] = service.replicas
         self.services = len(self.live)
         self.containers = sum(self.live.values())
-        self._next = 1 + max(map(index_of, self.live))
+        self._next_number = 1 + max(map(index_of, self.live))
         self._start = time.monotonic()
 
-    # --- looking ------------------------------------------------------------------------------------------------------
+    # --- polling ------------------------------------------------------------------------------------------------------
 
     async def watch(self) -> None:
-        """Look until the time is over."""
+        """Poll the cluster until the hold ends."""
         while not self.over():
             began = time.monotonic()
             await self.look()
@@ -160,11 +159,11 @@ class _Hold:
             await self._reporter.pause(min(pause - (time.monotonic() - began), max(0.1, left)))
 
     async def look(self) -> None:
-        """See what of the load is there."""
-        live = dict(self.live)  # what is deleted while we look may be seen or not
+        """Poll once, and record how much of the load is running."""
+        live = dict(self.live)  # a copy, because churn may change the services during the poll
         orphans = set(self.orphans)
         try:
-            there = {one.name for one in await self._observer.services()}
+            listed = {one.name for one in await self._observer.services()}
             records = await self._observer.containers()
         except WarrenError as error:
             self.failed_looks += 1
@@ -185,36 +184,36 @@ class _Hold:
             left = self.leaving.get(name)
             if left is not None and now - left < YOUNG:
                 continue
-            whole = name in there and running[name] >= replicas
+            fully_running = name in listed and running[name] >= replicas
             since = self.young.get(name)
             if since is not None:
-                if not whole and now - since < YOUNG:
+                if not fully_running and now - since < YOUNG:
                     continue
-                self.slow += not whole
-                if whole:
+                self.slow += not fully_running
+                if fully_running:
                     self.to_running.append(now - since)
                 del self.young[name]
             wanted += replicas
-            ran += min(running[name], replicas) if name in there else 0
-            short += not whole
+            ran += min(running[name], replicas) if name in listed else 0
+            short += not fully_running
         self.short_looks += short > 0
         self.least = min(self.least, 100.0 * ran / wanted if wanted else 100.0)
         self.records_last = len(ours)
         self.records_most = max(self.records_most, len(ours))
-        kept = there & live.keys()  # what is left of deleted services runs beside the load
+        kept = listed & live.keys()  # exclude deleted services, whose containers may still be running
         self._row(len(kept), sum(running[name] for name in kept), len(ours))
         self.say(f"{sum(running[name] for name in kept)} of {sum(live.values())} containers running")
 
     def _row(self, services: int, running: int, records: int) -> None:
-        """Into the row of this part of the time: the fewest that ran, the most records."""
+        """Add a poll to the current time slice's row, keeping the fewest services and running, and the most records."""
         length = self._options.seconds / ROWS
         part = min(ROWS - 1, int(self.elapsed / length))
-        if self.rows and self._part == part:
+        if self.rows and self._slice_index == part:
             row = self.rows[-1]
             row["services"], row["running"] = min(row["services"], services), min(row["running"], running)
             row["records"] = max(row["records"], records)
         else:
-            self._part = part
+            self._slice_index = part
             self.rows.append(
                 {"t": round(part * length, 1), "services": services, "running": running, "records": records}
             )
@@ -222,13 +221,13 @@ class _Hold:
     def say(self, text: str) -> None:
         done = min(self.elapsed, self._options.seconds)
         churned = f", {self.deleted} services replaced" if self._options.churn else ""
-        whole = f"{clock(done)} of {clock(self._options.seconds)}, {text}{churned}"
-        self._reporter.progress(int(done), int(self._options.seconds), "s", whole, now=self.over())
+        line = f"{clock(done)} of {clock(self._options.seconds)}, {text}{churned}"
+        self._reporter.progress(int(done), int(self._options.seconds), "s", line, now=self.over())
 
     # --- churn --------------------------------------------------------------------------------------------------------
 
     async def churn(self) -> None:
-        """Replace a share of the services each interval, the oldest first; none that would begin after the end."""
+        """Replace the oldest services every churn interval, until the hold ends."""
         if not self._options.churn:
             return
         due = self._start + self._options.churn_interval
@@ -245,30 +244,30 @@ class _Hold:
             self.cycles += 1
             due += self._options.churn_interval
             if due < time.monotonic():
-                # What was missed is not made up for: a load that comes in bursts would be another one.
+                # Skip missed cycles: catching up would make the load bursty.
                 self.late += 1
                 due = time.monotonic()
 
     def _purge_would_hide_starts(self) -> bool:
-        """Hollow workers report nothing during a purge, which must not make new services look slow."""
+        """Return whether a purge now would make new services look slow, as hollow workers report nothing during it."""
         if not (self._options.hollow_workers and self._options.purge and self.young):
             return False
         return time.monotonic() - min(self.young.values()) + self.purge_time > YOUNG / 2
 
     async def _cycle(self) -> None:
-        await self._fill()
+        await self._create_replacements()
         if self.gone:
-            return  # from a load that is not whole nothing more is taken
+            return  # delete no more services until all earlier ones are replaced
         share = max(1, round(self._options.churn * self.services / 100))
         names = list(self.live)[:share]
         self._reporter.event("churn", services=names)
         purge = Cleanup(self._cluster, _Batch(frozenset(names) | self.rest), self._reporter, silent=True)
         purge.leftovers.waiting = not self.left  # one churn is enough to learn that Warren leaves records
         await self._delete(purge, names)
-        await self._fill()
+        await self._create_replacements()
 
     async def _delete(self, purge: Cleanup, names: list[str]) -> None:
-        """Delete the services of those names; where no manager answers, the next cycle takes them up again."""
+        """Delete the named services. If no manager answers, the next churn cycle retries them."""
         await purge.first_look()
         for service in purge.services.values():
             self.leaving[service.name] = time.monotonic()
@@ -287,7 +286,7 @@ class _Hold:
             self.rest.update(one.service_name for one in _orphans(purge))
 
     async def _purge(self, purge: Cleanup) -> None:
-        """Purge before new services come: meanwhile hollow workers say of no container that it runs."""
+        """Purge the deleted services' records. This must precede new creates, since it silences the hollow workers."""
         began = time.monotonic()
         names = [service.name for service in purge.services.values()]
         self.leaving.update(dict.fromkeys(names, began + PURGE_GRACE))
@@ -302,11 +301,11 @@ class _Hold:
         )
         self.purged += purge.purged
 
-    async def _fill(self) -> None:
-        """Create a service in place of each that is gone."""
+    async def _create_replacements(self) -> None:
+        """Create a replacement for each deleted service."""
         while self.gone and not self._reporter.stopped():
-            name, kind = service_name(self._options.run_id, self._next), self._work.of(self._next)
-            self._next += 1
+            name, kind = service_name(self._options.run_id, self._next_number), self._workload.of(self._next_number)
+            self._next_number += 1
             request, replicas = kind.request(name), kind.replicas
             self._reporter.event("create", service=name, replicas=replicas)
             sent = time.monotonic()
@@ -328,12 +327,12 @@ class _Hold:
             self.live[name] = replicas
             self.young[name] = time.monotonic()
 
-    # --- what came of it ----------------------------------------------------------------------------------------------
+    # --- results ------------------------------------------------------------------------------------------------------
 
     def churned(self) -> dict[str, t.Any] | None:
         if not self._options.churn:
             return None
-        # If Warren removes records late, those of the last churn are not due yet.
+        # Warren may remove records late, so count an orphan only after twice the longest removal time seen.
         left = self.left + sum(time.monotonic() - since >= 2 * self.removal for since in self.orphans.values())
         return {
             "percent": self._options.churn,
@@ -354,12 +353,12 @@ class _Hold:
 
 
 def _orphans(purge: Cleanup) -> list[t.Any]:
-    """The records of services that are deleted."""
+    """Return the remaining container records of deleted services."""
     return [one for one in purge.containers_left.values() if one.service_id not in purge.services_left]
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """Hold the load; measurements as M(hold) documents them."""
+    """Hold the load, and return the ``hold`` module's measurements."""
     hold = _Hold(cluster, options, reporter)
     await hold.begin()
     started = time.time()

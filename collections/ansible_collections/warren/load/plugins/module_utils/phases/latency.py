@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Measure the latency of RPCs by planned arrivals, or in a closed loop."""
+"""Measure RPC latency, in an open loop (calls sent on a schedule) or a closed loop."""
 
 from __future__ import annotations
 
@@ -52,9 +52,9 @@ if t.TYPE_CHECKING:
 
 @dataclasses.dataclass(frozen=True)
 class Options(CallOptions):
-    """``calls`` of ``methods`` at ``rate``/s, or by ``concurrency`` callers in a closed loop; ``timeout`` in s.
+    """Send ``calls`` calls at ``rate`` per second, or from ``concurrency`` callers in a closed loop.
 
-    Where the rate rises, ``rate`` is the highest. ``probes``: see probe_services.py.
+    With rising arrivals, ``rate`` is the peak rate. For ``probes``, see probe_services.py.
     """
 
     calls: int = 1000
@@ -79,7 +79,7 @@ class Options(CallOptions):
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """Send the calls; measurements as M(latency) documents them, the generator's audit in ``reporter.audit``."""
+    """Send the calls, and return the ``latency`` module's measurements. Store the audit in ``reporter.audit``."""
     retries = Retries(reporter)
     manager, client = await retries(lambda: find_manager(cluster, options.manager))
     mix = parse_mix(options.methods)
@@ -96,7 +96,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         async with calls.through(client, options.timeout, retries) as call:
             if options.calibration or options.warm_up:
                 reporter.progress(0, options.calls, "calls", "warming up")
-            floor = await calibrate(options.calibration, options.arrivals, rate, calls.reply_bytes, reporter)
+            baseline = await calibrate(options.calibration, options.arrivals, rate, calls.reply_bytes, reporter)
             warm_up = WarmUp(call, options.calls, options, reporter)
             if planned:
                 await sender.warm_up(warm_up, manager, rate, options.calls)
@@ -110,14 +110,14 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                         recording = await _send(call, offsets, options, reporter, keep, sender)
             ended = time.time()
             warmed = await warm_up.recording()
-    probed = await probes.finish(audit.stalls)  # first: decoding would delay a create that is under way
+    probed = await probes.finish(audit.stalls)  # before checking replies, which would delay an in-flight create
     checks = ReplyChecks(cluster, manager, reporter)
     failed = recording.failed
     if sender.shared:
         recording = await sender.merge(recording, audit, offsets, calls, checks)
     else:
         await checks.apply(recording)
-    if sender.shared or recording.failed > failed:  # the samples lack calls, or have wrong replies as answered
+    if sender.shared or recording.failed > failed:  # add other generators' calls, and mark wrong replies
         with reporter.table(COLUMNS) as table:
             calls_into(table, calls.plan.__getitem__)(recording)
     text = f"{len(recording)} of {options.calls} calls{final_text(recording)}"
@@ -146,7 +146,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "arrivals": options.arrivals if planned else None,
         "seed": options.drawn_from,
         "concurrency": options.concurrency,
-        "calibration": floor,
+        "calibration": baseline,
         "warm_up": await warm_up.told(),
         "rates": calls.by_rate(recording, options, rate, offsets, audit.stalls) if planned else [],
         "methods": calls.by_method(recording, options, seconds, audit.stalls),

@@ -2,12 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What can be called to measure latency: reads, and the writes that change nothing.
+"""The RPCs that can be called to measure latency: reads, and writes that change nothing.
 
-Both writes are one Raft commit each and leave the cluster as it was, in both dialects (read in Warren's source, tried
-on both programs). UpdateService sets a service of the run to the number of replicas that it has: Warren writes the
-record again with a new updated_at, which neither its scheduler nor its reconciler looks at. DeleteSecret names an id
-that no secret has: Warren commits the deletion of nothing. Creating is no such write: it would have to be undone.
+Each write costs one Raft commit and leaves the cluster unchanged, in both API dialects (checked in Warren's source and
+against both builds). UpdateService sets a service to its current replica count, so Warren rewrites the record with a
+new updated_at, which the scheduler and the reconciler ignore. DeleteSecret deletes an id that does not exist, which
+Warren still commits. Creates are excluded, because they would have to be undone.
 """
 
 from __future__ import annotations
@@ -35,11 +35,11 @@ METHODS = (*READS, *WRITES)
 DEFAULT = "ListServices"
 
 Mix = dict[str, int]
-"""How many parts of the calls each method has."""
+"""The relative weight of each method among the calls."""
 
 
 def parse_mix(words: Iterable[str]) -> Mix:
-    """A mix from words such as ``ListServices:8`` (``:1`` may be left out); ValueError says what is wrong with one."""
+    """Parse entries such as ``ListServices:8`` into a Mix. The default weight is 1. Raise ValueError if invalid."""
     mix: Mix = {}
     for word in words:
         name, _colon, weight = word.strip().partition(":")
@@ -58,14 +58,14 @@ def parse_mix(words: Iterable[str]) -> Mix:
 
 
 def joined(mix: Iterable[str]) -> str:
-    """The methods of a mix as one text."""
+    """Join the method names of a mix with ``+``."""
     return "+".join(mix)
 
 
 def interleaved(mix: Mix, calls: int, seed: int) -> list[str]:
-    """The method of each of ``calls`` calls, in an order drawn from ``seed``.
+    """Return a method name for each of ``calls`` calls, shuffled with ``seed``.
 
-    The shares are those of the mix as exactly as whole calls allow.
+    The counts match the mix's weights as closely as whole numbers allow.
     """
     total = sum(mix.values())
     ends = [calls * part // total for part in itertools.accumulate(mix.values())]
@@ -76,9 +76,9 @@ def interleaved(mix: Mix, calls: int, seed: int) -> list[str]:
 
 
 def requests(run_id: str, services: Sequence[t.Any]) -> dict[str, list[bytes]]:
-    """The encoded requests that each method takes turns with; empty where it needs a service and there is none.
+    """Return the encoded requests that each method cycles through.
 
-    ``services``: those of the run, and no others.
+    ``services`` must hold only this run's services. If it is empty, methods that need a service get an empty list.
     """
     get, update = message("GetServiceRequest"), message("UpdateServiceRequest")
     special = {

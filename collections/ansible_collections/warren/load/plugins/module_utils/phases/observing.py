@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What phases look at on a cluster: services, container records and nodes, and which of them are a run's."""
+"""Read a cluster's services, container records and nodes, and work out which run they belong to."""
 
 from __future__ import annotations
 
@@ -29,29 +29,29 @@ if t.TYPE_CHECKING:
 try:
     import grpc
 except ImportError:
-    grpc = None  # the modules say so before anything here runs
+    grpc = None  # the modules report the missing package before this code runs
 
-LEADER_PATIENCE = 1.0  # seconds to look for a leader before another manager's copy is read instead
-ELECTION = 10.0  # seconds in which a cluster that can elect a leader has one
-LEAST = 1.0  # seconds for a read in any case: also after the deadline somebody wants to know what is left
+LEADER_PATIENCE = 1.0  # seconds to search for the leader before reading from another manager
+ELECTION = 10.0  # seconds to allow for a leader election
+LEAST = 1.0  # minimum read timeout in seconds, so that leftovers can be counted even after the deadline
 SCHEDULABLE_ROLES = ("worker", "hybrid")
 
 
 def check_run_id(run_id: str) -> None:
-    """ValueError for what is no run id: it becomes part of names that cleanup deletes by."""
+    """Raise ValueError if ``run_id`` is malformed. Cleanup selects what to delete by the run id in its name."""
     if not is_run_id(run_id):
         raise ValueError(f"run_id: {run_id!r} is not a run id such as 20261123-120102-4f1a")
 
 
 def check_positive(**numbers: float) -> None:
-    """ValueError that names the first option which is not more than 0."""
+    """Raise ValueError that names the first option that is not greater than 0."""
     for name, value in numbers.items():
         if not value > 0:
             raise ValueError(f"{name}: {value} must be more than 0")
 
 
 def most_frequent(texts: Counter[str], most: int = 20) -> dict[str, int]:
-    """How often each text came, the most frequent first; texts beyond ``most`` are counted together."""
+    """Return the counts of the ``most`` most frequent error messages, plus one combined count for the rest."""
     common = texts.most_common()
     shown = dict(common[:most])
     if len(common) > most:
@@ -60,21 +60,21 @@ def most_frequent(texts: Counter[str], most: int = 20) -> dict[str, int]:
 
 
 def nanoseconds(stamp: t.Any) -> int:
-    """A protobuf Timestamp as Unix time in ns: a float of seconds would not hold the µs of it."""
+    """Convert a protobuf Timestamp to Unix time in ns. A float of seconds would lose precision."""
     return int(stamp.seconds) * 1_000_000_000 + int(stamp.nanos)
 
 
 def is_running(container: t.Any) -> bool:
-    """Whether a container record says that it runs, and should."""
+    """Return whether a container record's actual and desired states are both "running"."""
     return bool(container.actual_state == "running" and container.desired_state == "running")
 
 
 class Observer:
-    """Reads lists from the leader, else from any manager that answers: reads are local, so they need no leader.
+    """Reads lists from the leader, or else from any manager that answers, since reads do not need a leader.
 
-    What others than the leader say may be old. With ``leader_only`` they are not asked, and NoLeader is raised instead.
-    ``looks`` counts reads, ``time`` is what they took together in s, from sent to done, ``bytes`` what came of them.
-    ``time_left``: seconds that a read may take at most, whatever ``timeout`` says.
+    A follower's data may be stale. With ``leader_only``, NoLeader is raised instead of asking a follower. ``time_left``
+    returns a further limit on each read's ``timeout``, in seconds. ``looks``, ``time`` and ``bytes`` are the count,
+    total seconds and total reply size of the successful reads.
     """
 
     def __init__(
@@ -89,7 +89,7 @@ class Observer:
         self._timeout = timeout
         self._leader_only = leader_only
         self._time_left = time_left
-        self._from: str | None = None
+        self._preferred_manager: str | None = None
         self._lists = {"services": ConfirmedList(), "nodes": ConfirmedList()}
         self._lists["containers"] = ConfirmedList(polled=not leader_only)
         self._lengths: dict[str, int] = {}
@@ -99,43 +99,43 @@ class Observer:
         self.last_time = 0.0
 
     async def services(self) -> list[t.Any]:
-        """Every Service."""
+        """Return all services in the cluster."""
         return await self._list("ListServices", "services")
 
     async def containers(self) -> list[t.Any]:
-        """Every Container record, those of deleted services included."""
+        """Return all container records, including those of deleted services."""
         return await self._list("ListContainers", "containers")
 
     async def nodes(self) -> list[t.Any]:
-        """Every Node."""
+        """Return all nodes in the cluster."""
         return await self._list("ListNodes", "nodes")
 
     async def _list(self, method: str, field: str) -> list[t.Any]:
         async def fetch() -> list[t.Any]:
-            return list(getattr(decoded(method, await self._reply(method)), field))
+            return list(getattr(decoded(method, await self._fetch(method)), field))
 
         return await self._lists[field].read(fetch)
 
     async def reply(self, method: str) -> bytes:
-        """A list as it came, for who has no time to read it now. One that has shrunk is read twice."""
-        reply = await self._reply(method)
+        """Return the raw reply to a list call, to be decoded later. Read again if it is shorter than the last reply."""
+        reply = await self._fetch(method)
         if len(reply) < self._lengths.get(method, 0):
-            reply = max(await self._reply(method), reply, key=len)
+            reply = max(await self._fetch(method), reply, key=len)
         self._lengths[method] = len(reply)
         return reply
 
-    async def _reply(self, method: str) -> bytes:
+    async def _fetch(self, method: str) -> bytes:
         last: WarrenError = Unreachable("no manager is connected", sent=False)
-        for name in await self._order():
+        for name in await self._managers_to_try():
             started = time.monotonic()
             try:
                 call = self._cluster.clients[name].raw(method)
-                reply = whole(method, await call(b"", timeout=self._limit(self._timeout)))
+                reply = whole(method, await call(b"", timeout=self._clamp_timeout(self._timeout)))
             except (grpc.RpcError, WarrenError) as error:
-                self._from = None
+                self._preferred_manager = None
                 last = error if isinstance(error, WarrenError) else from_rpc(error, method)
                 continue
-            self._from = name
+            self._preferred_manager = name
             self.looks += 1
             self.last_time = time.monotonic() - started
             self.time += self.last_time
@@ -143,27 +143,27 @@ class Observer:
             return reply
         raise last
 
-    async def _order(self) -> list[str]:
+    async def _managers_to_try(self) -> list[str]:
         if self._leader_only:
-            return [(await self._cluster.leader(self._limit(ELECTION)))[0]]
-        if self._from is None:
+            return [(await self._cluster.leader(self._clamp_timeout(ELECTION)))[0]]
+        if self._preferred_manager is None:
             try:
-                self._from, _client = await self._cluster.leader(LEADER_PATIENCE)
+                self._preferred_manager, _client = await self._cluster.leader(LEADER_PATIENCE)
             except NoLeader:
                 pass
-        return sorted(self._cluster.clients, key=lambda name: name != self._from)
+        return sorted(self._cluster.clients, key=lambda name: name != self._preferred_manager)
 
-    def _limit(self, seconds: float) -> float:
+    def _clamp_timeout(self, seconds: float) -> float:
         return max(LEAST, min(seconds, self._time_left()))
 
 
 def ready_workers(nodes: list[t.Any]) -> list[str]:
-    """The ids of the nodes that Warren's scheduler places containers on."""
+    """Return the ids of the ready nodes on which Warren's scheduler can place containers."""
     return sorted(node.id for node in nodes if node.role in SCHEDULABLE_ROLES and node.status == "ready")
 
 
 def by_run(services: list[t.Any], containers: list[t.Any]) -> dict[str, dict[str, int]]:
-    """``{run id: {"services": n, "containers": n}}`` of all that carries the name of a run."""
+    """Count the services and containers of each run, as ``{run id: {"services": n, "containers": n}}``."""
     runs: dict[str, dict[str, int]] = {}
     names = [("services", service.name) for service in services]
     names += [("containers", container.service_name) for container in containers]
@@ -175,5 +175,5 @@ def by_run(services: list[t.Any], containers: list[t.Any]) -> dict[str, dict[str
 
 
 def foreign(services: list[t.Any]) -> list[str]:
-    """The names of the services that no run of ours made."""
+    """Return the names of the services that no load test run created."""
     return sorted(service.name for service in services if owning_run(service.name) is None)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""When probe services are created, and what they add up to. Pure. PRIVATE to the collection."""
+"""Schedule probe services, and summarize their results. Pure functions. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -27,47 +27,47 @@ from .observing import most_frequent
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
-SPACING = 3.0  # seconds of Warren's clock per probe, by default
-MOST = 40  # probes in a window, by default
-ENOUGH = 20  # with fewer, all may miss the longest wait for the scheduler,
-EXTRA = 2  # so up to this many more are created to find it
-CLOCK_SLACK = 5.0  # seconds by which the leader's timestamps may exceed the time that we waited
+SPACING = 3.0  # default seconds between probe services, on Warren's clock
+MOST = 40  # default maximum number of probe services per window
+ENOUGH = 20  # with fewer probes than this, all of them may miss the scheduler's longest wait
+EXTRA = 2  # maximum number of extra probes that are created to find the scheduler's longest wait
+CLOCK_SLACK = 5.0  # seconds by which a wait on the leader's clock may exceed the wait measured on this host
 
 
 @dataclasses.dataclass
 class Probe:
-    """A probe service. ``sent``, ``done`` and ``polled`` are monotonic s; ``created`` and ``placed`` the leader's."""
+    """A probe service. ``created`` and ``placed`` are on the leader's clock; the other timestamps are monotonic."""
 
     name: str
     sent: float
     done: float = 0.0
-    slots: int = 1  # its own, and those that passed while its create was outstanding
-    stalled: float = 0.0  # seconds that stalls of the generator can have added to its create
+    slots: int = 1  # its own time slot, plus any that were skipped while its create was in flight
+    stalled: float = 0.0  # seconds that generator stalls may have added to the create
     id: str = ""  # empty if the create failed
     error: str = ""
     created: float = 0.0
     placed: float | None = None
-    polled: float | None = None  # when the last poll that was answered began
+    polled: float | None = None  # the start time of the last successful poll
 
     @property
     def waited(self) -> float:
-        """How long it is known to have been without a container."""
+        """The number of seconds for which the service is known to have had no container."""
         return 0.0 if self.polled is None else max(0.0, self.polled - self.done)
 
 
 def default_count(seconds: float, clock_factor: float = 1.0) -> int:
-    """How many probes a window gets."""
+    """Return the default number of probe services for a window of ``seconds``."""
     return max(1, min(MOST, round(seconds * clock_factor / SPACING)))
 
 
 def probe_times(count: int, seconds: float, seed: int) -> list[float]:
-    """One random moment in each of ``count`` equal slots: no timer is in step with them, and no part goes unseen."""
+    """Return a random time in each of ``count`` equal slots, to cover the window without syncing with any timer."""
     source = random.Random(f"probes {seed}")
     return [(slot + source.random()) * seconds / count for slot in range(count)]
 
 
 def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
-    """``probes`` in the measurements, as M(latency) documents it."""
+    """Return the ``probes`` section of the measurements, as documented in the ``latency`` module."""
     created = [one for one in probes if one.id]
     waits, placements, unplaced = [], [], []
     for one in created:
@@ -86,7 +86,7 @@ def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
         latency["p99"] = number(value, "s", len(waits), value / factor, value * factor)
     for figure in latency.values():
         figure["coverage"] = f"probe services, {len(unplaced)} never placed" if unplaced else "probe services"
-        if len(waits) < len(created):  # no poll was answered, or the leader's clock was set
+        if len(waits) < len(created):  # no poll was answered, or the leader's clock was adjusted
             figure |= {"complete": False, "coverage": f"{len(waits)} of {many(len(created), 'probe')} timed"}
     return {
         "sent": len(probes),
@@ -103,7 +103,7 @@ def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
 
 
 def with_ticks(calls: dict[str, t.Any]) -> dict[str, t.Any]:
-    """The measurements of timed calls, whose window says how many scheduler ticks it saw if probes found the period."""
+    """Add the number of scheduler ticks to the window's coverage text, if the probes found the scheduler's period."""
     period = calls["probes"] and calls["probes"]["scheduler_period"]["value"]
     if period and (window := calls.get("window")):
         before = window["sees"]
@@ -115,7 +115,7 @@ def with_ticks(calls: dict[str, t.Any]) -> dict[str, t.Any]:
 
 
 def _rate(probes: Sequence[Probe], times: Sequence[float]) -> Number:
-    """Creates per second, had they been sent back to back. Every slot counts, so a slow stretch keeps its weight."""
+    """Return creates per second as if sent back to back. Each is weighted by its slots, so slow periods count fully."""
     slots = [(one, time) for one, time in zip(probes, times, strict=True) for _slot in range(one.slots)]
     ends = itertools.accumulate(time for _one, time in slots)
     acknowledged = [end for (one, _time), end in zip(slots, ends, strict=True) if one.id]

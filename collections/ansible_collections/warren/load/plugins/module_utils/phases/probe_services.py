@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Create one-replica services at random times, to sample the scheduler and creates. PRIVATE to the collection.
 
-The creates of a load fall into a fraction of a second, so they meet the scheduler's timer at one phase and the server
-at one moment. Probes meet both at many, and give the timed reads some writes to contend with.
+The load's own creates all happen within a fraction of a second, so they sample only one point in the scheduler's cycle
+and one moment of the server. Probes sample many, and give the timed reads some writes to contend with.
 
 A probe is deleted as soon as it is placed. Its name and its container are journaled, and cleanup removes what is left.
 """
@@ -35,17 +35,19 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Stalls
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
-MOST = 1000  # probes that may be asked for
+MOST = 1000  # maximum value of the ``probes`` option
 CREATE_TIMEOUT = 30.0  # seconds, including retries after a change of leader
 PLACEMENT_TIMEOUT = 35.0  # seconds; longer than the guide's critical limit for scheduler latency
-POLL_INTERVAL = 1.0  # seconds of Warren's clock while calls are timed. Placement has the leader's timestamps,
-FINAL_POLL_INTERVAL = 0.2  # so polling faster afterwards only ends the phase sooner
-POLL_PAUSE = 20  # times as long as the polls took,
-LONGEST_POLL_PAUSE = 5.0  # but at most this many seconds
+POLL_INTERVAL = 1.0  # seconds between polls while calls are being timed, on Warren's clock
+# Seconds between polls after the timed calls. Faster polls only end the phase sooner, as the leader timestamps
+# placements.
+FINAL_POLL_INTERVAL = 0.2
+POLL_PAUSE = 20  # pause for this multiple of the time that the last polls took
+LONGEST_POLL_PAUSE = 5.0  # upper limit in seconds on the pause that POLL_PAUSE gives
 
 
 def check_probes(count: int, image: str) -> None:
-    """ValueError for the options ``probes`` and ``probe_image`` of a module."""
+    """Raise ValueError if a module's ``probes`` or ``probe_image`` option is invalid."""
     if not 0 <= count <= MOST:
         raise ValueError(f"probes: {count} is not between 0 and {MOST}")
     if count and not image:
@@ -53,7 +55,7 @@ def check_probes(count: int, image: str) -> None:
 
 
 class ProbeOptions(t.Protocol):
-    """What ProbeServices reads from the options of a phase."""
+    """The phase options that ProbeServices needs."""
 
     @property
     def run_id(self) -> str: ...
@@ -72,7 +74,10 @@ class ProbeOptions(t.Protocol):
 
 
 class ProbeServices:
-    """``options.probes`` probes during a window, and up to two more after a short one. None in check mode."""
+    """Creates ``options.probes`` probe services during a measurement window, except in check mode.
+
+    If fewer than ENOUGH were created, finish() adds up to two more.
+    """
 
     def __init__(self, cluster: Cluster, options: ProbeOptions, reporter: Reporter) -> None:
         self._cluster = cluster
@@ -83,26 +88,26 @@ class ProbeServices:
         self._clock_factor = options.clock_factor
         self._probes: list[Probe] = []
         self._pending: list[Probe] = []  # created, and not yet seen placed
-        self._undeleted = 0
+        self._failed_deletes = 0
         self._closing = asyncio.Event()
         self._tasks: list[asyncio.Task[None]] = []
-        if self._count:  # both read the journal, which must not happen while calls are timed
+        if self._count:  # read the journal now, so that it is not read while calls are timed
             self._roll = Roll(reporter)
-            self._earlier = sum(
+            self._earlier_probes = sum(
                 event.get("event") == "probe" and probing_run(str(event.get("service"))) == self._run_id
                 for event in journal.read(reporter.journal.path)
             )
 
     @contextlib.asynccontextmanager
     async def during(self, seconds: float | None, seed: int) -> AsyncIterator[None]:
-        """Create the probes over ``seconds`` from now, until the block ends. Call finish() afterwards.
+        """Create probes in the background over the next ``seconds``, until the block ends. Call finish() afterwards.
 
-        ``seconds`` is None for a closed loop: its duration is unknown, so it gets only the probes of finish().
+        ``seconds`` is None for a closed loop, whose duration is unknown. Only finish() creates probes in that case.
         """
         if self._count and seconds:
             self._tasks = [
                 asyncio.create_task(self._create_all(seconds, seed)),
-                asyncio.create_task(self._poll_meanwhile()),
+                asyncio.create_task(self._poll_during_window()),
             ]
         try:
             yield
@@ -115,7 +120,7 @@ class ProbeServices:
             self._closing.set()
 
     async def finish(self, stalls: Stalls | None = None) -> dict[str, t.Any] | None:
-        """Wait for the last placements, delete the probes, and return their measurements; None without probes."""
+        """Wait for the last placements, delete the probes, and return their measurements (None if there are none)."""
         if not self._count:
             return None
         await asyncio.gather(*self._tasks)
@@ -123,9 +128,9 @@ class ProbeServices:
             await self._create_after_tick()
         await self._wait(0)
         await asyncio.gather(*map(self._delete, self._pending))
-        if self._undeleted:
+        if self._failed_deletes:
             self._reporter.problems.append(
-                f"{many(self._undeleted, 'probe service')} could not be deleted, so the cleanup will try again"
+                f"{many(self._failed_deletes, 'probe service')} could not be deleted, so the cleanup will try again"
             )
         for one in self._probes:
             if stalls:
@@ -133,7 +138,7 @@ class ProbeServices:
         return measurements(self._probes)
 
     async def _create_after_tick(self) -> None:
-        """A service that is created right after a placement waits longest, which a few random ones may all miss."""
+        """Create a probe right after a scheduler tick, to sample the longest wait, which random probes may miss."""
         await self._poll()
         if not self._pending:
             await self._create()
@@ -141,7 +146,7 @@ class ProbeServices:
             await self._create()
 
     async def _create_all(self, seconds: float, seed: int) -> None:
-        """One create at a time, so that a slow server gets fewer."""
+        """Create the scheduled probes one at a time, skipping the slots that pass while a slow create is in flight."""
         start, slot = time.monotonic(), seconds / self._count
         for index, offset in enumerate(probe_times(self._count, seconds, seed)):
             if self._probes and self._probes[-1].done > start + (index + 1) * slot:
@@ -154,7 +159,7 @@ class ProbeServices:
     async def _create(self) -> None:
         if self._reporter.stopped():
             return
-        name = probe_name(self._run_id, self._earlier + len(self._probes) + 1)
+        name = probe_name(self._run_id, self._earlier_probes + len(self._probes) + 1)
         request = self._kind.request(name)
         self._reporter.event("probe", service=name)
         probe = Probe(name, time.monotonic())
@@ -168,13 +173,13 @@ class ProbeServices:
         self._probes.append(probe)
         self._reporter.event("probed", service=name, id=probe.id, error=probe.error)
 
-    async def _poll_meanwhile(self) -> None:
+    async def _poll_during_window(self) -> None:
         took = 0.0
         while await self._pause(self._poll_pause(POLL_INTERVAL, took)):
             took = await self._poll()
 
     async def _wait(self, remaining: int) -> bool:
-        """Poll until only ``remaining`` probes are pending; False after a timeout or a stop."""
+        """Poll until at most ``remaining`` probes are pending. Return False on timeout or if the phase is stopped."""
         while len(self._pending) > remaining:
             overdue = time.monotonic() - self._pending[0].done >= PLACEMENT_TIMEOUT
             took = await self._poll()
@@ -189,7 +194,7 @@ class ProbeServices:
         return True
 
     async def _poll(self) -> float:
-        """Ask for the container of each pending probe, and delete those that have one; the seconds that reads took.
+        """Poll each pending probe, and delete those that were placed. Return the seconds that the reads took.
 
         The server filters by service, so a reply has one record, and decoding it does not delay the timed calls.
         """
@@ -220,12 +225,12 @@ class ProbeServices:
                 request = message("DeleteServiceRequest")(id=probe.id)
                 await self._cluster.write("DeleteService", request, self._timeout(10.0))
         except WarrenError:
-            self._undeleted += 1
+            self._failed_deletes += 1
         else:
             self._reporter.event("deleted", ids=[probe.id])
 
     async def _pause(self, seconds: float) -> bool:
-        """Sleep; False if the window has ended."""
+        """Sleep for ``seconds`` or until the window ends. Return False if the window has ended."""
         with contextlib.suppress(asyncio.TimeoutError):
             await asyncio.wait_for(self._closing.wait(), max(0.0, seconds))
         return not self._closing.is_set()

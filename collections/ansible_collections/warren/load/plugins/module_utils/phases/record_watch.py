@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What becomes of Warren's records of a run's containers, from when the run waits for them until its cleanup.
+"""Track Warren's records of a run's containers, from the await phase until the cleanup.
 
-The journal gets a line whenever a container has ended, or another number of them runs.
+A journal entry is written whenever a container ends or the number of running containers changes.
 """
 
 from __future__ import annotations
@@ -33,12 +33,12 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
 ENDED = ("complete", "failed")
-SHARE = 100  # a look takes at most one part in so many of the time
-SLICE = 50  # records that are read before the calls that are measured get their turn
+SHARE = 100  # polling uses at most 1/100 of the time
+SLICE = 50  # records to process before yielding to the timed calls
 
 
 class Changes:
-    """Journals what has changed from one look to the next; ``into`` is as for Roll."""
+    """Journals the changes in container records between polls. ``into`` is the run's journal, if not the phase's."""
 
     def __init__(self, reporter: Reporter, into: journal.Journal | None = None) -> None:
         self._phase = reporter.phase
@@ -46,28 +46,28 @@ class Changes:
         self.roll = Roll(reporter, into)
         events = list(journal.read(self._journal.path))
         services = [row for row in of_run(events) if row["deleted"] is None]
-        self._there = {one for row in services for one in row["ids"]} - of_journal(events)["ended"].keys()
+        self._alive = {one for row in services for one in row["ids"]} - of_journal(events)["ended"].keys()
         self._counts = Counter({row["id"]: row["running"][-1][1] for row in services if row["running"]})
-        self._ran: dict[str, float] = {}  # what the last look showed as running, and when that was
+        self._ran: dict[str, float] = {}  # the containers that were running at the last poll, with that poll's time
 
     def take(self, records: Iterable[t.Any], at: float) -> None:
-        """``records``: all of the run's, as they were at Unix time ``at``."""
+        """Journal the changes since the last poll. ``records`` are all of the run's records at Unix time ``at``."""
         records = list(records)
-        at = math.floor(at * 1e3) / 1e3  # never later than the delete, or the end of the phase, that follows
+        at = math.floor(at * 1e3) / 1e3  # round down, so the poll never appears later than the next event
         self.roll.take(records, at)
-        there = {one.id for one in records if one.actual_state not in ENDED}
+        alive = {one.id for one in records if one.actual_state not in ENDED}
         running = [one for one in records if is_running(one)]
         counts = Counter(one.service_id for one in running)
         changed = {one: counts[one] for one in counts | self._counts if counts[one] != self._counts[one]}
-        ended = sorted(self._there - there)
+        ended = sorted(self._alive - alive)
         if ended or changed:
             ran = {one: self._ran[one] for one in ended if one in self._ran}
             self._journal.write(self._phase, {"event": RECORDS, "at": at, "of": changed, "ended": ended, "ran": ran})
-        self._there, self._counts, self._ran = there, counts, {one.id: at for one in running}
+        self._alive, self._counts, self._ran = alive, counts, {one.id: at for one in running}
 
 
 def of_journal(events: Iterable[dict[str, t.Any]]) -> dict[str, dict[str, float]]:
-    """In Unix s by container: when its record ``came``, when it had ``ended``, and when it last ``ran`` before that."""
+    """Return Unix times by container id: when each first appeared (``came``), ``ended``, and last ``ran``."""
     found: dict[str, dict[str, float]] = {"came": {}, "ended": {}, "ran": {}}
     for event in events:
         if event.get("event") == CAME:
@@ -82,14 +82,14 @@ def of_journal(events: Iterable[dict[str, t.Any]]) -> dict[str, dict[str, float]
 
 @contextlib.asynccontextmanager
 async def watched(cluster: Cluster, run_id: str, reporter: Reporter) -> AsyncIterator[None]:
-    """Looks at the records each heartbeat, or more seldom, beside calls that are measured.
+    """Poll the container records in the background during the block, at most once per heartbeat interval.
 
-    New ids are journaled at once, so that a kill loses none. All else waits until the phase is over, since it would
-    hold up the calls. ``reporter.audit`` says what it cost.
+    New ids are journaled immediately, so that none is lost if the run is killed. Other processing would delay the timed
+    calls, so it waits until the block ends. The cost of polling is recorded in ``reporter.audit``.
     """
     observer = Observer(cluster)
     changes = Changes(reporter)
-    replies: list[tuple[float, bytes]] = []  # of equal ones in a row, the first and the last
+    replies: list[tuple[float, bytes]] = []  # of consecutive identical replies, only the first and last are kept
 
     def ours(records: Iterable[t.Any]) -> Iterable[t.Any]:
         return (one for one in records if run_id_of(one.service_name) == run_id)
@@ -106,21 +106,21 @@ async def watched(cluster: Cluster, run_id: str, reporter: Reporter) -> AsyncIte
             await asyncio.sleep(0)
             changes.roll.take(ours(records[start : start + SLICE]), at)
 
-    async def look() -> None:
+    async def poll() -> None:
         while True:
-            with contextlib.suppress(WarrenError):  # the calls that are measured tell that
+            with contextlib.suppress(WarrenError):  # the timed calls will report the error
                 reply = await observer.reply("ListContainers")
                 await keep(time.time(), reply)
             await asyncio.sleep(max(HEARTBEAT, SHARE * observer.last_time))
 
-    looking = asyncio.create_task(look())
+    polling = asyncio.create_task(poll())
     began = time.monotonic()
     try:
         yield
     finally:
         lasted = time.monotonic() - began
-        looking.cancel()
-        await asyncio.gather(looking, return_exceptions=True)
+        polling.cancel()
+        await asyncio.gather(polling, return_exceptions=True)
         for at, reply in replies:
             changes.take(ours(decoded("ListContainers", reply).containers), at)
         reporter.audit["records"] = {

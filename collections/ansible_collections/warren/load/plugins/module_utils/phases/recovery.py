@@ -2,12 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a fault does to workers and containers, until every replica runs again, or that is not to be hoped for.
+"""Track workers and containers after a fault, until every replica is running again or recovery is ruled out.
 
-Others say how far they are by files beside the journal: ``load-over`` once no more services are created, ``hit-NAME``
-once that one was hit, ``fault-over`` once the last fault is over, with ``{"lost": [workers that stay away], "silent":
-whether nothing was heard of those that were hit}``. When that was, the files themselves tell: hosts and managers have
-clocks of their own, and all times here are this host's.
+Other steps signal their progress with files next to the journal: ``load-over`` when no more services will be created,
+``hit-NAME`` when the fault is injected on node NAME, and ``fault-over`` when the last fault has ended. ``fault-over``
+contains ``{"lost": [workers that will not return], "silent": whether the fault silenced its targets}``. Event times
+come from the files' modification times, so that all times are on this host's clock.
 """
 
 from __future__ import annotations
@@ -43,18 +43,18 @@ if t.TYPE_CHECKING:
 FAULT_OVER = journal.FAULT_OVER  # deprecated
 
 LOAD_OVER, HIT = "load-over", "hit-"
-LOOK_SHARE = 20  # a look takes at most one part in so many of the time
-# Seconds after a fault until v1.6.0 has marked a silent worker down: nothing counts as recovered before.
+LOOK_SHARE = 20  # polling uses at most 1/20 of the time
+# Seconds that Warren v1.6.0 needs after a fault to mark a silent worker down. Nothing counts as recovered earlier.
 KNOWN = NODE_DOWN_AFTER + RECONCILER_TICK + SCHEDULER_TICK + HEARTBEAT
-NO_WORKER = RECONCILER_TICK + 2 * SCHEDULER_TICK  # Warren's seconds without a ready worker after which none comes back
+NO_WORKER = RECONCILER_TICK + 2 * SCHEDULER_TICK  # give up after this long without a ready worker, on Warren's clock
 DETECTION_TIMEOUT = 240.0  # seconds to wait for a slower Warren to mark a silent worker down
-UNCHANGED = 60.0  # seconds without change after which nothing more is waited for
-MOST = 200  # changes of nodes in the results
+UNCHANGED = 60.0  # give up after this many seconds without any change
+MOST = 200  # maximum number of node status changes in the results
 
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """``beside``: the folder with the journal of the creates; a look every ``interval`` s or more seldom."""
+    """``beside`` is the folder with the create phase's journal. ``interval`` is the minimum seconds between polls."""
 
     run_id: str
     beside: str
@@ -68,13 +68,13 @@ class Options:
 
 @dataclasses.dataclass
 class Over:
-    """What the files beside the journal say."""
+    """The progress of the load and of the fault, as signalled by the marker files next to the journal."""
 
     load: bool = False
     fault: bool = False
     lost: frozenset[str] = frozenset()
     silent: bool = False
-    hit: dict[str, float] = dataclasses.field(default_factory=dict)  # since when each is, in Unix s
+    hit: dict[str, float] = dataclasses.field(default_factory=dict)  # the Unix time of the fault on each node
     last_hit: float = 0.0
 
     def look(self, folder: Path) -> None:
@@ -83,40 +83,40 @@ class Over:
             return
         self.hit = {mark.name.removeprefix(HIT): mark.stat().st_mtime for mark in folder.glob(f"{HIT}*")}
         try:
-            told = json.loads((folder / journal.FAULT_OVER).read_text(encoding="utf-8"))
-        except (OSError, ValueError):  # not there, or not whole yet
+            content = json.loads((folder / journal.FAULT_OVER).read_text(encoding="utf-8"))
+        except (OSError, ValueError):  # the file is missing or only partly written
             return
-        self.fault, self.silent = True, bool(told.get("silent"))
-        self.lost = frozenset(map(str, told.get("lost") or []))
+        self.fault, self.silent = True, bool(content.get("silent"))
+        self.lost = frozenset(map(str, content.get("lost") or []))
         self.last_hit = max(self.hit.values(), default=time.time())
 
 
 class Sightings:
-    """What looks have shown so far; all times are Unix s."""
+    """The state of the nodes and containers, accumulated over all polls. All times are Unix times."""
 
     def __init__(self, run_id: str) -> None:
         self._run_id = run_id
-        self.records: dict[str, t.Any] = {}  # those that the last look showed
-        self.ever: dict[str, t.Any] = {}  # and all: of a worker that comes back Warren removes those it had
+        self.records: dict[str, t.Any] = {}  # the records from the latest poll
+        self.ever: dict[str, t.Any] = {}  # all records ever seen, as Warren removes those of a worker that returns
         self.first_seen: dict[str, float] = {}
-        self.absent_at: dict[str, float] = {}  # when each was not there yet
-        self.running_at: dict[str, float] = {}  # since when each has been seen running on a node that is ready
+        self.absent_at: dict[str, float] = {}  # the time of the last poll before each record appeared
+        self.running_at: dict[str, float] = {}  # when each container was first seen running on a ready node
         self.status: dict[str, str] = {}
-        self.changes: list[tuple[float, str, str]] = []  # (time, node, status), but for what the first look saw
+        self.changes: list[tuple[float, str, str]] = []  # (time, node, new status) for changes after the first poll
         self.ready: set[str] = set()
         self.ready_most = 0
-        self._intervals: deque[float] = deque(maxlen=MOST)  # between heartbeats of a node, in s
-        self._beats: dict[str, tuple[int, float]] = {}  # each node's last heartbeat, and when it was first seen
+        self._intervals: deque[float] = deque(maxlen=MOST)  # recent intervals between a node's heartbeats, in seconds
+        self._heartbeats: dict[str, tuple[int, float]] = {}  # each node's last heartbeat, and when it was first seen
         self.ready_at = self.changed_at = time.time()
-        self._shown: tuple[t.Any, ...] = ()
-        self._asked = 0.0
+        self._last_state: tuple[t.Any, ...] = ()
+        self._last_poll_start = 0.0
 
     def take(self, asked: float, nodes: list[t.Any], containers: list[t.Any]) -> None:
-        """A look that was begun at ``asked``."""
+        """Update the state from a poll that started at Unix time ``asked``."""
         now = time.time()
         first = not self.status
         for node in nodes:
-            self._take_heartbeat(node, now)
+            self._record_heartbeat(node, now)
             if self.status.get(node.id) != node.status:
                 self.status[node.id] = node.status
                 if not first:
@@ -131,34 +131,34 @@ class Sightings:
             del self.running_at[name]
         for one in self.records.values():
             self.first_seen.setdefault(one.id, now)
-            self.absent_at.setdefault(one.id, self._asked)
+            self.absent_at.setdefault(one.id, self._last_poll_start)
             if is_running(one) and one.node_id in self.ready:
                 self.running_at.setdefault(one.id, now)
             else:
                 self.running_at.pop(one.id, None)
-        self._asked = asked
+        self._last_poll_start = asked
         shown = (len(self.records), len(self.running_at), tuple(sorted(self.ready)))
-        if shown != self._shown:
-            self._shown, self.changed_at = shown, now
+        if shown != self._last_state:
+            self._last_state, self.changed_at = shown, now
 
-    def _take_heartbeat(self, node: t.Any, now: float) -> None:
-        stamp, (before, _seen) = nanoseconds(node.last_heartbeat), self._beats.get(node.id, (0, 0.0))
+    def _record_heartbeat(self, node: t.Any, now: float) -> None:
+        stamp, (before, _seen) = nanoseconds(node.last_heartbeat), self._heartbeats.get(node.id, (0, 0.0))
         if stamp != before:
-            self._beats[node.id] = stamp, now
+            self._heartbeats[node.id] = stamp, now
             if before and stamp > before:
                 self._intervals.append((stamp - before) / 1e9)
 
     @property
     def heartbeat(self) -> float:
-        """The usual interval between a node's heartbeats in s, or 0 if none was seen."""
+        """The median interval between a node's heartbeats in seconds, or 0 if none was seen."""
         return statistics.median(self._intervals) if self._intervals else 0.0
 
     def silent_since(self, moment: float) -> set[str]:
-        """The workers that Warren lists as ready, although no heartbeat of theirs has arrived since ``moment``."""
-        return {node for node in self.ready if node in self._beats and self._beats[node][1] < moment}
+        """Return the workers that Warren lists as ready, but that have sent no heartbeat since ``moment``."""
+        return {node for node in self.ready if node in self._heartbeats and self._heartbeats[node][1] < moment}
 
     def counted(self, lost: frozenset[str]) -> dict[str, list[float]]:
-        """Of each service, since when its containers have run where nobody is lost; in order."""
+        """Return, by service name, the sorted start times of the containers that run on nodes other than ``lost``."""
         found: dict[str, list[float]] = defaultdict(list)
         for name, since in self.running_at.items():
             if self.records[name].node_id not in lost:
@@ -166,7 +166,7 @@ class Sightings:
         return {service: sorted(times) for service, times in found.items()}
 
     def down(self, lost: frozenset[str]) -> dict[str, float]:
-        """Until when the nodes that went down, or are lost, were so."""
+        """Return the time at which each down or lost node came back, or infinity if it has not."""
         until = dict.fromkeys(lost, math.inf)
         for when, node, status in self.changes:
             if status == "down" or node in until:
@@ -175,7 +175,7 @@ class Sightings:
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """Look on until all is well again, or until it cannot be; measurements as M(recovery) documents them."""
+    """Poll until the cluster has recovered or cannot recover. Return the ``recovery`` module's measurements."""
     with contextlib.closing(journal.Journal(Path(options.beside) / "journal.jsonl")) as shared:
         return await _watch(cluster, options, reporter, Changes(reporter, shared))
 
@@ -189,7 +189,7 @@ async def _watch(cluster: Cluster, options: Options, reporter: Reporter, changes
     retries = Retries(reporter)
     settled, why = False, ""
     while True:
-        looked = time.monotonic()
+        poll_started = time.monotonic()
         over.look(folder)
         try:
             sightings.take(time.time(), await polls.nodes(), await polls.containers())
@@ -199,19 +199,19 @@ async def _watch(cluster: Cluster, options: Options, reporter: Reporter, changes
         except WarrenError as error:
             retries.failed(error)
         if over.load and not wanted:
-            wanted = _wanted(folder, options.run_id)
+            wanted = _expected_replicas(folder, options.run_id)
         running = sightings.counted(over.lost)
         count, expected = sum(map(len, running.values())), sum(wanted.values())
         text = f"{count} containers run" if not wanted else f"{count} of {expected} containers run"
         text += f", {len(sightings.ready)} of {len(sightings.status)} workers ready"
         if over.load and over.fault:
             now = time.time()
-            known = _detection_over(sightings, over, now, factor)
-            settled = known and all(len(running.get(name, [])) >= count for name, count in wanted.items())
+            detected = _detection_over(sightings, over, now, factor)
+            settled = detected and all(len(running.get(name, [])) >= count for name, count in wanted.items())
             no_worker = max(NO_WORKER / factor, 2 * sightings.heartbeat)
-            if known and not sightings.ready and now - sightings.ready_at >= no_worker:
+            if detected and not sightings.ready and now - sightings.ready_at >= no_worker:
                 why = "no worker is ready, and none came back"
-            elif known and now - sightings.changed_at >= UNCHANGED:
+            elif detected and now - sightings.changed_at >= UNCHANGED:
                 why = f"nothing has changed for {UNCHANGED:.0f} s"
         reporter.progress(count, expected, "containers", text, now=settled or bool(why))
         if settled or why:
@@ -220,7 +220,7 @@ async def _watch(cluster: Cluster, options: Options, reporter: Reporter, changes
             reporter.end_early()
             why = reporter.stopped() or "it was stopped"
             break
-        await reporter.pause(max(options.interval, LOOK_SHARE * polls.last_time) - (time.monotonic() - looked))
+        await reporter.pause(max(options.interval, LOOK_SHARE * polls.last_time) - (time.monotonic() - poll_started))
     return {
         "started": round(started, 3),
         "ended": round(time.time(), 3),
@@ -229,52 +229,52 @@ async def _watch(cluster: Cluster, options: Options, reporter: Reporter, changes
         "resolution": slowest,
         "settled": settled,
         "why": "" if settled else why,
-        **_measured(sightings, wanted, over),
+        **_measurements(sightings, wanted, over),
     }
 
 
 def _detection_over(sightings: Sightings, over: Over, now: float, factor: float) -> bool:
-    """Whether every worker is marked down or is sending heartbeats, or Warren has had ample time to mark it down."""
+    """Return whether every worker is marked down or is sending heartbeats, or the detection timeout has passed."""
     if not over.silent or now >= over.last_hit + DETECTION_TIMEOUT / factor:
         return True
-    # Heartbeats that were in flight at the fault prove nothing.
+    # Ignore heartbeats from just after the fault, which may already have been in flight.
     undecided = sightings.silent_since(over.last_hit + KNOWN / factor / 2) | (over.lost & sightings.ready)
     return now >= over.last_hit + KNOWN / factor and not undecided
 
 
-def _wanted(folder: Path, run_id: str) -> dict[str, int]:
-    """How many containers each service of the run asks for that was acknowledged."""
-    asked: dict[str, int] = {}
-    there: dict[str, int] = {}
+def _expected_replicas(folder: Path, run_id: str) -> dict[str, int]:
+    """Return the replica count of each of the run's acknowledged services, by name."""
+    requested: dict[str, int] = {}
+    acknowledged: dict[str, int] = {}
     for event in journal.read(folder / "journal.jsonl"):
         name = str(event.get("service", ""))
         if run_id_of(name) != run_id:
             continue
         if event["event"] == "create":
-            asked[name] = int(event["replicas"])
-        elif event["event"] in ("created", "found") and name in asked:
-            there[name] = asked[name]
-    return there
+            requested[name] = int(event["replicas"])
+        elif event["event"] in ("created", "found") and name in requested:
+            acknowledged[name] = requested[name]
+    return acknowledged
 
 
-def _measured(sightings: Sightings, wanted: dict[str, int], over: Over) -> dict[str, t.Any]:
+def _measurements(sightings: Sightings, wanted: dict[str, int], over: Over) -> dict[str, t.Any]:
     down = sightings.down(over.lost)
     records: dict[str, list[t.Any]] = defaultdict(list)
     for one in sightings.ever.values():
         records[one.service_name].append(one)
     touched, on_lost, replacements = set(), 0, []
     for name, replicas in wanted.items():
-        # Two leaders may have put their clocks on them.
+        # Sort by first sighting, because the timestamps may come from two leaders with different clocks.
         ordered = sorted(records[name], key=lambda one: (sightings.first_seen[one.id], nanoseconds(one.created_at)))
         replacements += [sightings.first_seen[one.id] for one in ordered[replicas:]]
-        # What a worker gets once it is back is none of that.
-        then = [one for one in ordered if sightings.first_seen[one.id] < down.get(one.node_id, 0.0)]
-        if then:
+        # Only containers placed before their node came back were affected by the fault.
+        affected = [one for one in ordered if sightings.first_seen[one.id] < down.get(one.node_id, 0.0)]
+        if affected:
             touched.add(name)
-        on_lost += sum(sightings.absent_at[one.id] >= over.hit.get(one.node_id, math.inf) for one in then)
+        on_lost += sum(sightings.absent_at[one.id] >= over.hit.get(one.node_id, math.inf) for one in affected)
     running = sightings.counted(over.lost)
-    whole = all(len(running.get(name, [])) >= wanted[name] for name in touched)
-    back = [running[name][wanted[name] - 1] for name in touched] if whole else []
+    all_restored = all(len(running.get(name, [])) >= wanted[name] for name in touched)
+    restore_times = [running[name][wanted[name] - 1] for name in touched] if all_restored else []
     return {
         "expected": sum(wanted.values()),
         "running": sum(min(len(running.get(name, [])), replicas) for name, replicas in wanted.items()),
@@ -285,7 +285,7 @@ def _measured(sightings: Sightings, wanted: dict[str, int], over: Over) -> dict[
         "replaced": len(replacements),
         "last_replaced": max(replacements, default=None),
         "placed_on_lost": on_lost,
-        "restored_at": max(back, default=None),
+        "restored_at": max(restore_times, default=None),
         "workers": len(sightings.status),
         "ready_most": sightings.ready_most,
         "ready_end": len(sightings.ready),

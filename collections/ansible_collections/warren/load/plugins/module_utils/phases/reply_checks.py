@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks the content of replies against what the run knows to be true. PRIVATE to the collection.
+"""Check the content of replies against the run's known state. PRIVATE to the collection.
 
     checks = ReplyChecks(cluster, manager, reporter)
     recording = await open_loop(call, ...)  # calls of the lean client; the engine keeps their replies
@@ -35,8 +35,8 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.replies import Reply
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
-WRONG = "wrong reply"  # how the error text of such a call begins
-CLOCK_SLACK = 0.05  # seconds by which the journal's clock and the calls' may disagree
+WRONG = "wrong reply"  # the prefix of the error message for a call with a wrong reply
+CLOCK_SLACK = 0.05  # seconds by which journal times and call times may disagree
 FOLLOWER_LAG = 5.0  # seconds that a follower may be behind the leader
 LEADER_TIMEOUT = 1.0  # seconds
 MAX_EXAMPLES = 5
@@ -50,7 +50,7 @@ LISTS = {
 
 
 class Defect(t.NamedTuple):
-    """Why a reply is wrong for calls that were sent later than ``after`` and ended earlier than ``before``."""
+    """A defect in a reply. It applies only to calls sent after the time ``after`` and finished before ``before``."""
 
     kind: str
     detail: str
@@ -59,7 +59,7 @@ class Defect(t.NamedTuple):
 
 
 class ReplyTally:
-    """Checks the replies in any number of recordings, and adds up the outcome."""
+    """Checks the replies in any number of recordings, and accumulates the results."""
 
     def __init__(self) -> None:
         self._answered = self._checked = 0
@@ -73,7 +73,7 @@ class ReplyTally:
         self._answered += len(recording) - recording.failed
         replies, recording.replies.kept = recording.replies.kept, []
         self._checked += sum(len(reply.calls) for reply in replies)
-        times = _Times(recording)
+        times = _CallTimes(recording)
         wrong: dict[int, str] = {}
         for reply, defects in _defects(replies, times, expected, lag):
             for row in times.rows(reply) if defects else ():
@@ -87,7 +87,7 @@ class ReplyTally:
         recording.reject(wrong)
 
     def summary(self) -> dict[str, t.Any]:
-        """``replies`` of a phase's measurements. ``wrong`` is None if no reply was checked."""
+        """Return the ``replies`` section of a phase's measurements. ``wrong`` is None if no reply was checked."""
         return {
             "answered": self._answered,
             "checked": self._checked,
@@ -98,19 +98,19 @@ class ReplyTally:
 
 
 class ReplyChecks(ReplyTally):
-    """The tally of one manager in a run, by that run's journal. ``led``: it was the leader when the calls began."""
+    """Checks one manager's replies against the run's journal. ``led``: the manager was leader when calls began."""
 
     def __init__(self, cluster: Cluster, manager: str, reporter: Reporter, *, led: bool = False) -> None:
         super().__init__()
-        self._led = led
+        self._was_leader = led
         self._cluster = cluster
         self._manager = manager
         self._journal = reporter.journal.path
 
     async def apply(self, recording: Recording) -> None:
-        """check() with the lag that this manager is allowed. It decodes: call it when no call is being timed."""
+        """Run check() with this manager's allowed lag. Decoding is slow, so do not call this while timing calls."""
         expected = Expected(journal.read(self._journal))
-        # Under a fault a manager may be cut off for any time, or replay its log.
+        # During a fault, a manager may be partitioned or replaying its log, so allow any lag.
         self.check(recording, expected, math.inf if expected.faults else await self._allowed_lag())
 
     async def _allowed_lag(self) -> float:
@@ -120,19 +120,19 @@ class ReplyChecks(ReplyTally):
             return FOLLOWER_LAG
         if leader == self._manager:
             return 0.0
-        # A manager loses the leadership when it stalls or is cut off, and that can last for any time.
-        return math.inf if self._led else FOLLOWER_LAG
+        # A leader that was replaced was stalled or partitioned, so it may be arbitrarily far behind.
+        return math.inf if self._was_leader else FOLLOWER_LAG
 
 
-class _Times:
-    """When the calls of a recording were sent and done, in Unix time."""
+class _CallTimes:
+    """Looks up the Unix times at which the calls of a recording were sent and finished."""
 
     def __init__(self, recording: Recording) -> None:
         self._recording = recording
         self._rows: dict[int, int] = {}
 
     def rows(self, reply: Reply) -> list[int]:
-        """The rows of the calls that got this reply."""
+        """Return the recording's row numbers for the calls that received this reply."""
         self._rows = self._rows or {index: row for row, index in enumerate(self._recording.index)}
         return [self._rows[index] for index in reply.calls]
 
@@ -142,18 +142,18 @@ class _Times:
         return origin + recording.sent[row] - error, origin + recording.done[row] + error
 
     def span(self, reply: Reply) -> tuple[float, float]:
-        """From the end of the first call with this reply to the start of the last one, less the slack."""
+        """Return the time range from the end of the first call with this reply to the start of the last, less slack."""
         recording, rows = self._recording, self.rows(reply)
         first, last = min(map(recording.done.__getitem__, rows)), max(map(recording.sent.__getitem__, rows))
         return recording.origin + first + CLOCK_SLACK, recording.origin + last - CLOCK_SLACK
 
 
 def _defects(
-    replies: Sequence[Reply], times: _Times, expected: Expected, lag: float
+    replies: Sequence[Reply], times: _CallTimes, expected: Expected, lag: float
 ) -> Iterator[tuple[Reply, list[Defect]]]:
-    """Each reply with its defects."""
+    """Check the replies, and yield each with its list of defects."""
     lists: dict[tuple[str, bytes], list[tuple[Reply, list[Defect], set[str]]]] = {}
-    keys: dict[str, str] = {}  # so that all sets share their strings
+    keys: dict[str, str] = {}  # interns the keys, so that all sets share the same strings
     for reply in replies:
         try:
             content = decoded(reply.method, reply.data)
@@ -188,7 +188,7 @@ def _defects(
 
 
 def _key(method: str, item: t.Any) -> str:
-    """An identity that never comes back once it is gone. A node can register again under its id."""
+    """Return a key that is never reused. For a node, add its creation time, since a node can re-register its id."""
     if method == "ListNodes":
         return f"{item.id} {item.created_at.seconds}.{item.created_at.nanos}"
     return str(item.id)
@@ -219,9 +219,9 @@ def _list_defects(method: str, items: Sequence[t.Any], expected: Expected, lag: 
 def _single_defects(reply: Reply, item: t.Any, expected: Expected, lag: float) -> Iterator[Defect]:
     request = message(METHODS[reply.method].request).FromString(reply.request)
     field = "id" if request.id else "name"
-    asked, got = getattr(request, field), getattr(item, field)
-    if got != asked:
-        yield Defect("returns another service", f"returned {got or 'no service'} when asked for {asked}")
+    requested, got = getattr(request, field), getattr(item, field)
+    if got != requested:
+        yield Defect("returns another service", f"returned {got or 'no service'} when asked for {requested}")
     elif known := expected.services.get(item.id) or expected.by_name.get(item.name):
         yield from _service_defects(item, known, expected, lag)
 

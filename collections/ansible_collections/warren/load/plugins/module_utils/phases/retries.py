@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What every phase does when a call fails: count it, and repeat it until the phase's own deadline.
+"""Count failed calls, and retry them until the phase's deadline. Used by all phases.
 
-A slow host or a long way drops connections now and then, and that is no reason to end. Two things are: an answer that
-will be the same the next time, and managers of which no process has listened for a while.
+A slow host or network drops connections occasionally, which should not end a phase. Retrying stops early in only two
+cases: the error is permanent, or the managers have refused connections for a while.
 """
 
 from __future__ import annotations
@@ -24,11 +24,11 @@ if t.TYPE_CHECKING:
 T = t.TypeVar("T")
 
 PAUSE = 0.5  # seconds between two attempts
-GONE_TIMEOUT = 30.0  # seconds in which a manager that ended is started again, if anybody does
+GONE_TIMEOUT = 30.0  # seconds to wait for a stopped manager to be restarted
 
 
 class Phase(t.Protocol):
-    """What Retries need of a phase: a Reporter, or a Query."""
+    """The interface that Retries needs from a phase. Reporter and Query implement it."""
 
     retries: Counter[str]
 
@@ -40,29 +40,29 @@ class Phase(t.Protocol):
 
 
 class Query:
-    """The phase of a module that only asks, and may do so for ``seconds``."""
+    """A minimal Phase for read-only modules, with a deadline ``seconds`` from now."""
 
     def __init__(self, seconds: float) -> None:
         self.retries: Counter[str] = Counter()
         self._end = time.monotonic() + seconds
 
     def stopped(self) -> str | None:
-        """Whether there is no time for another attempt, as a clause for a sentence."""
+        """Return a reason to stop if there is no time for another attempt, else None."""
         return "the deadline has passed" if time.monotonic() + PAUSE > self._end else None
 
     async def pause(self, seconds: float) -> None:
-        """Sleep."""
+        """Sleep for ``seconds``."""
         await asyncio.sleep(seconds)
 
     def progress(self, done: int, total: int, unit: str, text: str, *, now: bool = False) -> None:
-        """Nobody watches."""
+        """Do nothing, because a query does not report progress."""
 
 
 class Retries:
-    """Repeats reads as ``await retries(read)``, and counts every failure in the phase's ``retries``.
+    """Retries a read with ``await retries(read)``, and counts each failure in the phase's ``retries``.
 
-    A loop that looks again anyway tells it by failed() and answered(), and ends when gone() says why. ``patient`` is
-    False for whoever cannot expect that a manager is there: where none listens, that is an answer.
+    A loop that polls anyway calls failed() and answered() instead, and stops when gone() returns a reason. With
+    ``patient=False``, a refused connection is final; use that if no manager is expected to be running.
     """
 
     def __init__(self, phase: Phase, *, patient: bool = True) -> None:
@@ -71,7 +71,7 @@ class Retries:
         self._refused_since: float | None = None
 
     def answered(self) -> None:
-        """Take note that a manager has answered."""
+        """Record that a manager has answered."""
         self._refused_since = None
 
     def failed(self, error: WarrenError) -> None:
@@ -83,15 +83,15 @@ class Retries:
             self._refused_since = time.monotonic()
 
     def gone(self) -> str | None:
-        """That no manager is there any more, as a clause for a sentence; None as long as there is hope."""
+        """Return a reason to give up if the managers have refused connections for too long, else None."""
         if self._refused_since is None:
             return None
-        silence = time.monotonic() - self._refused_since
-        hopeless = silence > GONE_TIMEOUT or not self._patient
-        return f"no manager has answered for {silence:.0f} s" if hopeless else None
+        refused_for = time.monotonic() - self._refused_since
+        give_up = refused_for > GONE_TIMEOUT or not self._patient
+        return f"no manager has answered for {refused_for:.0f} s" if give_up else None
 
     async def __call__(self, read: Callable[[], Awaitable[T]]) -> T:
-        """What ``read()`` returns in the end; raises its last error where that will not pass, or time is up."""
+        """Retry ``read()`` and return its result. Raise its last error if that is permanent or time runs out."""
         while True:
             try:
                 found = await read()

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Roll a run's services to another image, and measure their availability meanwhile. PRIVATE to the collection."""
+"""Update a run's services to a new image, and measure availability during the update. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ SUFFIX = "-next"
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """The options of module rolling_update."""
+    """The options of the ``rolling_update`` module."""
 
     run_id: str
     image: str = ""
@@ -37,7 +37,7 @@ class Options:
         check_positive(interval=self.interval, stop_timeout=self.stop_timeout)
 
     def image_after(self, current: str) -> str:
-        """The image that a service is updated to."""
+        """Return the image to update a service to, given its ``current`` image."""
         if self.image or not self.retag:
             return self.image or current
         name = current.partition("@")[0]
@@ -46,7 +46,7 @@ class Options:
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """Update every service; measurements as M(rolling_update) documents them."""
+    """Update every service, and return the ``rolling_update`` module's measurements."""
     rollout = Rollout(cluster, options.run_id, options.interval, reporter)
     services = await rollout.services()
     targets = [Target(one.id, one.replicas, one.replicas, options.image_after(one.image)) for one in services]

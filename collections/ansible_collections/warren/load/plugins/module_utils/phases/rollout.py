@@ -29,13 +29,13 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
 COLUMNS = ("origin_unix_s", "time_s", "desired", "running", "updated", "stopping", "fewest_of_a_service")
-CONCURRENCY = 16  # requests
+CONCURRENCY = 16  # maximum number of requests in flight
 POLL_SHARE = 10  # polling takes at most a tenth of the time
 REQUEST_TIMEOUT = 30.0
 
 
 class Rollout:
-    """Call ``services()``, then ``run()`` with a target for each of them."""
+    """Scales or updates a run's services. Call ``services()``, then ``run()`` with a Target for each service."""
 
     def __init__(self, cluster: Cluster, run_id: str, interval: float, reporter: Reporter) -> None:
         self._cluster, self._run_id, self._interval, self._reporter = cluster, run_id, interval, reporter
@@ -46,10 +46,10 @@ class Rollout:
         self._polled = self._origin = time.monotonic()
         self._resolution = 0.0
         self._request_times: list[float] = []
-        self._refused: dict[str, WarrenError] = {}  # by service
+        self._refused: dict[str, WarrenError] = {}  # by service id
 
     async def services(self) -> list[t.Any]:
-        """The run's services, once each has its replicas. Raises ValueError if that never happens."""
+        """Wait until each of the run's services runs all its replicas, and return them. Raise ValueError on timeout."""
         listed = await self._retries(self._observer.services)
         ours = [one for one in listed if run_id_of(one.name) == self._run_id and index_of(one.name)]
         if not ours:
@@ -70,7 +70,10 @@ class Rollout:
     async def run(
         self, targets: Sequence[Target], method: str, request: Callable[[Target], t.Any], stop_timeout: float
     ) -> dict[str, t.Any]:
-        """The measurements. After convergence, polls up to ``stop_timeout`` s more for old containers to stop."""
+        """Send the requests, poll until the services converge, and return the measurements.
+
+        After convergence, wait up to ``stop_timeout`` seconds for the old containers to stop.
+        """
         for target in targets:
             target.start(self._records[target.id])
         self._reporter.event("rollout", replicas={one.id: one.replicas for one in targets})
@@ -112,7 +115,7 @@ class Rollout:
             try:
                 await self._cluster.write(method, request(target), REQUEST_TIMEOUT)
             except OutcomeUnknown as error:
-                # Not repeated: a second update would replace the replacements. The polls show whether it arrived.
+                # Do not retry: a second update would replace the new containers. Polling shows whether it arrived.
                 self._reporter.problems.append(f"a request may not have arrived ({error})")
             except WarrenError as error:
                 self._refused[target.id] = error
@@ -150,7 +153,7 @@ class Rollout:
             reporter.end_early(f"Warren refused {len(self._refused)} of {many(len(targets), 'request')} ({first})")
 
     async def _observe(self, targets: Sequence[Target]) -> bool:
-        """Poll once. False if that failed: the bounds of the next poll then cover the longer gap."""
+        """Poll once and update the targets. Return False on failure; the next poll's bounds then cover the gap."""
         since = max(0.0, self._polled - self._origin)
         try:
             await self._poll()
@@ -181,7 +184,7 @@ class Rollout:
 
 
 def _totals(targets: Sequence[Target]) -> tuple[int, int, int, int, int]:
-    """The last five of COLUMNS."""
+    """Return the values for the last five COLUMNS: desired, running, updated, stopping, and fewest per service."""
     available = [len(one.available) for one in targets]
     return (
         sum(one.replicas for one in targets),

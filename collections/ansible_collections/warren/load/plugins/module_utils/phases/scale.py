@@ -21,11 +21,11 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
 DOUBLE, INITIAL = "double", "initial"
-MOST = 100_000  # replicas of a service
+MOST = 100_000  # maximum replicas per service
 
 
 def scaled(to: str, current: int, initial: int) -> int:
-    """The replicas that ``to`` asks for. Raises ValueError with a clause that says what is allowed."""
+    """Return the replica count that the ``to`` option asks for. Raise ValueError with the allowed values if invalid."""
     if to in (DOUBLE, INITIAL):
         return 2 * current if to == DOUBLE else initial
     if not (to.isascii() and to.isdigit() and len(to) < 10 and 1 <= int(to) <= MOST):
@@ -36,7 +36,7 @@ def scaled(to: str, current: int, initial: int) -> int:
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """The options of module scale."""
+    """The options of the ``scale`` module."""
 
     run_id: str
     to: str = DOUBLE
@@ -53,7 +53,7 @@ class Options:
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """Scale every service; measurements as M(scale) documents them."""
+    """Scale every service, and return the ``scale`` module's measurements."""
     rollout = Rollout(cluster, options.run_id, options.interval, reporter)
     creates = (event for event in journal.read(reporter.journal.path) if event.get("event") == "create")
     initial = {event.get("service"): event.get("replicas") for event in creates}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Delete a run's services as a user does, wait until the cluster has settled, and count what is left of them."""
+"""Delete a run's services without purging, wait for the cluster to settle, and count what is left of them."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ RETRY_PAUSE = 1.0
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """Wait for ``seconds`` after the last service is gone, with a look each ``interval`` s."""
+    """Wait for ``seconds`` after the last service is deleted, polling every ``interval`` seconds."""
 
     run_id: str
     seconds: float
@@ -40,16 +40,17 @@ class Options:
         check_positive(seconds=self.seconds, interval=self.interval)
 
     def owns(self, name: str) -> bool:
-        """Whether a service of that name is to be deleted."""
+        """Return whether to delete the service with this name."""
         return run_id_of(name) == self.run_id
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """Delete, wait and count; measurements as M(settle) documents them."""
+    """Delete the services, wait, and count leftovers. Return the ``settle`` module's measurements."""
     started, began = time.monotonic(), time.time()
     cleanup = Cleanup(cluster, options, reporter, silent=True)
     await cleanup.first_look()
-    Changes(reporter).take(cleanup.containers_left.values(), time.time())  # what ends after this look was deleted
+    # Journal the state now, so that containers that end later count as deleted.
+    Changes(reporter).take(cleanup.containers_left.values(), time.time())
     async with cleanup.deletes.measuring():
         while cleanup.services_left and not (reporter.stopped() or cleanup.retries.gone()):
             refused = cleanup.failures.total()
@@ -61,7 +62,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 await reporter.pause(RETRY_PAUSE)
                 continue
             if cleanup.failures.total() == refused:
-                break  # a service that is still there was said to be deleted: it is not deleted twice
+                break  # all deletes were acknowledged, so do not repeat them, even if a service is still listed
     observer = Observer(cluster, leader_only=True, time_left=reporter.time_left)
     end = time.monotonic() + options.seconds
     while (left := end - time.monotonic()) > 0 and not reporter.stopped():
@@ -75,8 +76,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         await reporter.pause(min(options.interval, max(0.05, left)))
     if reporter.stopped():
         reporter.end_early()
-    there = await cleanup.retries(observer.services)
-    services, left = {one.id for one in there}, sum(options.owns(one.name) for one in there)
+    listed = await cleanup.retries(observer.services)
+    services, left = {one.id for one in listed}, sum(options.owns(one.name) for one in listed)
     records = [one for one in await cleanup.retries(observer.containers) if options.owns(one.service_name)]
     deleted = len(cleanup.services) - left
     text = f"{deleted} services deleted, {len(records)} container records left"

@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Send one schedule of calls from several generators. PRIVATE to the collection.
 
-The engines never talk to each other. An engine says in its status what it waits for, and the action that polls it
-answers with a file in its folder (plugin_utils/actions/relay.py):
+The load engines never talk to each other. Each engine publishes in its status what it is waiting for, and the action
+plugin that polls it answers with a file in the engine's folder (see plugin_utils/actions/relay.py):
 
     first generator                     every other generator (module _share)
     READY, with the plan  ───────────▶  starts, connects, READY
@@ -59,28 +59,28 @@ if t.TYPE_CHECKING:
 
     from .reply_checks import ReplyChecks
 
-POLL = 0.05  # seconds between two looks for an answer
-QUIET = 0.25  # seconds between warm-up and start, to collect garbage
+POLL = 0.05  # seconds between checks for the controller's answer
+QUIET = 0.25  # seconds between the warm-up and the start, reserved for garbage collection
 
 
 class Sender:
-    """One engine's share of a schedule. With fewer than two ``generators`` it has all calls, and never waits."""
+    """Coordinates one generator's share of a schedule. A single generator sends all calls and never waits."""
 
     def __init__(self, generators: Sequence[str], place: int, options: CallOptions, reporter: Reporter) -> None:
         self._generators, self._options, self._reporter = generators, options, reporter
         self.shared = len(generators) > 1
         self.share = Share(place, max(1, len(generators)))
-        self.measurements: dict[str, t.Any] = {}  # what merge() adds to those of the phase
+        self.measurements: dict[str, t.Any] = {}  # extra measurements for the phase, set by merge()
         self._audit: dict[str, t.Any] = {}
         self._lost: list[str] = []
 
     async def warm_up(self, warm_up: WarmUp, manager: str, rate: float, calls: int) -> None:
-        """Agree on the start, and warm up until shortly before it."""
+        """Agree on a start time with the other generators, and send warm-up calls until shortly before it."""
         if not self.shared:
             await warm_up.planned(rate)
             return
         plan = {"manager": manager, "rate": rate, "calls": calls}
-        answer = await self._ask(READY, START, "waiting for the other generators", plan=plan)
+        answer = await self._ask_controller(READY, START, "waiting for the other generators", plan=plan)
         if answer is None:
             return
         start = time.monotonic() + float(answer["start"]) - time.time()
@@ -94,11 +94,11 @@ class Sender:
             await self._reporter.pause(self.share.start - LEAD - time.monotonic())
 
     def own(self, offsets: Sequence[float]) -> Sequence[float]:
-        """The offsets of this generator's calls."""
+        """Return the scheduled times of the calls that this generator sends."""
         return offsets[self.share.place :: self.share.of] if self.shared else offsets
 
     def part(self, recording: Recording, audit: Audit, offsets: Sequence[float]) -> Part:
-        """This generator's part, with its audit."""
+        """Bundle this generator's recording, stalls and audit report into a Part."""
         own = self.own(offsets)
         short = shortfall(recording, own) if own else ""
         return Part(recording, audit.stalls, audit.report(recording.own_lag(), self._options.shares_host_with, short))
@@ -106,18 +106,18 @@ class Sender:
     async def merge(
         self, recording: Recording, audit: Audit, offsets: Sequence[float], calls: Calls, checks: ReplyChecks
     ) -> Recording:
-        """On the first generator: wait for the other parts, check the replies of all, and return all calls."""
+        """Wait for the other generators' results, check all replies, and merge them. Runs on the first generator."""
         with self.samples(calls) as keep:
             keep(recording)
-        outcome = await self._ask(SENT, OUTCOME, "collecting the samples of the other generators") or {}
+        outcome = await self._ask_controller(SENT, OUTCOME, "collecting the samples of the other generators") or {}
         parts, rows = {}, []
         for place, name in enumerate(self._generators):
             numbers = range(place, len(offsets), self.share.of)
-            told: dict[str, t.Any] = outcome.get(name) or {"lost": self._reporter.stopped()}
-            offset = told.get("clock_offset")
+            status: dict[str, t.Any] = outcome.get(name) or {"lost": self._reporter.stopped()}
+            offset = status.get("clock_offset")
             row: dict[str, t.Any] = {"name": name, "calls": len(numbers), "clock_offset": offset, "lost": None}
             try:
-                part = self._received(place, numbers, told) if place else self.part(recording, audit, offsets)
+                part = self._read_part(place, numbers, status) if place else self.part(recording, audit, offsets)
             except ValueError as error:
                 self._lost.append(f"generator {name} was lost with its {len(numbers)} calls: {error}")
                 rows.append(row | {"lost": str(error), "sent": 0, "ok": 0, "response_time": None, "audit": None})
@@ -132,14 +132,14 @@ class Sender:
             rows.append(
                 row | {"sent": len(own), "ok": len(own) - own.failed, "response_time": times, "audit": part.audit}
             )
-        whole = Merged(list(parts.values()))
-        whole.left_out += sum(row["calls"] for row in rows if row["lost"])
+        merged = Merged(list(parts.values()))
+        merged.left_out += sum(row["calls"] for row in rows if row["lost"])
         self.measurements = {"generators": rows}
         self._audit = merged_audit({name: part.audit for name, part in parts.items()}, self._lost)
-        return whole
+        return merged
 
     def conclude(self) -> None:
-        """After merge(): replace the phase's audit by that of all generators. A lost generator fails the step."""
+        """After merge(), set the phase's audit to the merged audit, and fail the step if a generator was lost."""
         if self._audit:
             self._reporter.audit["generator"] = self._audit
         if self._lost:
@@ -147,7 +147,7 @@ class Sender:
 
     @contextlib.contextmanager
     def samples(self, calls: Calls) -> t.Iterator[Callable[[Recording], None]]:
-        """Writes this generator's own samples, with times on its own clock."""
+        """Yield a callback that writes this generator's samples to a separate file, with times on its own clock."""
         table = samples.Table(self._reporter.work_dir / samples_file(self._reporter.step, self.share.place), COLUMNS)
         try:
             yield samples.calls_into(table, calls.plan.__getitem__)
@@ -155,10 +155,10 @@ class Sender:
             table.close()
             self._reporter.problems += [table.error] if table.error else []
 
-    def _received(self, place: int, numbers: range, told: dict[str, t.Any]) -> Part:
-        """Raises ValueError with the reason why there is no part."""
-        if told.get("lost"):
-            raise ValueError(told["lost"])
+    def _read_part(self, place: int, numbers: range, status: dict[str, t.Any]) -> Part:
+        """Read and delete another generator's result file. Raise ValueError with the reason if it is unavailable."""
+        if status.get("lost"):
+            raise ValueError(status["lost"])
         path = self._reporter.work_dir / part_file(place)
         try:
             content = path.read_bytes()
@@ -167,10 +167,10 @@ class Sender:
             raise ValueError(f"its samples cannot be read ({error.strerror})") from error
         return unpack(content, numbers)
 
-    async def _ask(self, stage: str, name: str, text: str, **details: t.Any) -> dict[str, t.Any] | None:
-        """The controller's answer in the file ``name``, or None if the phase must stop first."""
+    async def _ask_controller(self, stage: str, name: str, text: str, **details: t.Any) -> dict[str, t.Any] | None:
+        """Wait for the controller's answer in the file ``name``. Return it, or None if the phase stops first."""
         path = self._reporter.work_dir / name
-        path.unlink(missing_ok=True)  # of a run that was killed
+        path.unlink(missing_ok=True)  # a killed run may have left this file behind
         with self._reporter.asking({"stage": stage, **details}):
             while not self._reporter.stopped():
                 if path.exists():
@@ -184,7 +184,7 @@ class Sender:
 
 @dataclasses.dataclass(frozen=True)
 class Options(CallOptions):
-    """The whole schedule, ``calls`` at ``rate``/s, and this generator's ``place`` among the ``generators``."""
+    """The full schedule (``calls`` at ``rate`` per second), and this generator's index ``place`` in ``generators``."""
 
     calls: int = 1
     rate: float = 1.0
@@ -199,7 +199,7 @@ class Options(CallOptions):
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """On another generator than the first: send its share, and leave its part for the controller to fetch."""
+    """Send an additional generator's share of the calls, and write the results for the controller to fetch."""
     retries = Retries(reporter)
     manager, client = await retries(lambda: find_manager(cluster, options.manager))
     mix = parse_mix(options.methods)

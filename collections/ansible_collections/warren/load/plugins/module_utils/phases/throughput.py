@@ -2,13 +2,13 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The load testing guide's API Throughput Test, and then the same server under planned arrivals at half its rate.
+"""Run the API Throughput Test from Warren's load testing guide, then an open loop at half the highest rate.
 
-The guide's two forms are closed loops: ``ab -n 1000 -c 10`` keeps 10 calls outstanding, its shell loop has 10 clients
-that call 100 times each, one after another. Both are over in a moment, in which a server reaches what it cannot hold.
-Loops with more outstanding follow, each for 5 s (a stock scheduler tick), as long as they reach more: only then is the
-rate the highest, held, and known whose limit it is. Their times hide stalls (a stalled server is asked less), so what
-is judged are the response times of the planned arrivals.
+The guide has two closed loops: ``ab -n 1000 -c 10`` keeps 10 calls in flight, and a shell loop runs 10 clients that
+each make 100 sequential calls. Both are so short that a server can reach a rate that it cannot sustain. Loops with
+higher concurrency follow, for 5 s each (one default scheduler tick), for as long as the rate keeps rising. These find
+the highest sustained rate and its bottleneck. Closed loops hide stalls, because a stalled server gets fewer requests,
+so the objectives judge the response times of the open loop.
 """
 
 from __future__ import annotations
@@ -66,21 +66,22 @@ if t.TYPE_CHECKING:
 
     Way = Callable[[int], Awaitable[object]]
 
-SHARE = 0.5  # of the highest rate, for the planned arrivals
-MOST_PLANNED = 300_000  # calls, each of which is kept until the end
-WIDER = 4  # times as many calls outstanding in each further loop,
-STEPS = 2  # of which there are so many at most
-GROWTH = 1.1  # times as high as another, a rate counts as higher
-BUSY = 90.0  # percent of the time; a generator that uses a CPU, or waits for one, for longer has nothing left to give
-WAITED = 20.0  # percent of the time; where it waits for longer, its host is busy, and a server there waits as well
+SHARE = 0.5  # the open loop runs at this fraction of the highest closed-loop rate
+MOST_PLANNED = 300_000  # maximum calls in an open loop, since each is kept in memory until the end
+WIDER = 4  # factor by which each further closed loop raises the concurrency
+STEPS = 2  # maximum number of further closed loops with higher concurrency
+GROWTH = 1.1  # a rate counts as higher only if it exceeds the previous best by this factor
+BUSY = 90.0  # the generator is saturated if it uses or waits for a CPU for this percentage of the time
+WAITED = 20.0  # a generator CPU wait of this percentage means that its host is busy, which also delays a server there
 
 
 @dataclasses.dataclass(frozen=True)
 class Options(CallOptions):
-    """``calls`` at ``concurrency``, ``clients`` by ``calls_each``, then half the rate held for ``seconds``.
+    """The sizes of the two closed loops, and the duration of the open loop.
 
-    ``planned_calls`` is deprecated: that many calls at half the rate, instead of ``seconds``. ``probes`` are created
-    among the planned calls: see probe_services.py.
+    One closed loop sends ``calls`` calls at ``concurrency``; in the other, ``clients`` clients send ``calls_each``
+    each. The open loop runs for ``seconds``, or for ``planned_calls`` calls (deprecated). ``probes`` probe services are
+    created during the open loop: see probe_services.py.
     """
 
     calls: int = 1000
@@ -109,14 +110,14 @@ class Options(CallOptions):
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """Make all parts; measurements as M(throughput) documents them, the generator's audit in ``reporter.audit``."""
+    """Run all loops, and return the ``throughput`` module's measurements. Set ``reporter.audit`` as well."""
     retries = Retries(reporter)
     manager, client = await retries(lambda: find_manager(cluster, options.manager))
     started, began = time.monotonic(), time.time()
     encoded = await retries(lambda: encoded_requests(client, options.run_id, parse_mix(options.methods)))
     with reporter.table(("part", *COLUMNS)) as table, collected():
         checks = ReplyChecks(cluster, manager, reporter)
-        test = _Test(manager, client, encoded, options, reporter, table, checks)
+        test = _ThroughputTest(manager, client, encoded, options, reporter, table, checks)
         kept = await test.kept_outstanding("ab", options.concurrency)
         parallel = await test.parallel()
         wider, grew = await test.wider(max(kept, parallel, key=_Loop.reached))
@@ -137,7 +138,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             },
             "wider": [{"concurrency": loop.outstanding, "connections": 1, **loop.told()} for loop in wider],
             "highest_rate": best.rate,
-            "limit": _whose_limit(best, loops, grew=grew) if highest else None,
+            "limit": _find_bottleneck(best, loops, grew=grew) if highest else None,
             "planned": None,
             "probe_services": 0,
         }
@@ -162,7 +163,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
 
 @dataclasses.dataclass(frozen=True)
 class _Loop:
-    """A closed loop that has ended: what was called with how many outstanding, and what that took of the generator."""
+    """A finished closed loop: its concurrency, its calls, and the generator's CPU use."""
 
     name: str
     outstanding: int
@@ -172,18 +173,18 @@ class _Loop:
 
     @functools.cached_property
     def rate(self) -> Number:
-        """Answered calls a second, with the interval that their distances in time allow for."""
+        """Successful calls per second, with a confidence interval derived from the gaps between replies."""
         columns = zip(self.recording.done, self.recording.outcome, strict=True)
         between = rate_number([done for done, position in columns if not position], 0.0, "1/s")
         return number(self.reached(), "1/s", between["n"], between["low"], between["high"])
 
     def reached(self) -> float:
-        """Answered calls a second."""
+        """Return the number of successful calls per second."""
         recording = self.recording
         return len(recording.service_time()) / recording.duration if recording.duration else 0.0
 
     def told(self) -> dict[str, t.Any]:
-        """Its part of the measurements: no response time, no send lag."""
+        """Return this loop's measurements. A closed loop has no response time or send lag."""
         made = len(self.recording) if self.name == "wider" else len(self.calls.plan)
         found = totals(self.recording, made, timeout=0.0, planned=False)
         for name in ("rate_achieved", "response_time", "server_time", "send_lag", "withheld"):
@@ -192,11 +193,11 @@ class _Loop:
         return {**found, "rate": self.rate, "generator_cpu": number(self.share.used, "%"), "generator_waited": waited}
 
 
-def _whose_limit(best: _Loop, loops: Sequence[_Loop], *, grew: bool) -> dict[str, str]:
-    """What kept the highest rate from being higher, and how that is known: ``{"of", "because"}``.
+def _find_bottleneck(best: _Loop, loops: Sequence[_Loop], *, grew: bool) -> dict[str, str]:
+    """Identify the bottleneck of the highest rate, and return it with the evidence as ``{"of", "because"}``.
 
-    ``generator``; ``streams``, where the server takes no more calls at a time on a connection; ``callers``, where the
-    rate still ``grew`` with the most calls outstanding that were tried; or ``server``.
+    ``of`` is ``generator``, ``streams`` (the server's limit of concurrent calls per connection), ``callers`` (the rate
+    still ``grew`` at the highest concurrency tried), or ``server``.
     """
     used, waited = best.share.used, best.share.waited or 0.0
     widest = max(loops, key=lambda loop: loop.outstanding)
@@ -214,8 +215,8 @@ def _whose_limit(best: _Loop, loops: Sequence[_Loop], *, grew: bool) -> dict[str
     return {"of": "server", "because": because}
 
 
-class _Test:
-    """The parts, one after another, on connections of their own."""
+class _ThroughputTest:
+    """Runs the parts of the throughput test in sequence, each on new connections."""
 
     def __init__(
         self,
@@ -236,17 +237,20 @@ class _Test:
         self._table = table
         self._retries = Retries(reporter)
         self._mix = parse_mix(options.methods)
-        self._done = self._told = 0  # calls made in the parts that are over, and in all
+        self._done = self._reported = 0  # calls in the finished parts; calls shown in the progress line
         self._total = options.calls + options.clients * options.calls_each
-        self._figures = LiveFigures()  # of the current part
-        self._checked = table.tell()  # the end of the samples whose replies are checked
+        self._figures = LiveFigures()  # live statistics of the current part
+        self._checked = table.tell()  # the table position up to which replies have been checked
         self.left_out = 0
         self.sender = Sender(options.generators, 0, options, reporter)
         self.warmed: dict[str, t.Any] | None = None
 
     async def kept_outstanding(self, name: str, concurrency: int, seconds: float = math.inf) -> _Loop:
-        """``concurrency`` calls outstanding on one connection: ``options.calls``, or these again for ``seconds``."""
-        options, whole = self._options, math.isinf(seconds)
+        """Run a closed loop with ``concurrency`` calls in flight on one connection.
+
+        Send ``options.calls`` calls, or repeat them for ``seconds`` if that is finite.
+        """
+        options, fixed_count = self._options, math.isinf(seconds)
         count = options.calls
         calls = self._calls(count)
 
@@ -258,44 +262,49 @@ class _Test:
                 warm_up = WarmUp(call, count, options, self._reporter)
                 await warm_up.closed(concurrency)
                 self.warmed = await warm_up.told()
-            told = self._teller(f"{concurrency} at a time")
-            keep = self._keeper(method, name)
+            progress = self._progress_callback(f"{concurrency} at a time")
+            keep = self._sample_writer(method, name)
             with Share() as share:
-                recording = await self._closed(
-                    lambda index: call(index % count), count if whole else MOST_CALLS, concurrency, told, keep, seconds
+                recording = await self._run_closed_loop(
+                    lambda index: call(index % count),
+                    count if fixed_count else MOST_CALLS,
+                    concurrency,
+                    progress,
+                    keep,
+                    seconds,
                 )
         await self._check(recording, method, name)
-        self._add(recording, whole=whole)
+        self._count_part(recording, whole=fixed_count)
         return _Loop(name, concurrency, calls, recording, share)
 
     async def parallel(self) -> _Loop:
-        """``clients`` connections, on each of which one call follows another."""
+        """Run a closed loop with ``clients`` connections, each sending one call at a time."""
         options = self._options
         each = options.calls_each
         calls = self._calls(options.clients * each)
         async with contextlib.AsyncExitStack() as stack:
-            ways = []
+            senders = []
             for _client in range(options.clients):
                 through = calls.through(self._client, options.timeout, self._retries)
-                ways.append(await stack.enter_async_context(through))
+                senders.append(await stack.enter_async_context(through))
 
-            def closed(way: Way, first: int) -> Awaitable[Recording]:
-                keep = self._keeper(lambda index: calls.plan[first + index], "parallel")
-                return self._closed(lambda index: way(first + index), each, 1, told, keep)
+            def closed(send: Way, first: int) -> Awaitable[Recording]:
+                keep = self._sample_writer(lambda index: calls.plan[first + index], "parallel")
+                return self._run_closed_loop(lambda index: send(first + index), each, 1, progress, keep)
 
-            told = self._teller(f"{options.clients} clients")
+            progress = self._progress_callback(f"{options.clients} clients")
             started = time.monotonic()
-            loops = [closed(way, each * client) for client, way in enumerate(ways)]
+            loops = [closed(send, each * client) for client, send in enumerate(senders)]
             with Share() as share:
                 recording = merged(await asyncio.gather(*loops), each, time.monotonic() - started)
         await self._check(recording, calls.plan.__getitem__, "parallel")
-        self._add(recording)
+        self._count_part(recording)
         return _Loop("parallel", options.clients, calls, recording, share)
 
     async def wider(self, best: _Loop) -> tuple[list[_Loop], bool]:
-        """Loops with more and more outstanding calls, and whether the last of them still reached more.
+        """Run closed loops at rising concurrency. Return them, and whether the last one still raised the rate.
 
-        Each lasts as long as the server needs to do all that it does beside the calls.
+        Each loop lasts one scheduler tick, so that it includes the server's background work.
         """
         found: list[_Loop] = []
         seconds = SCHEDULER_TICK / self._options.clock_factor
@@ -313,14 +322,14 @@ class _Test:
         return found, grew
 
     async def planned(self, offsets: list[float], rate: float, probes: ProbeServices) -> dict[str, t.Any]:
-        """The measurements of calls due at ``offsets``, at ``rate``/s, on one connection."""
+        """Run the open loop on one connection, with calls due at ``offsets``, and return its measurements."""
         options, reporter, sender = self._options, self._reporter, self.sender
         count = len(sender.own(offsets))
         self._total += count
         calls = self._calls(len(offsets))
         seconds = lasting(options.arrivals, rate, len(offsets)) if options.planned_calls else options.seconds
         async with calls.through(self._client, options.timeout, self._retries) as call:
-            floor = await calibrate(options.calibration, options.arrivals, rate, calls.reply_bytes, reporter)
+            baseline = await calibrate(options.calibration, options.arrivals, rate, calls.reply_bytes, reporter)
             warm_up = WarmUp(call, len(offsets), options, reporter)
             await sender.warm_up(warm_up, self._manager, rate, len(offsets))
             with collected():
@@ -335,24 +344,24 @@ class _Test:
                             drain=options.timeout,
                             ended=reporter.stopped,
                             hopeless=hopeless(count) if options.give_up else None,
-                            progress=self._teller(f"planned at {rate:.0f}/s"),
-                            keep=self._keeper(calls.plan.__getitem__, "planned"),
+                            progress=self._progress_callback(f"planned at {rate:.0f}/s"),
+                            keep=self._sample_writer(calls.plan.__getitem__, "planned"),
                             describe=describe,
                         )
             warmed = await warm_up.recording()
-        probed = await probes.finish(audit.stalls)  # first: decoding would delay a create that is under way
+        probed = await probes.finish(audit.stalls)  # before checking replies, which would delay an in-flight create
         if sender.shared:
             recording = await sender.merge(recording, audit, offsets, calls, self._checks)
             self._rewrite(recording, calls.plan.__getitem__, "planned")
         else:
             await self._check(recording, calls.plan.__getitem__, "planned")
-        self._add(recording, whole=not recording.gave_up)
+        self._count_part(recording, whole=not recording.gave_up)
         text = f"{len(recording)} of {len(offsets)} calls planned at {rate:.0f}/s{final_text(recording)}"
         reporter.progress(self._done, max(self._done, self._total), "calls", text, now=True)
-        less = shortfall(recording, offsets)
+        missing_load = shortfall(recording, offsets)
         if recording.gave_up:
-            reporter.problems.append(f"{less}: {GAVE_UP}")
-        reporter.audit = {"generator": audit.report(recording.own_lag(), options.shares_host_with, less)}
+            reporter.problems.append(f"{missing_load}: {GAVE_UP}")
+        reporter.audit = {"generator": audit.report(recording.own_lag(), options.shares_host_with, missing_load)}
         reporter.problems += calls.closings()
         await calls.settle(reporter, warmed, recording)
         return {
@@ -363,7 +372,7 @@ class _Test:
             "arrivals": options.arrivals,
             "seed": options.drawn_from,
             "concurrency": 0,
-            "calibration": floor,
+            "calibration": baseline,
             "warm_up": await warm_up.told(),
             "rates": calls.by_rate(recording, options, rate, offsets, audit.stalls),
             "methods": calls.by_method(recording, options, seconds, audit.stalls),
@@ -373,11 +382,11 @@ class _Test:
             **sender.measurements,
         }
 
-    def _keeper(self, method: Callable[[int], str], part: str) -> Callable[[Recording], None]:
+    def _sample_writer(self, method: Callable[[int], str], part: str) -> Callable[[Recording], None]:
         return self._figures.watching(calls_into(self._table, method, part))
 
     async def _check(self, recording: Recording, method: Callable[[int], str], part: str) -> None:
-        """Check the replies of the part that has just ended, and correct its samples if any was wrong."""
+        """Check the replies of the part that has just ended, and rewrite its samples if any reply was wrong."""
         failed = recording.failed
         await self._checks.apply(recording)
         if recording.failed > failed:
@@ -392,12 +401,12 @@ class _Test:
     def _calls(self, count: int) -> Calls:
         return Calls(self._mix, count, self._options.drawn_from, self._encoded)
 
-    async def _closed(
+    async def _run_closed_loop(
         self,
         call: Way,
         calls: int,
         concurrency: int,
-        told: Callable[[int], None],
+        progress: Callable[[int], None],
         keep: Callable[[Recording], None],
         seconds: float = math.inf,
     ) -> Recording:
@@ -408,27 +417,27 @@ class _Test:
             concurrency,
             drain=self._options.timeout,
             ended=lambda: self._reporter.stopped() or time.monotonic() >= until,
-            progress=told,
+            progress=progress,
             keep=keep,
             describe=describe,
         )
 
-    def _add(self, recording: Recording, *, whole: bool = True) -> None:
-        """Count a part that is over; how many calls one makes that is not ``whole`` is known only now."""
+    def _count_part(self, recording: Recording, *, whole: bool = True) -> None:
+        """Add a finished part to the progress counts. If it was cut short (not ``whole``), correct the total too."""
         self._done += len(recording)
         if whole:
             self.left_out += recording.left_out
         else:
             self._total = self._done
 
-    def _teller(self, what: str) -> Callable[[int], None]:
-        """Progress of the part that begins: what callers at the same time have done is told as the most of them."""
+    def _progress_callback(self, label: str) -> Callable[[int], None]:
+        """Return a progress callback for the next part. It reports the highest count among concurrent callers."""
         self._figures = LiveFigures()
 
-        def tell(done: int) -> None:
-            self._told = max(self._told, self._done + done)
-            total = max(self._told, self._total)
-            text = f"{self._told} of {total} calls, {what}{self._figures.text()}"
-            self._reporter.progress(self._told, total, "calls", text, now=self._told == total)
+        def report(done: int) -> None:
+            self._reported = max(self._reported, self._done + done)
+            total = max(self._reported, self._total)
+            text = f"{self._reported} of {total} calls, {label}{self._figures.text()}"
+            self._reporter.progress(self._reported, total, "calls", text, now=self._reported == total)
 
-        return tell
+        return report

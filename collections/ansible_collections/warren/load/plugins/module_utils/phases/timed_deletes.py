@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Time each DeleteService, and the reads beside them. PRIVATE to the collection."""
+"""Time each DeleteService call, and the reads that run concurrently. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class _Delete(t.NamedTuple):
 
 
 class TimedDeletes:
-    """Measures only inside ``async with deletes.measuring()``. Samples go to ``<step>-deletes-samples.csv.gz``."""
+    """Times the deletes inside ``async with deletes.measuring()``. Samples go to ``<step>-deletes-samples.csv.gz``."""
 
     def __init__(self, cluster: Cluster, reporter: Reporter) -> None:
         self._cluster = cluster
@@ -42,19 +42,19 @@ class TimedDeletes:
 
     @contextlib.asynccontextmanager
     async def measuring(self) -> AsyncIterator[None]:
-        """Around all of the phase's deletes."""
+        """Enable timing for the block, which should contain all of the phase's deletes, then write the samples."""
         async with TimedReads(self._cluster, self._reporter) as self._reads:
             yield
         if self._deletes:
             self._reporter.samples(COLUMNS, [(self._origin, *one) for one in self._deletes], "deletes")
 
     def batch(self) -> contextlib.AbstractAsyncContextManager[None]:
-        """Around deletes that are sent together: reads are timed meanwhile."""
+        """Return a context manager that sends timed reads while a batch of deletes runs."""
         return contextlib.nullcontext() if self._reads is None else self._reads.during()
 
     @contextlib.contextmanager
     def one(self, service_id: str) -> Iterator[None]:
-        """Around a single delete."""
+        """Time the single DeleteService call inside the block."""
         sent, failure = time.monotonic() - self._start, ""
         try:
             yield
@@ -66,9 +66,9 @@ class TimedDeletes:
                 self._deletes.append(_Delete(service_id, sent, time.monotonic() - self._start, failure))
 
     def measurements(self) -> dict[str, t.Any]:
-        """``reads``, and ``delete_time`` in ms: for each service, from its first delete to the end of its last one.
+        """Return ``reads``, and ``delete_time``: the ms from each service's first delete to the end of its last.
 
-        If that one failed too, the time is a lower bound.
+        If a service's last delete also failed, its time is a lower bound.
         """
         first = {one.service_id: one.sent for one in reversed(self._deletes)}
         last = {one.service_id: one for one in self._deletes}

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Time ListServices while a phase writes. PRIVATE to the collection.
+"""Time ListServices calls while a phase writes. PRIVATE to the collection.
 
-The reads are an open loop whose rate is fixed before the first write, and each counts from its planned time.
+The reads form an open loop whose rate is fixed before the first write. Each is timed from its scheduled start.
 """
 
 from __future__ import annotations
@@ -38,35 +38,35 @@ if t.TYPE_CHECKING:
 
 METHOD = "ListServices"
 TIMEOUT = 10.0  # seconds for one read
-RECORDS_PER_SECOND = 5000  # that the reads make a manager decode: about 4 % of a core
-MIN_RATE, MAX_RATE = 2.0, 25.0  # reads a second
+RECORDS_PER_SECOND = 5000  # service records that the reads make a manager decode: about 4 % of a core
+MIN_RATE, MAX_RATE = 2.0, 25.0  # reads per second
 CONNECT_ATTEMPTS = 3
 STOP_POLL = 0.1  # seconds
-# Fast writes are over after a few reads, and one stall of the host would be their median. So after a slow read the
-# loop goes on until it has this many seconds and reads. A server that is slow for all that time still fails.
-SLOW = 0.05  # seconds: the guide's target for the median
+# Fast writes finish after a few reads, so a single stall of the host could set the median. After a read slower than
+# SLOW, reading therefore continues up to MIN_SECONDS and MIN_READS. A server that is slow throughout still fails.
+SLOW = 0.05  # seconds: the target for median latency in Warren's load testing guide
 MIN_SECONDS, MIN_READS = 1.0, 10
 
 
 def read_rate(services: int) -> float:
-    """Reads a second for a cluster with that many services."""
+    """Return the reads per second to send to a cluster with this many services."""
     return min(MAX_RATE, max(MIN_RATE, RECORDS_PER_SECOND / max(1, services)))
 
 
 def read_offsets(rate: float, source: random.Random) -> Iterator[float]:
-    """Planned times in s: 0, then a random one in each 1/rate. They leave no long gap, and match no period."""
+    """Yield read times in seconds: 0, then a random time in each 1/rate slot, to avoid long gaps and periodicity."""
     yield 0.0
     for slot in itertools.count():
         yield (slot + source.random()) / rate
 
 
 def needs_more(longest: float, seconds: float, reads: int) -> bool:
-    """Whether to go on after the last write. ``longest``: the longest wait so far in s."""
+    """Return whether to keep reading after the last write. ``longest`` is the slowest read so far, in seconds."""
     return longest > SLOW and (seconds < MIN_SECONDS or reads < MIN_READS)
 
 
 def summarize(recording: Recording, stalls: Stalls, rate: float) -> dict[str, t.Any]:
-    """The measurements of the reads. A failed read counts as at least TIMEOUT, as in the latency phase."""
+    """Return the measurements of the reads. A failed read counts as at least TIMEOUT, as in the latency phase."""
     least = 1e3 * TIMEOUT if recording.failed else None
     return {
         "calls": len(recording),
@@ -83,10 +83,10 @@ def summarize(recording: Recording, stalls: Stalls, rate: float) -> dict[str, t.
 
 
 class TimedReads:
-    """Reads from the leader during each ``async with reads.during()``, inside ``async with TimedReads(…) as reads``.
+    """Sends timed reads to the leader during each ``async with reads.during()``.
 
-    They never fail the phase. Their samples go to ``<step>-reads-samples.csv.gz``. ``adding``: how many services the
-    phase will create.
+    Use it inside ``async with TimedReads(…) as reads``. Failed reads never fail the phase. Samples go to
+    ``<step>-reads-samples.csv.gz``. ``adding`` is the number of services that the phase will create.
     """
 
     def __init__(self, cluster: Cluster, reporter: Reporter, adding: int = 0) -> None:
@@ -104,7 +104,7 @@ class TimedReads:
         self._rate = MAX_RATE
         self._planned = 0
         self._longest = 0.0
-        self._pending: dict[asyncio.Task[None], float] = {}  # with their planned times, oldest first
+        self._pending: dict[asyncio.Task[None], float] = {}  # in-flight reads and their scheduled times, oldest first
 
     async def __aenter__(self) -> TimedReads:
         return self
@@ -115,12 +115,12 @@ class TimedReads:
             return
         failed = self._recording.failed
         await self._checks.apply(self._recording)
-        if self._recording.failed > failed:  # the samples have the wrong replies as answered
+        if self._recording.failed > failed:  # rewrite the samples, to mark wrong replies as failed
             with self._reporter.table(COLUMNS, "reads") as table:
                 calls_into(table, lambda _index: METHOD)(self._recording)
 
     def measurements(self) -> dict[str, t.Any] | None:
-        """What the reads add up to, or None if there were none. Replies are checked when the outer block ends."""
+        """Return the reads' measurements, or None without reads. Replies are checked when the outer block ends."""
         if self._checks is None or not self._recording:
             return None
         found = summarize(self._recording, self._audit.stalls, self._rate)
@@ -131,7 +131,7 @@ class TimedReads:
 
     @contextlib.asynccontextmanager
     async def during(self) -> AsyncIterator[None]:
-        """Send reads while the block runs. The first leaves together with the block's first write."""
+        """Send reads while the block runs. The first read is sent together with the block's first write."""
         call = self._call or await self._connect()
         if call is None:
             yield
@@ -141,8 +141,8 @@ class TimedReads:
             sending = asyncio.create_task(self._send(call, start))
             try:
                 yield
-                await asyncio.sleep(0)  # for a block that never yielded to the loop
-                while self._needs_more() and not self._reporter.stopped():  # noqa: ASYNC110 - it waits for a time
+                await asyncio.sleep(0)  # let the first read start, even if the block never awaited
+                while self._needs_more() and not self._reporter.stopped():  # noqa: ASYNC110 - time-based condition
                     await asyncio.sleep(STOP_POLL / 10)
                 sending.cancel()
                 while self._pending and not self._reporter.stopped():
@@ -159,7 +159,7 @@ class TimedReads:
         return needs_more(longest, now - self._recording.began, self._planned)
 
     async def _connect(self) -> Callable[[bytes], Awaitable[bytes]] | None:
-        """Open a connection for the reads, warm it up, and choose their rate. None if no leader can be reached."""
+        """Open and warm up a connection, choose the read rate, and return the call, or None if there is no leader."""
         for _attempt in range(CONNECT_ATTEMPTS):
             if self._reporter.stopped():
                 return None

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Calls before the first one that counts: in the beginning connections, caches and the heap of the server are cold.
+"""Send warm-up calls before measuring, because connections and the server's caches and heap start out cold.
 
-They come for a time, not for a number of calls, and in the way in which they are measured afterwards.
+The warm-up lasts a fixed time, not a fixed number of calls, and uses the same kind of loop as the measurement.
 """
 
 from __future__ import annotations
@@ -35,11 +35,11 @@ if t.TYPE_CHECKING:
 
     Call = Callable[[int], Awaitable[object]]
 
-MOST_CALLS = 10_000_000  # more than a closed loop makes in the time
+MOST_CALLS = 10_000_000  # effectively unlimited: more calls than a time-limited closed loop can make
 
 
 class WarmUp:
-    """Calls for ``options.warm_up`` seconds; ``calls`` is how many there are to repeat."""
+    """Sends warm-up calls for ``options.warm_up`` seconds, cycling through the ``calls`` prepared requests."""
 
     def __init__(self, call: Call, calls: int, options: CallOptions, reporter: Reporter) -> None:
         self._call: Call = lambda index: call(index % calls)
@@ -48,7 +48,7 @@ class WarmUp:
         self._sending: asyncio.Task[Recording] | None = None
 
     async def planned(self, rate: float, share: Share = ALL, at_most: float = math.inf) -> None:
-        """Send by plan until the measurement begins, for ``at_most`` seconds. The last replies may come later."""
+        """Warm up in an open loop, for at most ``at_most`` seconds. Do not wait for the last replies."""
         options, seconds = self._options, min(self._options.warm_up, at_most)
         if seconds <= 0:
             return
@@ -71,7 +71,7 @@ class WarmUp:
         await self._reporter.pause(seconds)
 
     async def closed(self, concurrency: int) -> None:
-        """Call in a closed loop."""
+        """Warm up in a closed loop with ``concurrency`` callers."""
         options, until = self._options, time.monotonic() + self._options.warm_up
         if not options.warm_up:
             return
@@ -88,11 +88,11 @@ class WarmUp:
         await asyncio.wait([self._sending])
 
     async def recording(self) -> Recording:
-        """What became of the calls, as soon as the last of them has ended."""
+        """Wait for the last warm-up call to finish, and return the recording."""
         return await self._sending if self._sending else Recording()
 
     async def told(self) -> dict[str, t.Any] | None:
-        """``warm_up`` of the measurements, None where there was none."""
+        """Return the ``warm_up`` section of the measurements, or None if there was no warm-up."""
         if self._sending is None:
             return None
         recording = await self._sending

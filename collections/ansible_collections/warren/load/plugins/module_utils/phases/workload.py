@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the services of a run ask for: all the same, or what a list of kinds says, each as often as its weight."""
+"""Define a run's services: either all identical, or a weighted mix of several kinds."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ if t.TYPE_CHECKING:
 
 @dataclasses.dataclass(frozen=True)
 class Kind:
-    """Services that are alike; of ``weight`` times as many as of a kind with weight 1."""
+    """A template for identical services. ``weight`` sets this kind's share of the services, relative to other kinds."""
 
     image: str
     replicas: int
@@ -30,12 +30,12 @@ class Kind:
     weight: int = 1
 
     def journaled(self) -> dict[str, t.Any]:
-        """What a journal may hold of it: values of the environment can be secrets, whatever their names are."""
+        """Return the fields to record in the journal. Environment values are omitted, since any may be a secret."""
         command = json.loads(masked(json.dumps(self.command)))
         return {**dataclasses.asdict(self), "env": sorted(self.env), "command": command}
 
     def request(self, name: str) -> t.Any:
-        """The CreateServiceRequest for a service of that name."""
+        """Return the CreateServiceRequest for a service of this kind with the given name."""
         return message("CreateServiceRequest")(
             name=name,
             image=self.image,
@@ -47,7 +47,7 @@ class Kind:
 
 
 class Workload:
-    """Which kind each service is of. Kinds take turns, so that every part of a run has its share of each."""
+    """Assigns a kind to each service. Kinds are interleaved, so that every part of a run gets the same mix."""
 
     def __init__(self, kinds: Sequence[Kind]) -> None:
         self.kinds = kinds
@@ -55,22 +55,22 @@ class Workload:
         self._turns = [place for _when, place in sorted(turns)]
 
     def of(self, number: int) -> Kind:
-        """The kind of a run's service ``number`` (from 1)."""
+        """Return the kind of the service with this ``number``, counting from 1."""
         return self.kinds[self._turns[(number - 1) % len(self._turns)]]
 
     def digest(self) -> str:
-        """Tells workloads apart. It leaves out values of the environment: a short secret can be guessed from a hash."""
+        """Return a short hash of the workload. It omits environment values, as a hash can reveal a short secret."""
         return hashlib.sha256(json.dumps([kind.journaled() for kind in self.kinds]).encode()).hexdigest()[:8]
 
     def shares(self, services: int) -> list[int]:
-        """How many of the first ``services`` are of each kind."""
+        """Return how many of the first ``services`` services are of each kind."""
         rounds, rest = divmod(services, len(self._turns))
-        begun = Counter(self._turns[:rest])
-        return [rounds * kind.weight + begun[place] for place, kind in enumerate(self.kinds)]
+        partial_round = Counter(self._turns[:rest])
+        return [rounds * kind.weight + partial_round[place] for place, kind in enumerate(self.kinds)]
 
 
 def workload(kinds: str, image: str, replicas: int) -> Workload:
-    """The workload that modules take: ``kinds`` as a list in JSON, or "" for services that are all alike."""
+    """Build a Workload from module options. ``kinds`` is a JSON list, or "" to make all services identical."""
     if not kinds:
         return Workload([Kind(image, replicas)])
     try:
