@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Ask every manager many times a second, whatever comes back: when could be written, when read, and who led.
+"""Probe every manager many times per second, to find when writes and reads worked and which manager was leader.
 
-Each manager gets three streams of calls at planned times: a write that changes nothing (one Raft commit, which only the
-leader makes), a read of its own store, and the question who leads. A connection that gives no answer is given up and
-opened again ten times a second, so that neither TCP's nor gRPC's patience is taken for the cluster's.
+Each manager gets three streams of scheduled calls: a no-op write (one Raft commit, which only the leader accepts), a
+local read, and a query for the current leader. An unresponsive connection is dropped and reopened ten times per second,
+so that TCP and gRPC timeouts are not mistaken for a cluster outage.
 """
 
 from __future__ import annotations
@@ -48,17 +48,17 @@ if t.TYPE_CHECKING:
 
 WRITE, READ, VIEW = "DeleteSecret", "ListNodes", "GetClusterInfo"
 STREAMS = (WRITE, READ, VIEW)
-COARSEST = 10.0  # probes a second: the resolution is to be 100 ms or better
-ATTEMPT_EVERY = 0.1  # seconds between two tries to connect
-ATTEMPT_LIFE = 1.0  # seconds for a try
-END = "probe-end"  # a file of this name in work_dir ends the phase
-MOST = 100  # outages, terms and views in the results
+COARSEST = 10.0  # minimum probes per second, for a resolution of 100 ms or better
+ATTEMPT_EVERY = 0.1  # seconds between connection attempts
+ATTEMPT_LIFE = 1.0  # timeout of a connection attempt, in seconds
+END = "probe-end"  # creating a file with this name in work_dir ends the phase
+MOST = 100  # maximum number of outages, leader terms and leader views in the results
 COLUMNS = (*engine.COLUMNS, "manager", "method")
 
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """``rate`` probes a second of each stream for ``seconds``; ``timeout`` and ``least_outage`` in s."""
+    """Send ``rate`` probes per second per stream for ``seconds``. ``timeout`` and ``least_outage`` are in seconds."""
 
     run_id: str
     seconds: float
@@ -83,20 +83,20 @@ class Options:
 
 
 class Line:
-    """A connection to one manager that does not wait: while there is none, calls fail at once."""
+    """A connection to one manager that reconnects in the background. While it is down, calls fail immediately."""
 
     def __init__(self, manager: Manager, resolved: Resolved, dialect: Dialect, timeout: float) -> None:
         self.name = manager.name
         self._target = (manager.api_address, resolved, dialect)
         self._timeout = timeout
         self._client: LeanClient | None = None
-        self._ways: dict[str, t.Any] = {}
-        self._why = f"no connection to {manager.api_address} yet"
+        self._senders: dict[str, t.Any] = {}
+        self._last_error = f"no connection to {manager.api_address} yet"
         self._opening: asyncio.Task[None] | None = None
 
     async def __aenter__(self) -> Line:
         self._opening = asyncio.create_task(self._open())
-        with contextlib.suppress(TimeoutError):  # one that is down already is probed all the same
+        with contextlib.suppress(TimeoutError):  # a manager that is already down is still probed
             async with asyncio_compat.timeout(ATTEMPT_LIFE):
                 await asyncio.shield(self._opening)
         return self
@@ -109,16 +109,16 @@ class Line:
             await self._client.__aexit__()
 
     async def call(self, method: str, request: bytes) -> bytes:
-        """The reply; raises WarrenError."""
+        """Send a request and return the raw reply. Raise WarrenError on failure."""
         client = self._client
         if client is None:
-            raise Unreachable(self._why, method=method, sent=False)
+            raise Unreachable(self._last_error, method=method, sent=False)
         try:
-            return t.cast("bytes", await self._ways[method](request))
+            return t.cast("bytes", await self._senders[method](request))
         except (Unreachable, DeadlineExceeded) as error:
-            # A write may wait for a majority that is not there; a read that gets no answer has lost its server.
+            # A write may time out for lack of a quorum, but a read that times out means that the connection is dead.
             if client is self._client and (method != WRITE or isinstance(error, Unreachable)):
-                self._client, self._why = None, error.details
+                self._client, self._last_error = None, error.details
                 self._opening = asyncio.create_task(self._open(client))
             raise
 
@@ -133,7 +133,7 @@ class Line:
                 attempt.add_done_callback(attempts.discard)
                 await asyncio.wait({attempt}, timeout=ATTEMPT_EVERY)
                 if self._client is None and attempt.done():
-                    await asyncio.sleep(ATTEMPT_EVERY)  # refused at once
+                    await asyncio.sleep(ATTEMPT_EVERY)  # the attempt failed immediately, so wait before the next
         finally:
             for attempt in set(attempts):
                 attempt.cancel()
@@ -144,17 +144,17 @@ class Line:
             async with asyncio_compat.timeout(ATTEMPT_LIFE):
                 await client.open()
         except (WarrenError, OSError) as error:
-            self._why = str(getattr(error, "details", "")) or self._why
+            self._last_error = str(getattr(error, "details", "")) or self._last_error
             return
         if self._client is None:
-            self._ways = {method: client.raw(method, self._timeout) for method in STREAMS}
+            self._senders = {method: client.raw(method, self._timeout) for method in STREAMS}
             self._client = client
         else:
             await client.__aexit__()
 
 
 class Views:
-    """Who leads, as each manager says, and when it changed its mind."""
+    """Tracks which leader each manager reports, and when that changes."""
 
     def __init__(self, by_raft_address: dict[str, str]) -> None:
         self.changes: list[tuple[float, str, str]] = []
@@ -162,7 +162,7 @@ class Views:
         self._last: dict[str, str] = {}
 
     def see(self, moment: float, manager: str, reply: bytes) -> None:
-        """Take note of a manager's GetClusterInfo."""
+        """Record the leader named in a manager's GetClusterInfo reply, if it has changed."""
         info = decoded(VIEW, reply)
         leader = self._by_raft_address.get(info.leader_addr) or info.leader_id or info.leader_addr
         if self._last.get(manager) != leader:
@@ -171,8 +171,8 @@ class Views:
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """Probe until the time is over; measurements as M(probe) documents them."""
-    for name in await _silent(cluster, reporter):
+    """Probe the managers until the phase ends, and return the ``probe`` module's measurements."""
+    for name in await _unreachable_managers(cluster, reporter):
         reporter.problems.append(f"{name} did not answer when the probes began, so it was not probed")
     managers = [manager for name, manager in cluster.managers.items() if name in cluster.resolved]
     views = Views({one.raft_address: one.name for one in cluster.managers.values() if one.raft_address})
@@ -198,11 +198,11 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         figures = LiveFigures()
 
         def progress(done: int) -> None:
-            # No total: the step that it runs beside ends it. Followers refuse writes, which is no error.
+            # There is no total, because the concurrent step ends this phase. Followers are expected to refuse writes.
             text = f"{done} probes of {many(len(managers), 'manager')}{figures.percentiles()}"
             reporter.progress(done, 0, "probes", f"{text}, {figures.errors} refused or failed")
 
-        # Spread over the period: no two are sent at the same time.
+        # Stagger the streams evenly, so that no two probes are sent at the same time.
         offsets = [index / (options.rate * width) for index in range(rounds * width)]
         table = stack.enter_context(reporter.table(COLUMNS))
         with collected(), Audit() as audit:
@@ -220,11 +220,11 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     if reporter.stopped():
         reporter.end_early()
     reporter.audit = {"generator": audit.report(recording.own_lag(), options.shares_host_with)}
-    return _measured(recording, streams, views, options, began)
+    return _measurements(recording, streams, views, options, began)
 
 
-async def _silent(cluster: Cluster, reporter: Reporter) -> list[str]:
-    """The managers that do not answer, also not when they are asked again."""
+async def _unreachable_managers(cluster: Cluster, reporter: Reporter) -> list[str]:
+    """Try once more to reach the unconnected managers, and return the names of those that still do not answer."""
     silent = []
     for name in sorted(set(cluster.managers) - set(cluster.resolved)):
         try:
@@ -235,21 +235,22 @@ async def _silent(cluster: Cluster, reporter: Reporter) -> list[str]:
     return silent
 
 
-def _measured(
+def _measurements(
     recording: Recording, streams: list[tuple[str, str]], views: Views, options: Options, began: float
 ) -> dict[str, t.Any]:
     width = len(streams)
     until = max(recording.sent, default=0.0)
     parts = {stream: recording.only(lambda index, n=n: index % width == n) for n, stream in enumerate(streams)}  # type: ignore[misc]
-    finest = max((resolution(part.sent) or 0.0 for part in parts.values()), default=0.0)
+    probe_resolution = max((resolution(part.sent) or 0.0 for part in parts.values()), default=0.0)
     acknowledged = [
-        (done, name) for (name, method), part in parts.items() if method == WRITE for done in _answered(part)
+        (done, name) for (name, method), part in parts.items() if method == WRITE for done in _success_times(part)
     ]
 
-    def told(answers: list[float], streams_sent: list[list[float]]) -> dict[str, t.Any]:
-        """The outages in which somebody asked: for most of one in which nobody did, the generator stood still.
+    def summarize_outages(answers: list[float], streams_sent: list[list[float]]) -> dict[str, t.Any]:
+        """Summarize the outages, ignoring any that was mostly a generator stall, during which no probes were sent.
 
-        One that never ended counts if enough of it was probed, or a stall of the generator would pass for a recovery.
+        An outage that never ended counts if enough of it was probed. Otherwise a generator stall would look like a
+        recovery.
         """
         known = [
             (one, max(blindness(sent, one, until) for sent in streams_sent))
@@ -261,13 +262,13 @@ def _measured(
             if within < one.seconds(until) / 2
             or (one.end is None and one.seconds(until) - within > options.least_outage)
         ]
-        longest, within = max(found, key=lambda entry: entry[0].seconds(until), default=(None, finest))
+        longest, within = max(found, key=lambda entry: entry[0].seconds(until), default=(None, probe_resolution))
         seconds = longest.seconds(until) if longest else 0.0
         return {
             "outages": [
                 {
-                    "start": _moment(began + one.start),
-                    "end": None if one.end is None else _moment(began + one.end),
+                    "start": _round_time(began + one.start),
+                    "end": None if one.end is None else _round_time(began + one.end),
                     "seconds": round(one.seconds(until), 3),
                     "within": round(within, 3),
                 }
@@ -287,11 +288,11 @@ def _measured(
             {
                 "name": name,
                 "probes": len(read),
-                "answered": len(_answered(read)),
+                "answered": len(_success_times(read)),
                 "errors": most_frequent(Counter(read.errors()), 5),
-                "writes_acknowledged": len(_answered(write)),
+                "writes_acknowledged": len(_success_times(write)),
                 "service_time": summary(read.service_time(), "ms"),
-                **told(_answered(read), [list(read.sent)]),
+                **summarize_outages(_success_times(read), [list(read.sent)]),
             }
         )
     refused = Counter[str]()
@@ -299,37 +300,37 @@ def _measured(
         if method == WRITE:
             refused.update(part.errors())
     return {
-        "started": _moment(began),
-        "ended": _moment(began + until),
+        "started": _round_time(began),
+        "ended": _round_time(began + until),
         "duration": round(until, 3),
         "rate": options.rate,
         "least_outage": options.least_outage,
-        "resolution": number(finest * 1e3, "ms", len(recording)),
+        "resolution": number(probe_resolution * 1e3, "ms", len(recording)),
         "unsent": recording.unsent,
         "writes": {
             "probes": sum(len(part) for (_name, method), part in parts.items() if method == WRITE),
             "acknowledged": len(acknowledged),
             "errors": most_frequent(refused, 10),
-            **told(
+            **summarize_outages(
                 [done for done, _name in acknowledged],
                 [list(part.sent) for (_name, method), part in parts.items() if method == WRITE],
             ),
         },
         "managers": rows,
         "terms": [
-            {"leader": term.who, "start": _moment(began + term.start), "end": _moment(began + term.end)}
+            {"leader": term.who, "start": _round_time(began + term.start), "end": _round_time(began + term.end)}
             for term in terms(acknowledged)[:MOST]
         ],
         "views": [
-            {"time": _moment(began + moment), "manager": manager, "leader": leader}
+            {"time": _round_time(began + moment), "manager": manager, "leader": leader}
             for moment, manager, leader in views.changes[:MOST]
         ],
     }
 
 
-def _answered(part: Recording) -> list[float]:
+def _success_times(part: Recording) -> list[float]:
     return [done for done, position in zip(part.done, part.outcome, strict=True) if not position]
 
 
-def _moment(unix: float) -> float:
+def _round_time(unix: float) -> float:
     return round(unix, 4)
