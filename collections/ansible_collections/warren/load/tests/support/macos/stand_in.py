@@ -33,9 +33,9 @@ from ansible_collections.warren.load.tests.support import netns
 HERE = Path(__file__).parent
 USER = ["--user", "--map-user=501", "--map-group=20"]
 BUSYBOX_TOOLS = (
-    "awk basename cat chmod cmp cp cut date dd df diff dirname du echo env expr false find grep gzip head hostname id "
-    "kill ln ls mkdir mkfifo mktemp mv od printf pwd readlink rm rmdir sed seq sleep sort stat tail tar tee test touch "
-    "tr true uname uniq wc which xargs yes"
+    "awk base64 basename cat chmod cmp cp cut date dd df diff dirname du echo env expr false find grep gzip head "
+    "hostname id kill ln ls mkdir mkfifo mktemp mv od printf pwd readlink rm rmdir sed seq sleep sort stat tail tar "
+    "tee test touch tr true uname uniq wc which xargs yes"
 )
 SYSTEM_TOOLS = "bash curl git locale make nice nohup openssl scp sftp sh ssh ssh-keygen"
 # BusyBox accepts these GNU options. The BSD tools reject them, or give them another meaning.
@@ -60,6 +60,7 @@ ip address del 127.0.0.1/8 dev lo
 ip address add 127.0.0.1/32 dev lo
 echo 128 >/proc/sys/net/core/somaxconn
 mount -n --bind "$0/passwd" /etc/passwd
+mount -n --bind "$0/group" /etc/group
 mount -n --bind "$0/startup.pth" "$1"
 ! ps=$(command -v ps) || mount -n --bind "$0/bin/ps" "$ps"
 for name in null random tty urandom zero; do touch "$0/dev/$name"; mount -n --bind /dev/$name "$0/dev/$name"; done
@@ -114,6 +115,8 @@ def prepare(folder: Path) -> list[str]:
     _install_tools(folder / "bin")
     users = Path("/etc/passwd").read_text(encoding="utf-8")
     (folder / "passwd").write_text(f"mac:x:501:20::/run/home:/bin/sh\n{users}", encoding="utf-8")
+    # No group tty: sshd would try to give it the terminal, which the user namespace does not allow.
+    (folder / "group").write_text("wheel:x:0:\nstaff:x:20:\n", encoding="utf-8")
     # Unlike PYTHONPATH, a .pth file reaches children with a clean environment. scripts/packages.py creates this one.
     pth = Path(sysconfig.get_path("purelib"), "warren_load.pth")
     startup = str(HERE / "sitecustomize.py")
