@@ -254,7 +254,8 @@ def test_check_mode_runs_nothing(screen):
 
 
 def test_a_lease_that_was_taken_away_keeps_out_every_phase_but_cleanup(screen, tmp_path, monkeypatch):
-    engine = subprocess.Popen(["sleep", "0.2"])
+    until_revoked = 'for _ in $(seq 300); do [ -L "$0" ] && exit; sleep 0.1; done'
+    engine = subprocess.Popen(["sh", "-c", until_revoked, tmp_path / "cleanup/lease"])
     work = tmp_path / "cleanup"
     work.mkdir()
     (work / "status.json").write_text(
