@@ -86,6 +86,7 @@ async def look(cluster: Cluster, leader_timeout: float, tell_containers: bool = 
     claims = claims_among(everything)
     services = [service for service in everything if claiming_run(service.name) is None]
     connection = cluster.resolved.get(leader or "") or next(iter(cluster.resolved.values()))
+    service_ids = {service.id for service in services}
     found = {
         "leader": leader,
         "unlisted_leader": unlisted,
@@ -97,7 +98,7 @@ async def look(cluster: Cluster, leader_timeout: float, tell_containers: bool = 
         "workers_ready": ready_workers(nodes),
         "nodes": dict(Counter(node.status for node in nodes)),
         "node_list": _node_rows(nodes, containers),
-        "orphans": sum(one.service_id not in {service.id for service in services} for one in containers),
+        "orphans": sum(one.service_id not in service_ids for one in containers),
         "services": len(services),
         "services_foreign": foreign(services),
         "leftovers": by_run(services, containers),
