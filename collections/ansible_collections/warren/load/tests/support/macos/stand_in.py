@@ -35,7 +35,7 @@ USER = ["--user", "--map-user=501", "--map-group=20"]
 BUSYBOX_TOOLS = (
     "awk base64 basename cat chmod cmp cp cut date dd df diff dirname du echo env expr false find grep gzip head "
     "hostname id kill ln ls mkdir mkfifo mktemp mv od printf pwd readlink rm rmdir sed seq sleep sort stat tail tar "
-    "tee test touch tr true uname uniq wc which xargs yes"
+    "tee test touch tr true uniq wc which xargs yes"
 )
 SYSTEM_TOOLS = "bash curl git locale make nice nohup openssl scp sftp sh ssh ssh-keygen"
 # BusyBox accepts these GNU options. The BSD tools reject them, or give them another meaning.
@@ -62,7 +62,7 @@ echo 128 >/proc/sys/net/core/somaxconn
 mount -n --bind "$0/passwd" /etc/passwd
 mount -n --bind "$0/group" /etc/group
 mount -n --bind "$0/startup.pth" "$1"
-! ps=$(command -v ps) || mount -n --bind "$0/bin/ps" "$ps"
+for name in ps uname; do ! path=$(command -v $name) || mount -n --bind "$0/bin/$name" "$path"; done
 for name in null random tty urandom zero; do touch "$0/dev/$name"; mount -n --bind /dev/$name "$0/dev/$name"; done
 mount -n -t devpts -o newinstance,ptmxmode=666 none "$0/dev/pts"
 mount -n --rbind "$0/dev" /dev
@@ -90,7 +90,7 @@ def missing() -> str:
 def _install_tools(folder: Path) -> None:
     folder.mkdir()
     busybox = str(shutil.which("busybox"))
-    scripts = dict(SCRIPTS)
+    scripts = SCRIPTS | {"uname": f'{busybox} uname "$@" | {busybox} sed s/Linux/Darwin/'}
     for tool, option in GNU_OPTIONS.items():
         reject = f'echo "{tool}: {option} is not portable" >&2; exit 1'
         scripts[tool] = f'for word; do [ "$word" != {option} ] || {{ {reject}; }}; done; exec {busybox} {tool} "$@"'
