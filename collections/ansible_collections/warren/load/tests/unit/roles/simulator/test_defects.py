@@ -13,6 +13,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NoLeader, WarrenError
+from ansible_collections.warren.load.plugins.module_utils.node import process_table
 from ansible_collections.warren.load.tests.support.worlds import World, simulator
 
 
@@ -54,6 +55,7 @@ def test_no_leader():
         starting.stop()
 
 
+@pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc: elsewhere only peak memory is known")
 def test_slow_list_and_leak():
     with world("--defect", "slow-list=200", "--defect", "leak=8") as leaking:
         node = leaking.first

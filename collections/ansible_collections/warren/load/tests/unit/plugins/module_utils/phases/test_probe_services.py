@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import asyncio
+import types
 
 import pytest
 
@@ -46,22 +47,20 @@ def options(probes=3, **more):
 @pytest.fixture
 def scheduler(cluster, monkeypatch):
     """Places a service when its containers are asked for, unless ``stopped``; ``error`` fails those reads."""
-
-    class Scheduler:
-        stopped, error = False, None
+    controls = types.SimpleNamespace(stopped=False, error=None)
 
     async def read(method, request=None, timeout=10.0):
-        if Scheduler.error:
-            raise Scheduler.error
+        if controls.error:
+            raise controls.error
         assert (method, bool(request.service_id)) == ("ListContainers", True)
-        if not Scheduler.stopped:
+        if not controls.stopped:
             cluster.add_container(cluster.services[request.service_id], delay=0.5, state="pending")
         records = [one for one in cluster.containers.values() if one.service_id == request.service_id]
         return message("ListContainersResponse")(containers=records)
 
     monkeypatch.setattr(cluster, "read", read)
     monkeypatch.setattr(probe_services, "PLACEMENT_TIMEOUT", 0.3)
-    return Scheduler
+    return controls
 
 
 def test_a_probe_is_owned_by_its_run_but_is_no_part_of_its_load(cluster):
