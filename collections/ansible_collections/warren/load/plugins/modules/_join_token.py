@@ -34,6 +34,7 @@ token:
   description: The token.
   returned: success
   type: str
+  sample: 64 hexadecimal digits
 """
 
 import dataclasses
