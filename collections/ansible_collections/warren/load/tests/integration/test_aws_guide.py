@@ -1,0 +1,157 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs the commands of docs/aws.md through to a verdict, with the real Warren and the shipped inventory.
+
+The API is moto, and the instances are SSH hosts in network namespaces. Every command differs from the guide in this:
+
+- /builds/warren is WARREN_BINARY, and pause.tar is a busybox image.
+- The prompt is confirmed with -e, and the results go to the test's folder.
+- The controller's public address is its address on the hosts' network.
+- All instances share this machine's CPUs, so the loads are smaller and shorter, and timings are not judged.
+
+Each test states what else it changes.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import shutil
+import subprocess
+import tempfile
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import pytest
+
+from ansible_collections.warren.load.tests.support import container_worlds, documented, ssh_hosts
+from ansible_collections.warren.load.tests.support.aws_api import Aws, aws
+from ansible_collections.warren.load.tests.support.aws_instances import Instances, backed_by
+from ansible_collections.warren.load.tests.support.clouds import Cloud, aws_environment, moto, needs
+from ansible_collections.warren.load.tests.support.results_rules import results_problems
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+WARREN = os.environ.get("WARREN_BINARY", "")
+WORKERS = 2
+SERVICES = 5
+UNTIMED = {"warren_load_objectives_file": str(Path(__file__).with_name("counts.yml")), "warren_load_latency_seconds": 2}
+LOAD: dict[str, Any] = {**UNTIMED, "services": SERVICES, "warren_load_latency_calls": 100}
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.skipif(not WARREN, reason="WARREN_BINARY does not name a real Warren"),
+    pytest.mark.skipif(not shutil.which("nft"), reason="nft not installed"),
+    needs("amazon.aws", "boto3", "moto", "flask"),
+]
+
+
+def recipe(number: int) -> dict[str, list[str]]:
+    """The commands of one of the guide's recipes, in order, by playbook. Each recipe starts with hosts-up."""
+    recipes: list[dict[str, list[str]]] = []
+    for command in documented.commands(documented.DOCS / "aws.md", "ansible-playbook -i"):
+        playbook = Path(command[3]).stem
+        if playbook == "hosts-up":
+            recipes.append({})
+        recipes[-1][playbook] = command
+    return recipes[number]
+
+
+@dataclass
+class Guide:
+    """Runs the guide's commands on a fake account."""
+
+    cloud: Cloud
+    account: Aws
+    instances: Instances
+
+    def run(self, command: list[str], **changes: Any) -> str:
+        paths = {"/builds/warren": WARREN, "pause.tar": self.cloud.folder / "pause.tar"}
+        controller = self.instances.hosts.there().gateway
+        ran = self.cloud.run(
+            documented.adapted(command, paths), confirm="yes", warren_load_ssh_from=controller, **changes
+        )
+        assert ran.returncode == 0
+        assert "Traceback" not in ran.output
+        return ran.output
+
+    def measurements(self) -> dict[str, Any]:
+        folder = (self.cloud.folder / "results/latest").resolve()
+        assert not results_problems(folder)
+        return dict(json.loads((folder / "results.json").read_text(encoding="utf-8"))["measurements"])
+
+    def hosts(self, role: str) -> list[str]:
+        tag = {"Key": "warren-load-role", "Value": role}
+        return [self.instances.running[one["InstanceId"]] for one in self.account.instances() if tag in one["Tags"]]
+
+
+@contextlib.contextmanager
+def control_path_dir() -> Iterator[str]:
+    """A folder for ssh's control sockets, whose paths must be short. Closes the connections on exit."""
+    with tempfile.TemporaryDirectory(prefix="wl-ssh-") as folder:
+        try:
+            yield folder
+        finally:
+            for path in Path(folder).iterdir():
+                subprocess.run(["ssh", "-O", "exit", "-S", path, "any"], capture_output=True, check=False)
+
+
+@pytest.fixture
+def guide(tmp_path: Path) -> Iterator[Guide]:
+    names = [f"instance-{number}" for number in range(WORKERS + 2)]
+    with (
+        ssh_hosts.made(tmp_path, dict.fromkeys(names, "workers")) as hosts,
+        moto(tmp_path) as backend,
+        backed_by(backend, hosts) as (proxy, instances),
+        aws(proxy) as (address, account),
+        control_path_dir() as sockets,
+    ):
+        cloud = Cloud(tmp_path, "aws", aws_environment(address) | {"ANSIBLE_SSH_CONTROL_PATH_DIR": sockets})
+        ssh_hosts.make_key(tmp_path / "home/.ssh/id_ed25519")
+        yield Guide(cloud, account, instances)
+
+
+@pytest.mark.skipif(not container_worlds.usable(), reason=container_worlds.WHY_NOT or "needs control groups")
+def test_the_first_recipe_passes_with_real_workers(guide: Guide) -> None:
+    """The hosts have no systemd or package mirror, so the test starts containerd in place of cluster-up."""
+    commands = recipe(0)
+    assert list(commands) == ["hosts-up", "cluster-up", "load-small", "hosts-down"]
+    container_worlds.write_image(guide.cloud.folder / "pause.tar")
+    before = guide.account.everything()
+
+    guide.run(commands["hosts-up"])
+    for host in guide.hosts("worker"):
+        container_worlds.start_containerd(guide.instances.hosts, host)
+    guide.run(commands["cluster-up"])
+    assert "Verdict: ✓ PASS" in guide.run(commands["load-small"], **LOAD)
+    containers = guide.measurements()["containers"]
+    assert (containers["running"], containers["died"], containers["left"]) == (SERVICES * 3, 0, 0)
+
+    assert "Nothing of cluster-1 costs money any more." in guide.run(commands["hosts-down"])
+    assert guide.account.everything() == before
+    assert guide.instances.running == {}
+
+
+def test_the_100_worker_recipe_reaches_its_verdicts(guide: Guide) -> None:
+    """With 2 workers instead of 100, and a search from 10 to 14 services."""
+    commands = recipe(1)
+    assert list(commands) == ["hosts-up", "cluster-up", "load-medium", "capacity", "hosts-down"]
+    before = guide.account.everything()
+
+    guide.run(commands["hosts-up"], workers=WORKERS)
+    guide.run(commands["cluster-up"])
+    output = guide.run(commands["load-medium"], **LOAD)
+    assert f"1 manager, {WORKERS} hollow workers" in output
+    assert "Verdict: ✓ PASS" in output
+
+    search = {"warren_load_capacity_start": 10, "warren_load_capacity_max": 14}
+    assert "Verdict: ✓ PASS" in guide.run(commands["capacity"], **UNTIMED, **search)
+    capacity = guide.measurements()["capacity"]
+    assert (capacity["holds"], capacity["fails_at"]) == (14, None)
+
+    assert "Nothing of cluster-1 costs money any more." in guide.run(commands["hosts-down"])
+    assert guide.account.everything() == before
+    assert guide.instances.running == {}
