@@ -1,0 +1,65 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The answer of capacity.yml."""
+
+from __future__ import annotations
+
+import itertools
+import math
+import random
+import statistics
+
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_run_id
+from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.capacity import trial, vitals
+from ansible_collections.warren.load.plugins.module_utils.phases import capacity
+from ansible_collections.warren.load.plugins.module_utils.stats.growth import Growth
+from ansible_collections.warren.load.tests.support import decisions
+from ansible_collections.warren.load.tests.support.decisions import known_fault
+from ansible_collections.warren.load.tests.support.memory_warren import IMAGE, Warren, run_phase
+from ansible_collections.warren.load.tests.support.searches import objectives
+
+
+@known_fault("a search that the workers' memory capped passes")
+def test_a_search_that_stops_below_its_target_is_not_green():
+    largest = capacity.Options(new_run_id(), IMAGE, objectives(), max_containers=300).largest
+    measured = decisions.search(*map(decisions.trial, (50, 71, largest)), largest=largest)
+    assert not decisions.judge(measured, "capacity")["green"]
+
+
+@known_fault("a busy host excuses wrong replies")
+def test_wrong_replies_on_a_busy_host_are_warrens(tmp_path, monkeypatch):
+    class Emptying(Warren):
+        rate, calls = 0, itertools.count(1)
+
+        def timed_answer(self, method):
+            wrong = self.rate >= 300 and next(self.calls) % 10 == 0
+            return message("ListServicesResponse")() if wrong else self.answer(method)
+
+    warren, measure = Emptying(), trial.Trials._measure
+
+    def measure_at_known_rate(self, shape, *rest):
+        warren.rate = shape.rate
+        return measure(self, shape, *rest)
+
+    monkeypatch.setattr(trial.Trials, "_measure", measure_at_known_rate)
+    monkeypatch.setattr(vitals.Vitals, "managers", lambda *_: vitals.Use(memory=40.0, cpu=60.0, cpu_wait=25.0))
+    monkeypatch.setattr(vitals.Vitals, "generator", lambda *_: vitals.Use(memory=40.0, cpu=20.0, cpu_wait=0.0))
+    sizes = {"dimension": "rate", "start": 280, "max_size": 308, "seconds": 2, "services": 10}
+    options = capacity.Options(new_run_id(), IMAGE, objectives(), **sizes)
+    assert run_phase(warren, tmp_path, "capacity", capacity, options, 120)["measurements"]["gave_out"] == "warren"
+
+
+@known_fault("the interval assumes a pure power law")
+def test_a_prediction_covers_a_linear_plus_a_quadratic_cost():
+    chance, sizes = random.Random(1), [50, 71, 100, 140, 200, 280, 400]
+
+    def cpu(size):
+        return (2 + 0.05 * size + 0.0005 * size**2) * math.exp(chance.gauss(0, 0.02))
+
+    def covered():
+        _value, low, high = Growth(sizes, [cpu(size) for size in sizes]).at(2000)
+        return low <= cpu(2000) <= high
+
+    assert statistics.fmean(covered() for _search in range(500)) >= 0.9
