@@ -102,13 +102,12 @@ def control_path_dir() -> Iterator[str]:
 @pytest.fixture
 def guide(tmp_path: Path) -> Iterator[Guide]:
     names = [f"instance-{number}" for number in range(WORKERS + 2)]
-    with (
-        ssh_hosts.made(tmp_path, dict.fromkeys(names, "workers")) as hosts,
-        moto(tmp_path) as backend,
-        backed_by(backend, hosts) as (proxy, instances),
-        aws(proxy) as (address, account),
-        control_path_dir() as sockets,
-    ):
+    with contextlib.ExitStack() as stack:
+        hosts = stack.enter_context(ssh_hosts.made(tmp_path, dict.fromkeys(names, "workers")))
+        backend = stack.enter_context(moto(tmp_path))
+        proxy, instances = stack.enter_context(backed_by(backend, hosts))
+        address, account = stack.enter_context(aws(proxy))
+        sockets = stack.enter_context(control_path_dir())
         cloud = Cloud(tmp_path, "aws", aws_environment(address) | {"ANSIBLE_SSH_CONTROL_PATH_DIR": sockets})
         ssh_hosts.make_key(tmp_path / "home/.ssh/id_ed25519")
         yield Guide(cloud, account, instances)

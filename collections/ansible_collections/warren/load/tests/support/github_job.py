@@ -112,7 +112,7 @@ class Job:
         assert name not in self.artifacts
         assert not NOT_IN_ARTIFACTS.search(name)
         assert not re.search(r"[\\/]", name)
-        paths = [Path(parent, file) for parent, _, files in os.walk(folder, followlinks=True) for file in files]
+        paths = [Path(parent, file) for parent, _dirs, files in os.walk(folder, followlinks=True) for file in files]
         assert {path.stat().st_uid for path in paths} == {self.temp.stat().st_uid}
         files = {str(path.relative_to(folder)): path.read_bytes() for path in paths if not path.name.startswith(".")}
         assert not any(map(NOT_IN_ARTIFACTS.search, files))

@@ -94,7 +94,7 @@
 - name: Create the first manager
   ansible.builtin.include_tasks: instances.yml
   vars:
-    aws_hosts_batches: "{{ aws_hosts_plan.batches[:aws_hosts_plan.before_login] }}"
+    aws_hosts_batches: "{{ aws_hosts_plan.batches[: aws_hosts_plan.before_login] }}"
     aws_hosts_expected: "{{ aws_hosts_found.instances | length + aws_hosts_plan.before_login }}"
   when: aws_hosts_plan.total > 0
 
@@ -112,6 +112,6 @@
 - name: Create the other hosts
   ansible.builtin.include_tasks: instances.yml
   vars:
-    aws_hosts_batches: "{{ aws_hosts_plan.batches[aws_hosts_plan.before_login:] }}"
+    aws_hosts_batches: "{{ aws_hosts_plan.batches[aws_hosts_plan.before_login :] }}"
     aws_hosts_expected: "{{ aws_hosts_found.instances | length + aws_hosts_plan.total }}"
   when: aws_hosts_plan.total > aws_hosts_plan.before_login

@@ -72,7 +72,7 @@
 - name: Create the first manager
   ansible.builtin.include_tasks: create.yml
   vars:
-    hetzner_hosts_new: "{{ hetzner_hosts_plan.names.manager[:hetzner_hosts_plan.before_login] }}"
+    hetzner_hosts_new: "{{ hetzner_hosts_plan.names.manager[: hetzner_hosts_plan.before_login] }}"
 
 - name: Log in to the first manager
   ansible.builtin.include_role:
@@ -88,4 +88,4 @@
 - name: Create the other hosts
   ansible.builtin.include_tasks: create.yml
   vars:
-    hetzner_hosts_new: "{{ (hetzner_hosts_plan.names.values() | flatten)[hetzner_hosts_plan.before_login:] }}"
+    hetzner_hosts_new: "{{ (hetzner_hosts_plan.names.values() | flatten)[hetzner_hosts_plan.before_login :] }}"
