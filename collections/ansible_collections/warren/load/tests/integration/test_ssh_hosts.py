@@ -53,7 +53,8 @@ def test_a_host_is_what_a_cloud_gives(ssh_hosts: SshHosts) -> None:
 
 
 ROOT_NEEDED = (
-    "manager-1 cannot start: it needs to write to /var/run/warren.sock, which tester is not allowed to do; set "
+    "manager-1 cannot start: it needs to write to /var/run/warren.sock, which tester is not allowed to do; run "
+    "the playbook with sudo, or set ansible_become to true"
 )
 
 
