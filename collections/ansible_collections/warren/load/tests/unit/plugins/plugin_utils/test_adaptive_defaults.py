@@ -25,6 +25,12 @@ CONTENT = {
 }
 
 
+@pytest.fixture(autouse=True)
+def empty_host_cache(monkeypatch):
+    """The lookup caches inventory variables by host name, and other tests use the same names."""
+    monkeypatch.setattr(cluster_lookup, "_settled", {})
+
+
 @pytest.fixture
 def programs(tmp_path):
     for name, content in CONTENT.items():
