@@ -6,13 +6,17 @@
 
 from __future__ import annotations
 
-import mmap
 import os
 import re
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.module_utils.node.programs import ANY, ProgramError, check_platform
+from ansible_collections.warren.load.plugins.module_utils.node.programs import (
+    ANY,
+    ProgramError,
+    check_platform,
+    dialect_in,
+)
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import PLACE, is_url
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.planning import HEAVY_NODE
@@ -25,8 +29,6 @@ from .provider import ROLES, Facts, Findings, MachineType, Provider, Row
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
-# Every build reports its version as "dev", and a Linux binary may not run on the controller. Its RPC names tell.
-RPC_NAMES = {"containers": b"WarrenAPI/ListContainers", "tasks": b"WarrenAPI/ListTasks"}
 RELEASE_URL = re.compile(r"/releases/download/v(\d+)\.(\d+)\.")
 # Estimate of what containers can use: the kernel keeps a share, and the system, containerd and Warren need some MB.
 USABLE_SHARE, SYSTEM_MB = 0.9, 300
@@ -98,14 +100,6 @@ def check(provider: Provider, facts: Facts, mine: t.Sequence[Row], missing: t.Ma
     return found
 
 
-def dialect_of(path: str) -> str:
-    """The dialect of a Warren binary, found without running it. Empty if the file does not tell."""
-    if not os.path.getsize(path):
-        return ""
-    with open(path, "rb") as stream, mmap.mmap(stream.fileno(), 0, access=mmap.ACCESS_READ) as content:
-        return next((dialect for dialect, name in RPC_NAMES.items() if content.find(name) >= 0), "")
-
-
 def _inspect_binary(source: str, architectures: t.Collection[str], found: Findings) -> str:
     """Check that the binary can run on these architectures, and return its dialect if that is known."""
     if not source or is_url(source):
@@ -115,7 +109,7 @@ def _inspect_binary(source: str, architectures: t.Collection[str], found: Findin
     for architecture in sorted(architectures) or [ANY]:
         path = os.path.expanduser(source.replace(PLACE, "amd64" if architecture == ANY else architecture))
         try:
-            dialect = dialect_of(path)
+            dialect = dialect_in(path)
             check_platform(path, "linux", architecture)
         except OSError as error:
             found.errors.append(
