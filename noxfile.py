@@ -146,6 +146,12 @@ def mypy(session: nox.Session) -> None:
     session.run("mypy")
 
 
+@nox.session(python=False, tags=["test", "lint", "check"])
+def imports(session: nox.Session) -> None:
+    """The layers of the controller's packages, which pyproject.toml lists."""
+    session.run("lint-imports", "--no-cache", "--no-logo", env={"PYTHONPATH": str(ROOT / "collections")})
+
+
 @nox.session(name="collection-checks", python=False, tags=["test", "lint"])
 def collection_checks(session: nox.Session) -> None:
     """Documentation, action groups and unwanted files, by antsibull-nox."""

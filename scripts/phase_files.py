@@ -1,4 +1,4 @@
-"""Writes what follows from the table of phases: docs/scenario.schema.json, and their lines in meta/runtime.yml.
+"""Writes the files that follow from the phases and the settings: the scenario schema, routes, and the settings' type.
 
 `make format` runs this. test_phase_files.py fails while a file is out of date.
 """
@@ -15,10 +15,14 @@ ROOT = Path(__file__).resolve().parent.parent
 sys.path.insert(0, str(ROOT / "collections"))
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCENARIOS
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASE_OF_MODULE, PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASE_OF_MODULE, PHASES
+from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import PLAIN
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS
 
 COLLECTION = ROOT / "collections/ansible_collections/warren/load"
+SETTINGS_PACKAGE = COLLECTION / "plugins/plugin_utils/settings"
+TYPES = {"Boolean": "bool", "Integer": "int", "Number": "float", "Duration": "float", "List": "list[str]"}
 Schema = dict[str, t.Any]
 
 
@@ -87,10 +91,25 @@ def runtime() -> str:
     return content
 
 
+def declared() -> str:
+    """A TypedDict of the declared settings, without those that Settings gives a narrower type."""
+    model = (SETTINGS_PACKAGE / "model.py").read_text(encoding="utf-8")
+    derived = re.findall(r"(?m)^    (\w+):", model.partition("class Settings(")[2])
+    lines = []
+    for name in (one for one in PLAIN if one not in derived):
+        kind = TYPES.get(SETTINGS[name].kind, "str")
+        optional = kind in ("int", "float") and SETTINGS[name].default is None
+        lines.append(f"    {name}: {kind}{' | None' if optional else ''}\n")
+    licence = model.partition('"""')[0]
+    docstring = '"""The types of the declared settings. `make format` writes this file. PRIVATE to the collection."""'
+    return f"{licence}{docstring}\n\nimport typing as t\n\n\nclass Declared(t.TypedDict):\n{''.join(lines)}"
+
+
 def contents() -> dict[Path, str]:
     return {
         COLLECTION / "docs/scenario.schema.json": json.dumps(schema(), indent=1) + "\n",
         COLLECTION / "meta/runtime.yml": runtime(),
+        SETTINGS_PACKAGE / "declared.py": declared(),
     }
 
 

@@ -59,14 +59,15 @@ import_redirection:
   ansible_collections.warren.load.plugins.module_utils.phases.wiring: {redirect: ansible_collections.warren.load.plugins.module_utils.phases.runner}
   ansible_collections.warren.load.plugins.plugin_utils.anatomy: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.anatomy}
   ansible_collections.warren.load.plugins.plugin_utils.banner: {redirect: ansible_collections.warren.load.plugins.plugin_utils.report.banner}
-  ansible_collections.warren.load.plugins.plugin_utils.columns: {redirect: ansible_collections.warren.load.plugins.plugin_utils.report.columns}
-  ansible_collections.warren.load.plugins.plugin_utils.comparison: {redirect: ansible_collections.warren.load.plugins.plugin_utils.report.comparison}
+  ansible_collections.warren.load.plugins.plugin_utils.columns: {redirect: ansible_collections.warren.load.plugins.plugin_utils._common.columns}
+  ansible_collections.warren.load.plugins.plugin_utils.comparison: {redirect: ansible_collections.warren.load.plugins.plugin_utils.comparing.two_runs}
   ansible_collections.warren.load.plugins.plugin_utils.container_lives: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.container_lives}
   ansible_collections.warren.load.plugins.plugin_utils.controlling: {redirect: ansible_collections.warren.load.plugins.plugin_utils.actions.controlling}
   ansible_collections.warren.load.plugins.plugin_utils.delegation: {redirect: ansible_collections.warren.load.plugins.plugin_utils.actions.delegation}
   ansible_collections.warren.load.plugins.plugin_utils.delivery: {redirect: ansible_collections.warren.load.plugins.plugin_utils.deploy.delivery}
+  ansible_collections.warren.load.plugins.plugin_utils.deploy.fetching: {redirect: ansible_collections.warren.load.plugins.plugin_utils.actions.fetching}
   ansible_collections.warren.load.plugins.plugin_utils.earlier_runs: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.earlier_runs}
-  ansible_collections.warren.load.plugins.plugin_utils.fetching: {redirect: ansible_collections.warren.load.plugins.plugin_utils.deploy.fetching}
+  ansible_collections.warren.load.plugins.plugin_utils.fetching: {redirect: ansible_collections.warren.load.plugins.plugin_utils.actions.fetching}
   ansible_collections.warren.load.plugins.plugin_utils.files: {redirect: ansible_collections.warren.load.plugins.module_utils.files}
   ansible_collections.warren.load.plugins.plugin_utils.junit: {redirect: ansible_collections.warren.load.plugins.plugin_utils.report.junit}
   ansible_collections.warren.load.plugins.plugin_utils.leaks: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.leaks}
@@ -74,24 +75,32 @@ import_redirection:
   ansible_collections.warren.load.plugins.plugin_utils.lima_records: {redirect: ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_records}
   ansible_collections.warren.load.plugins.plugin_utils.limactl: {redirect: ansible_collections.warren.load.plugins.plugin_utils.hosts.limactl}
   ansible_collections.warren.load.plugins.plugin_utils.markdown: {redirect: ansible_collections.warren.load.plugins.plugin_utils.report.markdown}
-  ansible_collections.warren.load.plugins.plugin_utils.outcome: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.outcome}
+  ansible_collections.warren.load.plugins.plugin_utils.outcome: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.outcome}
+  ansible_collections.warren.load.plugins.plugin_utils.own_host: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.own_host}
   ansible_collections.warren.load.plugins.plugin_utils.owners: {redirect: ansible_collections.warren.load.plugins.plugin_utils.actions.owners}
-  ansible_collections.warren.load.plugins.plugin_utils.places: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.places}
-  ansible_collections.warren.load.plugins.plugin_utils.planning: {redirect: ansible_collections.warren.load.plugins.plugin_utils.scenario.planning}
+  ansible_collections.warren.load.plugins.plugin_utils.places: {redirect: ansible_collections.warren.load.plugins.plugin_utils._common.paths}
+  ansible_collections.warren.load.plugins.plugin_utils.planning: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.planning}
   ansible_collections.warren.load.plugins.plugin_utils.profile_lines: {redirect: ansible_collections.warren.load.plugins.plugin_utils.profiles.profile_lines}
   ansible_collections.warren.load.plugins.plugin_utils.profile_views: {redirect: ansible_collections.warren.load.plugins.plugin_utils.profiles.profile_views}
   ansible_collections.warren.load.plugins.plugin_utils.progress: {redirect: ansible_collections.warren.load.plugins.plugin_utils.actions.progress}
   ansible_collections.warren.load.plugins.plugin_utils.public_variables:
     redirect: ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables
   ansible_collections.warren.load.plugins.plugin_utils.redaction: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.redaction}
+  ansible_collections.warren.load.plugins.plugin_utils.report.columns: {redirect: ansible_collections.warren.load.plugins.plugin_utils._common.columns}
+  ansible_collections.warren.load.plugins.plugin_utils.report.comparison: {redirect: ansible_collections.warren.load.plugins.plugin_utils.comparing.two_runs}
   ansible_collections.warren.load.plugins.plugin_utils.reports: {redirect: ansible_collections.warren.load.plugins.plugin_utils.report.reports}
+  ansible_collections.warren.load.plugins.plugin_utils.results.document: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.document}
+  ansible_collections.warren.load.plugins.plugin_utils.results.outcome: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.outcome}
+  ansible_collections.warren.load.plugins.plugin_utils.results.places: {redirect: ansible_collections.warren.load.plugins.plugin_utils._common.paths}
+  ansible_collections.warren.load.plugins.plugin_utils.results.unfinished: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.unfinished}
   ansible_collections.warren.load.plugins.plugin_utils.rounds: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.rounds}
   ansible_collections.warren.load.plugins.plugin_utils.sampled: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.sampled}
+  ansible_collections.warren.load.plugins.plugin_utils.scenario.planning: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.planning}
   ansible_collections.warren.load.plugins.plugin_utils.screen: {redirect: ansible_collections.warren.load.plugins.plugin_utils.report.screen}
   ansible_collections.warren.load.plugins.plugin_utils.services_file: {redirect: ansible_collections.warren.load.plugins.plugin_utils.settings.services_file}
   ansible_collections.warren.load.plugins.plugin_utils.simulator_archive:
     redirect: ansible_collections.warren.load.plugins.plugin_utils.deploy.simulator_archive
   ansible_collections.warren.load.plugins.plugin_utils.tested_hosts: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.tested_hosts}
   ansible_collections.warren.load.plugins.plugin_utils.timeline: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.timeline}
-  ansible_collections.warren.load.plugins.plugin_utils.unfinished: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.unfinished}
+  ansible_collections.warren.load.plugins.plugin_utils.unfinished: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.unfinished}
   ansible_collections.warren.load.plugins.plugin_utils.wording: {redirect: ansible_collections.warren.load.plugins.plugin_utils.report.wording}

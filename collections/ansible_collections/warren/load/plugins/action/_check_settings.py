@@ -13,9 +13,10 @@ from collections.abc import Iterator, Mapping
 from ansible import context
 
 from ansible_collections.warren.load.plugins.action import _fail
-from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
-from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup, mistyped, unused
+from ansible_collections.warren.load.plugins.plugin_utils.settings import mistyped, unused
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import FLEETS, some
 from ansible_collections.warren.load.plugins.plugin_utils.settings.mistyped import Problem, setting_of

@@ -14,8 +14,8 @@ from pathlib import Path
 
 from ansible import constants as C  # noqa: N812, Ansible's own name for it
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION, caller_folder
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION, caller_folder
 
 STARTER = Path(COLLECTION) / "starter"
 

@@ -13,12 +13,12 @@ import typing as t
 
 from ansible.errors import AnsibleError
 
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASE_OF_MODULE, phase_of
+from ansible_collections.warren.load.plugins.plugin_utils._run.relay import First
+from ansible_collections.warren.load.plugins.plugin_utils._run.run_lanes import lanes_of
+from ansible_collections.warren.load.plugins.plugin_utils._run.run_state import RunState
+from ansible_collections.warren.load.plugins.plugin_utils._run.task_host import TaskHost
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ProgressAction
-from ansible_collections.warren.load.plugins.plugin_utils.actions.relay import First
-from ansible_collections.warren.load.plugins.plugin_utils.actions.run_lanes import lanes_of
-from ansible_collections.warren.load.plugins.plugin_utils.actions.task_host import TaskHost
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASE_OF_MODULE, phase_of
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.run_state import RunState
 
 SPEC: dict[str, dict[str, t.Any]] = {"step": {"type": "dict", "required": True}, "job": {"type": "str"}}
 

@@ -9,13 +9,13 @@ import contextlib
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError
-from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS
+from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup, recorded
+from ansible_collections.warren.load.plugins.plugin_utils._run.run_state import RunState
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import selection
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import Scenario, ScenarioError
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import TASKS
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.run_state import RunState
-from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup, recorded
 
 ONE_HOST_AT_A_TIME = ("pause", "add_host")  # Ansible's free strategy refuses them
 

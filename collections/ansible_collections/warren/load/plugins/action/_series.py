@@ -18,21 +18,22 @@ from pathlib import Path
 from ansible import constants, context
 
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many
-from ansible_collections.warren.load.plugins.plugin_utils.actions.ansible_compat import load_extra_vars
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import load_extra_vars
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
+from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import formats, gate, one_set, two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
-from ansible_collections.warren.load.plugins.plugin_utils.report.wording import shown
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError, whole, write
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, whole, write
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
 from ansible_collections.warren.load.plugins.plugin_utils.series import launch, request, supervisor
 from ansible_collections.warren.load.plugins.plugin_utils.series.display import SeriesDisplay
 from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Driver, Progress
 from ansible_collections.warren.load.plugins.plugin_utils.series.inputs import inputs
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import MOST_RUNS, RUNS, SIDES, Series
-from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
 if t.TYPE_CHECKING:
@@ -103,7 +104,7 @@ class ActionModule(ControllerAction):
             return _report(series, _sheet(series, threshold, stopped))
 
 
-def _series(kind: str, cluster: dict[str, t.Any], runs: int | None, identity: dict[str, t.Any]) -> Series:
+def _series(kind: str, cluster: Settings, runs: int | None, identity: dict[str, t.Any]) -> Series:
     home = Path(cluster["results_dir"])
     if not cluster["resume"]:
         return Series.new(home, kind, runs, cluster["seed"], identity)

@@ -10,12 +10,12 @@ import typing as t
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.warren.load.plugins.plugin_utils.actions import relay
+from ansible_collections.warren.load.plugins.plugin_utils._run import relay
+from ansible_collections.warren.load.plugins.plugin_utils._run.lanes import MAIN
+from ansible_collections.warren.load.plugins.plugin_utils._run.run_lanes import lanes_of
+from ansible_collections.warren.load.plugins.plugin_utils._run.run_state import RunState
+from ansible_collections.warren.load.plugins.plugin_utils._run.task_host import TaskHost
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ProgressAction
-from ansible_collections.warren.load.plugins.plugin_utils.actions.run_lanes import lanes_of
-from ansible_collections.warren.load.plugins.plugin_utils.actions.task_host import TaskHost
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.lanes import MAIN
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.run_state import RunState
 
 
 class ActionModule(ProgressAction):

@@ -17,12 +17,13 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, ENDED
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 from ansible_collections.warren.load.plugins.module_utils.units import UNITS
+from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS
+from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
+from ansible_collections.warren.load.plugins.plugin_utils._run.lanes import MAIN
+from ansible_collections.warren.load.plugins.plugin_utils._run.run_lanes import lanes_of
+from ansible_collections.warren.load.plugins.plugin_utils._run.run_state import RunState
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction
-from ansible_collections.warren.load.plugins.plugin_utils.actions.run_lanes import lanes_of
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.lanes import MAIN
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import TASKS
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.run_state import RunState
 
 SPEC = documented_spec(__name__)
 NAME = re.compile(r"[a-z][a-z0-9_]{0,39}")
@@ -48,7 +49,7 @@ class ActionModule(ReachingAction):
             self._lanes.close()
         return {"changed": False, **result}
 
-    def _begin(self, step: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def _begin(self, step: Step, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         if task_vars["load_trouble"] and not (step["after_failure"] and task_vars["load_records"]):
             return {"runs": False}
         if step["companions"] and not task_vars.get("load_companions"):
@@ -62,7 +63,7 @@ class ActionModule(ReachingAction):
             self._journal(step, event=BEGINS)
         return {"runs": True, "clock": time.monotonic()}
 
-    def _record(self, step: dict[str, t.Any], measurements: t.Any, began: float) -> dict[str, t.Any]:
+    def _record(self, step: Step, measurements: t.Any, began: float) -> dict[str, t.Any]:
         """The result of a step with a task file. A module journals its own."""
         if step["phase"] != TASKS:
             self._journal(step, event=ENDED, result={})
@@ -74,7 +75,7 @@ class ActionModule(ReachingAction):
         self._journal(step, event=ENDED, result=result)
         return result
 
-    def _end(self, step: dict[str, t.Any], *, ran: bool) -> None:
+    def _end(self, step: Step, *, ran: bool) -> None:
         for name in step["touches"] if ran else ():
             self._write(name, "")
         self._lanes.signal(f"{step['key']}.ended")
@@ -82,7 +83,7 @@ class ActionModule(ReachingAction):
         for key in step["companions"] if ran else ():
             self._lanes.wait(f"{key}.ended", hosts[key])
 
-    def _journal(self, step: dict[str, t.Any], **event: t.Any) -> None:
+    def _journal(self, step: Step, **event: t.Any) -> None:
         line = json.dumps({"t": round(time.time(), 6), "phase": step["phase"], "step": step["key"], **event})
         self._write("journal.jsonl", f"{line}\n")
 

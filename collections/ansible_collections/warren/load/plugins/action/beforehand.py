@@ -16,8 +16,9 @@ from ansible_collections.warren.load.plugins.module_utils.phases.preflight_check
 from ansible_collections.warren.load.plugins.module_utils.units import clock
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.planning import replaced, room, room_held
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.disk_space import room, room_held
 from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file
+from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import replaced
 
 MEGABYTE = 1 << 20
 FILES = 200  # that a run makes at most, but for profiles and the data of real managers

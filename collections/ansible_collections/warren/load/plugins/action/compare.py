@@ -9,22 +9,22 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import results_home
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import formats, two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import threshold_of
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import find_set, read_set
-from ansible_collections.warren.load.plugins.plugin_utils.report.comparison import compare, markdown, screen_lines
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.two_runs import compare, markdown, screen_lines
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import shown
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import (
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     ResultsError,
     load,
     run_id,
     whole,
     write,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.places import results_home
 
 if t.TYPE_CHECKING:
     from pathlib import Path

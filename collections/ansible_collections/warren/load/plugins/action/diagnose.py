@@ -22,8 +22,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.findings.diagnosis imp
     text,
     unseen,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import plain
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import known_to
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import plain
 
 
 class ActionModule(ControllerAction):

@@ -9,6 +9,8 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import results_home
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.exports import write_records
@@ -18,9 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.history.groups import 
 from ansible_collections.warren.load.plugins.plugin_utils.history.page import render
 from ansible_collections.warren.load.plugins.plugin_utils.history.summary import summary
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
-from ansible_collections.warren.load.plugins.plugin_utils.report.wording import shown
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError, run_folder, write
-from ansible_collections.warren.load.plugins.plugin_utils.results.places import results_home
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, run_folder, write
 
 
 class ActionModule(ControllerAction):

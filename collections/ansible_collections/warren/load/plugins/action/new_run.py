@@ -9,11 +9,11 @@ from __future__ import annotations
 import typing as t
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import results_home
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import callback_writes
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import part_with_earlier
-from ansible_collections.warren.load.plugins.plugin_utils.results.places import results_home
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import part_with_earlier
 
 
 def left_out(variables: t.Mapping[str, t.Any], tag: str) -> str:

@@ -14,21 +14,21 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.merging imp
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import (
     ObjectiveError,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
-from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.hosts import expiry
-from ansible_collections.warren.load.plugins.plugin_utils.report.banner import plan_lines, render
-from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show, verbose
-from ansible_collections.warren.load.plugins.plugin_utils.results import unfinished
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import plain, run_folder
-from ansible_collections.warren.load.plugins.plugin_utils.results.earlier_runs import with_containers
-from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import known_to
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.planning import (
+from ansible_collections.warren.load.plugins.plugin_utils._released.planning import (
     make_plan,
     plan_facts,
     plan_warnings,
     schedule_of,
 )
+from ansible_collections.warren.load.plugins.plugin_utils._run import unfinished
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
+from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import expiry
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import plan_lines, render
+from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show, verbose
+from ansible_collections.warren.load.plugins.plugin_utils.results.earlier_runs import with_containers
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import known_to
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import plain, run_folder
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.short_plan import overflow, short_plan
 
 _OF_THE_RUN = ("cluster", "scale", "replicas", "image", "dialect", "keep")
@@ -59,7 +59,7 @@ class ActionModule(ControllerAction):
             rows = merge(options["objectives"], options["objective_changes"])
         except ObjectiveError as error:
             return {"failed": True, "msg": str(error)}
-        options["objectives"] = [row for row in rows if not row.get("disabled")]
+        options["objectives"] = rows
         options["steps"] = schedule_of(options).steps
         folder = run_folder(options["results_dir"], options["run_id"])
         options["results_path"] = str(folder)

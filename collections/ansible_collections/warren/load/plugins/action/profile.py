@@ -14,7 +14,7 @@ from pathlib import Path
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.warren.load.plugins.plugin_utils.deploy.fetching import fetch
+from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching import fetch
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import summary as profiles
 
 

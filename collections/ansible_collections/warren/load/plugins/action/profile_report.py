@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling im
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import summary as profiles
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import shown
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import write
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import write
 
 
 class ActionModule(ControllerAction):

@@ -12,13 +12,13 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.action.report import WANTED
 from ansible_collections.warren.load.plugins.action.report import ActionModule as ReportAction
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import FAULT_OVER
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import results_home
+from ansible_collections.warren.load.plugins.plugin_utils._run import unfinished
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import MISSING
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
-from ansible_collections.warren.load.plugins.plugin_utils.results import unfinished
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import find_run, load, whole, write
-from ansible_collections.warren.load.plugins.plugin_utils.results.places import results_home
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import find_run, load, whole, write
 
 
 class ActionModule(ReportAction):

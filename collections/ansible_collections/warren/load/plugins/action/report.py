@@ -18,20 +18,22 @@ from ansible.release import __version__ as ansible_version
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
-from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import collection_version
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
+from ansible_collections.warren.load.plugins.plugin_utils._run import unfinished
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.deploy.fetching import fetch
+from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching import fetch
 from ansible_collections.warren.load.plugins.plugin_utils.report import pending_junit, reports
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import settings
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import MISSING, callback_writes
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
-from ansible_collections.warren.load.plugins.plugin_utils.report.wording import shown
-from ansible_collections.warren.load.plugins.plugin_utils.results import unfinished
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import (
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, known_to
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     SAMPLES,
     ResultsError,
-    assemble,
     cleared,
     encode,
     plain,
@@ -42,8 +44,6 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.document impor
     whole,
     write,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.places import collection_version
-from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, known_to
 
 WANTED = ("journal.jsonl", "-samples.csv", "-samples.csv.gz")  # ends of names of what phases leave
 

@@ -71,7 +71,9 @@ from ansible.template import Templar
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
-from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import results_home
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASE_OF_MODULE
 from ansible_collections.warren.load.plugins.plugin_utils.actions.delegation import host_of
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import (
     HOSTS,
@@ -87,10 +89,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.junit import (
     suite_name,
     suite_properties,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError, load, run_folder
-from ansible_collections.warren.load.plugins.plugin_utils.results.places import results_home
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Gathered, masked_verdict
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASE_OF_MODULE
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, load, run_folder
 
 PHASE_OF = {
     **PHASE_OF_MODULE,

@@ -78,11 +78,11 @@ from ansible.errors import AnsibleError
 from ansible.plugins.callback.default import CallbackModule as Default
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.plugin_utils.actions.ansible_compat import task_id
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import task_id
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASE_OF_MODULE
 from ansible_collections.warren.load.plugins.plugin_utils.actions.delegation import host_of
 from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import Board
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Gathered, masked_verdict
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASE_OF_MODULE
 
 SAYING = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 # These actions end with a progress line, so they need no "changed" line.

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.plugin_utils.results.outcome import outcome
+from ansible_collections.warren.load.plugins.plugin_utils._released.outcome import outcome
 
 
 class FilterModule:

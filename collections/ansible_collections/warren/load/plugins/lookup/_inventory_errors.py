@@ -44,7 +44,7 @@ from ansible import constants as C  # noqa: N812, Ansible's own name for it
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 
 DEFAULT = "/etc/ansible/hosts"
 # With one of these, a run needs no hosts from its inventory, or has a better message for their absence.

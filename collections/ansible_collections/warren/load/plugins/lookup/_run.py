@@ -37,7 +37,7 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.run_state import RunState
+from ansible_collections.warren.load.plugins.plugin_utils._run.run_state import RunState
 
 # Ansible forks a worker for each task and host, so a worker's state cannot go out of date.
 _of_worker: dict[str, RunState] = {}

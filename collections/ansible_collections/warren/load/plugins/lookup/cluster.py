@@ -39,14 +39,15 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup
+from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
 # In a process that Ansible forked for one task on one host, what was derived holds to its end.
-_derived: dict[str, dict[str, t.Any]] = {}
+_derived: dict[str, Settings] = {}
 
 
 class LookupModule(LookupBase):
-    def run(self, terms: list[str], variables: t.Any = None, **kwargs: t.Any) -> list[dict[str, t.Any]]:
+    def run(self, terms: list[str], variables: t.Any = None, **kwargs: t.Any) -> list[Settings]:
         """One dictionary; see plugin_utils/settings/cluster_facts."""
         host = variables.get("inventory_hostname", "localhost")  # for the hosts of a play there is none
         if multiprocessing.parent_process() is None:  # Ansible itself, which sees facts change

@@ -27,8 +27,8 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import CATALOG
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import record
-from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup
 from ansible_collections.warren.load.plugins.plugin_utils.history.groups import Change, groups
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 from ansible_collections.warren.load.tests.benchmark import playbooks
 from ansible_collections.warren.load.tests.support import stored_runs
 

@@ -28,8 +28,8 @@ from typing import Any
 
 from playwright.sync_api import sync_playwright
 
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.report.html import page
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets
 from ansible_collections.warren.load.tests.benchmark.bench_report import REPLICAS, SERVICES, run_options
 

@@ -26,11 +26,12 @@ import yaml
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.two_runs import compare, markdown, screen_lines
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
-from ansible_collections.warren.load.plugins.plugin_utils.report.comparison import compare, markdown, screen_lines
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble, cleared, encode, load, write
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import cleared, encode, load, write
 
 COLLECTION = Path(__file__).parents[2]
 FIXTURE = COLLECTION / "tests/unit/plugins/plugin_utils/fixtures/measurements-large-failed.json"

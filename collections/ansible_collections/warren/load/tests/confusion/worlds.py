@@ -34,11 +34,11 @@ from ansible_collections.warren.load.plugins.module_utils.phases.calling import 
 from ansible_collections.warren.load.plugins.module_utils.phases.latency import Options
 from ansible_collections.warren.load.plugins.module_utils.phases.probe_services import PLACEMENT_TIMEOUT
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import rate_number, summary
+from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import SCAN
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from ansible_collections.warren.load.plugins.plugin_utils.results.leaks import leaks
 from ansible_collections.warren.load.plugins.plugin_utils.results.probed import with_probes
 from ansible_collections.warren.load.plugins.plugin_utils.results.sampled import merged
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.estimates import SCAN
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import latency_plan
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public

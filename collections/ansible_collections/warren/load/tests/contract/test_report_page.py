@@ -22,9 +22,10 @@ from axe_playwright_python.sync_playwright import Axe
 from playwright.sync_api import expect, sync_playwright
 
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED
+from ansible_collections.warren.load.plugins.plugin_utils._run import unfinished
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import render
-from ansible_collections.warren.load.plugins.plugin_utils.results import unfinished
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble, load
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import load
 from ansible_collections.warren.load.tests.support.loopback_http import serving
 from ansible_collections.warren.load.tests.support.secret_forms import SECRET
 

@@ -36,10 +36,11 @@ from ansible_collections.warren.load.plugins.module_utils.ownership import claim
 from ansible_collections.warren.load.plugins.module_utils.phases import container_ids, observing
 from ansible_collections.warren.load.plugins.module_utils.pprof import flame, reading
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError, Sample
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_records
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import profile_views
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
-from ansible_collections.warren.load.plugins.plugin_utils.results import document as results
+from ansible_collections.warren.load.plugins.plugin_utils.results import storage as results
 from ansible_collections.warren.load.tests.support import image_archives
 from ansible_collections.warren.load.tests.unit.fixtures.pprof import made
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.record import HERE as PROFILES
@@ -392,7 +393,7 @@ PARSERS = (
     Parser("databases", damaged(database()), read_database),
     Parser(
         "results",
-        altered(results.assemble(options("small", "small", 50, ["simulator"]))),
+        altered(assemble(options("small", "small", 50, ["simulator"]))),
         read_results,
         (results.ResultsError,),
     ),

@@ -27,8 +27,8 @@ from ansible_collections.warren.load.plugins.module_utils.phases import (
     latency,
     settle,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble
-from ansible_collections.warren.load.plugins.plugin_utils.results.fold import fold
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
+from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps
 from ansible_collections.warren.load.tests.support.searches import objectives
 

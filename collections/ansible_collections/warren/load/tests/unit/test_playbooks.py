@@ -11,7 +11,7 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASES
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 
 PLAYBOOKS = Path(__file__).resolve().parents[2] / "playbooks"
 

@@ -10,7 +10,7 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
 
 class ControllerAction(ActionBase):

@@ -17,7 +17,7 @@ import re
 import threading
 import typing as t
 
-from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clip, width
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clip, width
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping

@@ -34,7 +34,7 @@ from ansible.utils.display import Display
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.engine.status import lease_text
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
-from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import NAME, Board, Row
 
 if t.TYPE_CHECKING:

@@ -21,7 +21,7 @@ from .measures import GAUGE
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
 
-    from .measures import Measure
+    from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 SLOWER, FASTER, NO_CHANGE, UNKNOWN = "slower", "faster", "no change", "not enough runs"
 FALSE_ALARMS = 0.04  # for all measurements together

@@ -9,8 +9,8 @@ from __future__ import annotations
 import json
 import typing as t
 
-from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup, value_of
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import host_text
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, value_of
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

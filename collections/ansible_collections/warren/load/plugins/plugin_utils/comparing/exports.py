@@ -13,7 +13,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.node.csv_cells import cell
 from ansible_collections.warren.load.plugins.module_utils.units import convert
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import prepare, write
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import prepare, write
 
 from .records import Record, measures_of, record
 
@@ -21,7 +21,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
     from pathlib import Path
 
-    from .measures import Measure
+    from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 _ESCAPES = str.maketrans({"\\": "\\\\", '"': '\\"'})  # of OpenMetrics; a record's texts have no line breaks
 # Our unit, the factor from there to the format's unit, and its name.

@@ -10,12 +10,13 @@ import datetime
 import platform
 import typing as t
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import WIDTH, Line, clean, pad, width, wrapped
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
-from ansible_collections.warren.load.plugins.plugin_utils.report.columns import WIDTH, Line, clean, pad, width, wrapped
 from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import escaped
-from ansible_collections.warren.load.plugins.plugin_utils.report.wording import SIGNS, shown
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import encode, prepare, write
+from ansible_collections.warren.load.plugins.plugin_utils.report.wording import SIGNS
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import encode, prepare, write
 
 from .exports import write_exports
 from .page import page

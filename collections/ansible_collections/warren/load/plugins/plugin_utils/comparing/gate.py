@@ -13,7 +13,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.stats.shifts import fisher
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, number
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
 from .changes import FASTER, FEWEST, NO_CHANGE, SLOWER, UNKNOWN, Change, changes
 

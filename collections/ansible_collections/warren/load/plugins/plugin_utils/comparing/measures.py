@@ -13,60 +13,26 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.units import convert
-from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup, value_of
-from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, value_of
+from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
 
-@dataclasses.dataclass(frozen=True)
-class Measure:
-    """``id`` names JUnit cases and exported series, so it never changes.
-
-    ``primary`` ones decide "no change". ``gauged`` ones are corrected for the speed of the host, see GAUGE.
-    """
-
-    id: str
-    label: str = dataclasses.field(compare=False)
-    unit: str
-    higher_is_better: bool = dataclasses.field(default=False, compare=False)
-    primary: bool = dataclasses.field(default=False, compare=False)
-    gauged: bool = dataclasses.field(default=False, compare=False)
-
-
 # The generator does the same work in every run, so its delay shows how fast the host was during the calls.
-GAUGE = Measure("send-lag-p50", "Send lag p50", "ms")
-
-
-def _latency(statistic: str) -> tuple[str, ...]:
-    return f"latency.response_time.{statistic}", f"latency.service_time.{statistic}"  # a closed loop has no first
-
-
-# The first path with a value counts. The scheduler latency of the first burst of creates is left out: it depends on
-# where in the scheduler's period the burst falls, and so on how long the cluster took to start.
-CATALOG: dict[Measure, tuple[str, ...]] = {
-    Measure("api-latency-p50", "API latency p50", "ms", primary=True, gauged=True): _latency("p50"),
-    Measure("api-latency-p99", "API latency p99", "ms"): _latency("p99"),
-    Measure("cpu-per-call", "CPU per call", "ms", primary=True, gauged=True): ("cost.cpu_per_call",),
-    Measure("allocated-per-call", "Allocated per call", "KB", primary=True): ("cost.allocated_per_call",),
-    Measure("highest-rate", "Highest call rate", "1/s", True, True): ("throughput.highest_rate",),
-    Measure("create-p50", "Create p50", "ms"): ("create.service_time.p50",),
-    Measure("delete-p50", "Delete p50", "ms"): ("settle.delete_time.p50", "cleanup.delete_time.p50"),
-    Measure("scheduler-period", "Scheduler period", "s"): ("latency.probes.scheduler_period",),
-    Measure("scheduling-work", "Time to place", "s"): ("await.scheduler.placing",),
-    Measure("container-start-p50", "Container start p50", "s"): ("containers.create_to_process.p50",),
-    Measure("manager-memory", "Manager memory", "MB"): ("resources.manager_rss_max",),
-    Measure("worker-memory", "Worker memory", "MB"): ("resources.worker_rss_max",),
-    Measure("scale-time", "Time to scale", "s"): ("scale.time",),
-    Measure("update-time", "Time to update", "s"): ("rolling_update.time",),
-    Measure("churn-p95", "Churn to running p95", "s"): ("hold.churn.to_running.p95",),
-    Measure("failover-election", "Election of a leader", "s"): ("failover.election",),
-    Measure("write-outage", "Write outage", "s"): ("failover.write_outage",),
-    Measure("worker-detection", "Loss detected", "s"): ("loss.detection",),
-    Measure("replicas-restored", "Replicas restored", "s"): ("loss.restored",),
-    GAUGE: ("latency.send_lag.p50",),
-}
+GAUGE = Measure("send-lag-p50", "Send lag p50", "ms", paths=("latency.send_lag.p50",), row=2000)
+# What every run measures, whatever its steps.
+_OF_EVERY_RUN = (
+    Measure("delete-p50", "Delete p50", "ms", paths=("settle.delete_time.p50", "cleanup.delete_time.p50"), row=70),
+    Measure("container-start-p50", "Container start p50", "s", paths=("containers.create_to_process.p50",), row=100),
+    Measure("manager-memory", "Manager memory", "MB", paths=("resources.manager_rss_max",), row=110),
+    Measure("worker-memory", "Worker memory", "MB", paths=("resources.worker_rss_max",), row=120),
+)
+_OF_PHASES = [measure for phase in PHASES.values() for measure in phase.comparable]
+CATALOG = {one: one.paths for one in sorted((*_OF_PHASES, *_OF_EVERY_RUN, GAUGE), key=lambda one: one.row)}
 
 
 def readings(document: Mapping[str, t.Any]) -> dict[Measure, float]:

@@ -22,7 +22,8 @@ from .two_sets import GATE
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from .measures import Measure
+    from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+
     from .sets import RunSet
 
 METHOD = "Values are geometric means of the runs, with a 95 % interval. Spread is the standard deviation between runs."

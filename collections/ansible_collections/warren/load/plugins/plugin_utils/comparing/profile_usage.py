@@ -14,8 +14,8 @@ from dataclasses import dataclass
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.pprof import reading, views
-from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.summary import FILE, LOOKING
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 
 from .answered_calls import answered_calls
 

@@ -14,10 +14,11 @@ import json
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import moment, plain
+from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import moment, plain
 
 from .conditions import conditions
-from .measures import Measure, readings
+from .measures import readings
 
 _ABSURD = 1e30  # no measurement is that large, and changing its unit could overflow
 

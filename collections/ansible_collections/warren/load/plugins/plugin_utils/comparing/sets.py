@@ -11,7 +11,8 @@ import os
 import typing as t
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import (
+from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     find_run,
     load,
     run_folder,
@@ -19,7 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.document impor
     whole,
 )
 
-from .measures import Measure, readings
+from .measures import readings
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable

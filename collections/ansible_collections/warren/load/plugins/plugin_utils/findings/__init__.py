@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The names of the former file findings.py, which this package has replaced."""
+"""Rules that explain the results of a run, and the diagnosis of a cluster.
+
+The names of the former file findings.py can still be imported from here.
+"""
 
 from __future__ import annotations
 

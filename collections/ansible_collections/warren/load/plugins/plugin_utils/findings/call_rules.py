@@ -22,9 +22,10 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import mean_share
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import audit_reasons, shortfalls
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
-from ansible_collections.warren.load.plugins.plugin_utils.report.wording import highest_rate_text
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import highest_rate_text
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, value_of
 
-from .evidence import Evidence, Finding, listed, lookup, value_of
+from .evidence import Evidence, Finding, listed
 
 TIMERS = (
     (WORKER_POLL, "the workers' poll"),

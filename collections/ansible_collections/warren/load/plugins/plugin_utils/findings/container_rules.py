@@ -13,8 +13,9 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     SCHEDULER_TICK,
 )
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 
-from .evidence import MOST_DEATHS, Evidence, Finding, listed, lookup, only_scheduler
+from .evidence import MOST_DEATHS, Evidence, Finding, listed, only_scheduler
 
 SLACK = 1.0  # seconds beyond its period that the scheduler may take to place a load without a warning
 

@@ -9,6 +9,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, value_of
+
 MOST_DEATHS = 5  # hosts that are named
 
 
@@ -85,20 +87,6 @@ class Evidence:
             return {}
         pairs = [(str(name), int(value_of(entry) or 0)) for name, entry in found.items()]
         return dict(sorted((pair for pair in pairs if pair[1]), key=lambda pair: (-pair[1], pair[0])))
-
-
-def lookup(tree: t.Any, path: str) -> t.Any:
-    """What is at a dotted path of a tree of dicts, or None."""
-    for name in path.split("."):
-        tree = tree.get(name) if isinstance(tree, dict) else None
-    return tree
-
-
-def value_of(entry: t.Any) -> float | None:
-    """The number in a measured value, which is a number or a dict with ``value``; None where there is none."""
-    if isinstance(entry, dict):
-        entry = entry.get("value")
-    return float(entry) if isinstance(entry, (int, float)) and not isinstance(entry, bool) else None
 
 
 def listed(counts: dict[str, int], what: str = "") -> str:

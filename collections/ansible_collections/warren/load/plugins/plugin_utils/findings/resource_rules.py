@@ -10,8 +10,9 @@ from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, value_of
 
-from .evidence import Evidence, Finding, lookup, value_of
+from .evidence import Evidence, Finding
 
 # MB/min from which growth of memory is worth a warning: the limits of the objectives that ask for it.
 BOUNDED, PLATEAU = 4.0, 1.0

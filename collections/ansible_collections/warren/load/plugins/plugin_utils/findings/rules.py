@@ -11,9 +11,10 @@ import typing as t
 from collections.abc import Callable, Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 
 from . import call_rules, container_rules, fault_rules, leftover_rules, resource_rules, rollout_rules
-from .evidence import Evidence, Finding, lookup
+from .evidence import Evidence, Finding
 
 SEVERITIES = ("problem", "warning", "note")
 """Most serious first: something went wrong; something limits what the numbers mean; something to know."""

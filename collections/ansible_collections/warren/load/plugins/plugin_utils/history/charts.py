@@ -15,7 +15,7 @@ from .groups import new_programs
 from .wording import day
 
 if t.TYPE_CHECKING:
-    from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import Measure
+    from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
     from .groups import Group
 

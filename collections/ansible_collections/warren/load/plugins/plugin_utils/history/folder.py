@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, record
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import broke_off
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError, load, whole
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, load, whole
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator

@@ -12,8 +12,9 @@ import itertools
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.stats.change_points import change_points, fewest
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import GAUGE, Measure
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import GAUGE
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, measures_of
+from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

@@ -10,7 +10,7 @@ import itertools
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
-from ansible_collections.warren.load.plugins.plugin_utils.report.columns import Line, clip, wrapped
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line, clip, wrapped
 
 from . import wording
 from .groups import Group, ranked

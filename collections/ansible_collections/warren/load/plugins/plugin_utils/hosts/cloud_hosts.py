@@ -22,7 +22,7 @@ from dataclasses import dataclass
 
 from ansible.module_utils.compat.version import LooseVersion
 
-from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clean
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 
 from . import host_facts, other_regions, suitability
 from .aws import Aws

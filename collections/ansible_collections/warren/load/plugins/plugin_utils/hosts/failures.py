@@ -11,7 +11,7 @@ import shlex
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import many
-from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clean
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 
 from . import other_regions
 from .host_keys import private_key

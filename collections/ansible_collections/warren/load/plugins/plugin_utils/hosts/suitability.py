@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.programs import (
 )
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import PLACE, is_url
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.planning import HEAVY_NODE
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import HEAVY_NODE
 from ansible_collections.warren.load.plugins.plugin_utils.settings import services_file
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES, SIMULATOR
 

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Re-exports summary.py, so that imports from its former location, profiles.py, keep working."""
+"""Analysis of the Go profiles that a run has fetched.
+
+The names of the former file profiles.py can still be imported from here.
+"""
 
 from __future__ import annotations
 

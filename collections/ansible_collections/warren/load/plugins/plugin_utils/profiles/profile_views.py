@@ -24,7 +24,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
     from ansible_collections.warren.load.plugins.module_utils.pprof.profile import Location
-    from ansible_collections.warren.load.plugins.plugin_utils.report.columns import Line
+    from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line
 
     Answer = tuple[list[Line], list[dict[str, t.Any]]]
 

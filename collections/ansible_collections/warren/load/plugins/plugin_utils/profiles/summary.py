@@ -19,8 +19,8 @@ from ansible_collections.warren.load.plugins.module_utils.files import write_who
 from ansible_collections.warren.load.plugins.module_utils.pprof import flame, reading, remarks, sampling, views
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError, without
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
-from ansible_collections.warren.load.plugins.plugin_utils.report.columns import Line, clean, wrapped
-from ansible_collections.warren.load.plugins.plugin_utils.report.wording import shown
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line, clean, wrapped
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
 
 from .profile_lines import BESIDE, cost, fullness, pages_text, summary
 

@@ -13,17 +13,20 @@ import itertools
 import shlex
 import typing as t
 
-from . import scenario_sections
-from .columns import WIDTH, Line, clean, pad, width, wrapped
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import WIDTH, Line, clean, pad, width, wrapped
+from ansible_collections.warren.load.plugins.plugin_utils._phases import await_containers
+
 from .content import content
 from .wording import FINDING_SIGNS, MARK_SENTENCES
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from .model import Fact, Objective, Report, Section, Table
+    from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Section, Table
 
-MOST_TICKS = scenario_sections.MOST_TICKS
+    from .model import Objective, Report
+
+MOST_TICKS = await_containers.MOST_TICKS
 EDGE = 80  # columns that a table may take
 
 STYLES = {

@@ -10,11 +10,13 @@ import datetime
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section, Table
+from ansible_collections.warren.load.plugins.plugin_utils._phases import standalone_phase
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import MEANING
 
 from . import wording
 from .command import command
-from .model import Fact, Finding, Note, Objective, Problem, Report, Section, Table, Trust
+from .model import Finding, Objective, Problem, Report, Trust
 from .problems import deciding_limit, problems
 from .sections import sections
 
@@ -28,7 +30,7 @@ def content(document: dict[str, t.Any]) -> Report:
     headline, sentence = wording.verdict_parts(document)
     return Report(
         run_id=str(run.get("id")),
-        subject=_subject(run),
+        subject=_subject(run, sized=not standalone_phase(document)),
         started=str(run.get("started") or ""),
         verdict=judgement["verdict"],
         green=bool(judgement.get("green")),
@@ -50,10 +52,10 @@ def content(document: dict[str, t.Any]) -> Report:
     )
 
 
-def _subject(run: t.Mapping[str, t.Any]) -> str:
+def _subject(run: t.Mapping[str, t.Any], *, sized: bool) -> str:
     parts = [] if run.get("scenario") in (None, "load") else [str(run["scenario"])]
     parts.append(f"scale {run.get('scale') or 'custom'}")
-    if run.get("services") and run.get("replicas") and run.get("scenario") != "capacity":
+    if run.get("services") and run.get("replicas") and sized:
         parts.append(f"{run['services']} services of {run['replicas']}")
     if isinstance(run.get("duration"), (int, float)):
         parts.append(f"{run['duration']:.0f} s")

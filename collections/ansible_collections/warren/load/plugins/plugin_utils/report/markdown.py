@@ -9,12 +9,15 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
+
 from .banner import render, section_lines
-from .columns import clean
 from .content import content
 
 if t.TYPE_CHECKING:
-    from .model import Finding, Objective, Problem, Report, Table
+    from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Table
+
+    from .model import Finding, Objective, Problem, Report
 
 LIMIT = 60_000  # characters; GitHub takes 65536 in a comment
 MOST_FINDINGS = 15

@@ -11,41 +11,7 @@ from __future__ import annotations
 
 import dataclasses
 
-
-@dataclasses.dataclass(frozen=True)
-class Fact:
-    name: str
-    """Leading spaces make it a detail of the fact above."""
-    text: str
-    style: str = ""
-    """``warning``, ``mark``, or none."""
-    aligned: bool = False
-    """The name is padded to form a column, and takes no colon."""
-
-
-@dataclasses.dataclass(frozen=True)
-class Table:
-    columns: tuple[str, ...]
-    rows: tuple[tuple[str, ...], ...]
-    """A row of one cell is a subheading."""
-    widths: tuple[int, ...]
-    """Of the right-aligned columns in a terminal; 0 for a left-aligned last column."""
-
-
-@dataclasses.dataclass(frozen=True)
-class Note:
-    text: str
-    style: str = ""
-    """A level, ``dim``, or none."""
-
-
-@dataclasses.dataclass(frozen=True)
-class Section:
-    id: str
-    title: str
-    facts: tuple[Fact, ...] = ()
-    tables: tuple[Table, ...] = ()
-    notes: tuple[Note, ...] = ()
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Section, Table
 
 
 @dataclasses.dataclass(frozen=True)

@@ -12,20 +12,20 @@ from pathlib import Path
 from markupsafe import escape
 
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
 from .banner import banner, render
-from .columns import clean
 from .content import content
 from .html import page
 from .junit import MISSING, build, document_cases, suite_name, suite_properties
 from .markdown import markdown
 from .screen import COLUMNS, verbose, warn
 from .summary import summary
-from .wording import shown
 
 if t.TYPE_CHECKING:
-    from .columns import Line
+    from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line
 
 __all__ = ["files", "printed_lines", "screen_lines", "shown", "write_all"]
 

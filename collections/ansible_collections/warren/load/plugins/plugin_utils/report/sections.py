@@ -9,41 +9,38 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
-from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup, value_of
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section, Table
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import rate_text
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, standalone_phase
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.profile_lines import cost, pages_text, summary
 from ansible_collections.warren.load.plugins.plugin_utils.results import rollouts
+from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
+    Entry,
+    count_at,
+    fact,
+    percentiles,
+    value_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, value_of
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
-from . import capacity_section, scenario_sections
-from .entries import Entry, count_at, fact, percentiles, value_at
-from .model import Fact, Note, Section, Table
-from .wording import audit_text, rate_text, seconds_text, touching
+from .wording import audit_text, seconds_text, touching
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Callable, Iterator
 
 STEP_FIGURES = ("created", "running", "deleted", "duration")  # of a phase; the user's tasks show all of theirs
 
 
-def sections(document: dict[str, t.Any]) -> tuple[Section, ...]:
-    """The sections that the run has figures for."""
-    sources = {
-        "configuration": _configuration,
-        "results": _results,
-        "capacity": capacity_section.entries,
-        "steps": _steps,
-        "rates": _rates,
-        "generators": _generators,
-        "scheduler": scenario_sections.scheduler_entries,
-        "throughput": scenario_sections.throughput_entries,
-        "rollouts": scenario_sections.rollouts_entries,
-        "hold": scenario_sections.hold_entries,
-        "leaks": scenario_sections.leaks_entries,
-        "faults": scenario_sections.faults_entries,
-        "memory": _memory,
-        "profiles": _profiles,
-    }
-    if lookup(document, "measurements.capacity"):  # its load has no single size
-        sources = {name: sources[name] for name in ("capacity", "steps", "profiles")}
+def sections(document: Results) -> tuple[Section, ...]:
+    """Return the sections that the run has figures for."""
+    sources: dict[str, Callable[[Results], Iterator[Entry]]]
+    if alone := standalone_phase(document):  # its load has no single size
+        sources = {**alone.sections, "steps": _steps, "profiles": _profiles}
+    else:
+        sources = {"configuration": _configuration, "results": _results, "steps": _steps}
+        sources |= {name: source for phase in PHASES.values() for name, source in phase.sections.items()}
+        sources |= {"memory": _memory, "profiles": _profiles}
     return tuple(
         Section(
             name,
@@ -140,25 +137,6 @@ def _results(document: dict[str, t.Any]) -> Iterator[Entry]:
         yield fact("Cleanup", text + (f", {number(spent)}s" if spent else ""))
 
 
-def _generators(document: dict[str, t.Any]) -> Iterator[Entry]:
-    """What each generator sent of a shared schedule."""
-    rows = lookup(document["measurements"], "latency.generators") or []
-    if not rows:
-        return
-    yield "Generators"
-    head = ("Generator", "Sent", "p99", "Send lag p99", "Clock ahead", "Audit")
-    yield Table(head, tuple(map(_generator, rows)), (16, 16, 9, 13, 17, 0))
-
-
-def _generator(row: dict[str, t.Any]) -> tuple[str, ...]:
-    times = (value_at(row, "response_time.p99"), value_at(row, "audit.send_lag_p99_ms"))
-    offset = row["clock_offset"]
-    clock = f"{1e3 * offset['value']:+.1f} ± {500 * (offset['high'] - offset['low']):.1f} ms" if offset else "–"
-    audit = "lost" if row["lost"] else "fit to measure" if row["audit"]["valid"] else "not fit to measure"
-    shown = ("–" if time is None else quantity(time, "ms") for time in times)
-    return (row["name"], f"{row['sent']} of {row['calls']}", *shown, clock, audit)
-
-
 def _cost(measured: dict[str, t.Any]) -> Iterator[Entry]:
     """What the managers spent on each measured call; nothing if neither figure is known."""
     cpu, allocated = (value_at(measured, f"cost.{name}_per_call") for name in ("cpu", "allocated"))
@@ -198,29 +176,6 @@ def _latency(measured: dict[str, t.Any]) -> Iterator[Entry]:
         yield from percentiles(name, times, "p50 p95 p99 max")
         if len(methods) < 2:
             break
-
-
-def _rates(document: dict[str, t.Any]) -> Iterator[Entry]:
-    """What each rate took, where the calls became more."""
-    rows = lookup(document["measurements"], "latency.rates")
-    if not rows:
-        return
-    yield "API Latency by Rate"
-    cells: list[tuple[str, ...]] = []
-    apart = len({row["method"] for row in rows}) > 1
-    told_of = ""
-    for row in rows:
-        if apart and row["method"] != told_of:
-            told_of = row["method"]
-            cells.append((told_of,))
-        rate = number(row["high"]) if row["low"] == row["high"] else f"{number(row['low'])} to {number(row['high'])}"
-        times = [row["response_time"][name] for name in ("p50", "p99")]
-        told = [
-            f"{'≥ ' if one.get('at_least') else ''}{number(one['value'])}ms" if one["value"] is not None else "–"
-            for one in times
-        ]
-        cells.append((rate, str(row["calls"]), str(row["error_count"]), *told))
-    yield Table(("Calls/s", "Calls", "Errors", "p50", "p99"), tuple(cells), (13, 7, 7, 9, 9))
 
 
 def _steps(document: dict[str, t.Any]) -> Iterator[Entry]:

@@ -8,13 +8,15 @@ from __future__ import annotations
 
 import typing as t
 
-from .columns import WIDTH, clean, pad, width, wrap
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import WIDTH, clean, pad, width, wrap
+
 from .wording import FINDING_SIGNS
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from .columns import Line
+    from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line
+
     from .model import Finding, Objective, Problem, Report
 
 SCREEN = 40  # lines

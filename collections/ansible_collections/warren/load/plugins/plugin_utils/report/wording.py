@@ -7,10 +7,10 @@
 from __future__ import annotations
 
 import typing as t
-from pathlib import Path
 
-from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import STEPS
 from ansible_collections.warren.load.plugins.module_utils.units import dimension, many, number, quantity, some
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import highest_rate_text, rate_text, shown  # noqa: F401, released under this name
+from ansible_collections.warren.load.plugins.plugin_utils._phases import standalone_phase
 
 MARK_SENTENCES = {
     "simulator": "The managers are simulated: latency and memory are not those of Warren.",
@@ -21,14 +21,6 @@ SIGNS = {"pass": "✓", "fail": "✗", "inconclusive": "?", "invalid": "!", "not
 FINDING_SIGNS = {"problem": "✗", "warning": "!", "note": "-"}
 CLOSE = 0.02  # part of a value within which two are one
 _HASH_SHOWN = 12  # hexadecimal digits of a program's hash that a person compares
-
-
-def shown(folder: Path) -> str:
-    """A folder as it is best typed: relative to the current directory if it lies below."""
-    try:
-        return str(folder.relative_to(Path.cwd()))
-    except (ValueError, OSError):
-        return str(folder)
 
 
 def value_text(entry: t.Mapping[str, t.Any]) -> str:
@@ -47,8 +39,8 @@ def value_text(entry: t.Mapping[str, t.Any]) -> str:
 
 def worth_text(entry: t.Mapping[str, t.Any]) -> str:
     """A value with what it is worth: ``164 ms (96 to –, worth 102 calls)``. Empty for one that says all by itself."""
-    shown = str(entry.get("shown") or "")
-    return shown if "(" in shown else ""
+    text = str(entry.get("shown") or "")
+    return text if "(" in text else ""
 
 
 def decided_text(entry: t.Mapping[str, t.Any]) -> str:
@@ -62,7 +54,7 @@ def decided_text(entry: t.Mapping[str, t.Any]) -> str:
 def audit_text(document: t.Mapping[str, t.Any]) -> str:
     """Whether the generator was fit to measure, in one line that every report has."""
     found = (document.get("audit") or {}).get("generator")
-    if (document.get("measurements") or {}).get("capacity"):
+    if standalone_phase(dict(document)):
         return "audited at each size; the result of the search says if the generator was the limit"
     if not isinstance(found, dict):
         killed = (document.get("run") or {}).get("incomplete")
@@ -77,31 +69,6 @@ def audit_text(document: t.Mapping[str, t.Any]) -> str:
     less = ["sent less than planned"] if found.get("offered") is False else []
     fit = "fit to measure" if found.get("valid", True) else "not fit to measure"
     return "; ".join([", ".join([fit, *less]), *([", ".join(told)] if told else [])])
-
-
-def rate_text(arrivals: t.Any, rate: float) -> str:
-    """When planned calls come: ``at 16.7/s (Poisson)``, ``at 0 to 33.3/s (ramp)``; ``rate`` is the highest."""
-    shown = number(rate)
-    return {
-        "constant": f"at {shown}/s (constant)",
-        "ramp": f"at 0 to {shown}/s (ramp)",
-        "steps": f"at {number(rate / STEPS)} to {shown}/s ({STEPS} steps)",
-    }.get(str(arrivals), f"at {shown}/s (Poisson)")
-
-
-_LIMITS = {
-    "generator": "possibly the generator's limit, not the server's",
-    "server": "the limit of the server",
-    "streams": "the limit of one connection",
-    "callers": "possibly below the server's limit",
-}
-
-
-def highest_rate_text(throughput: t.Mapping[str, t.Any]) -> str:
-    """``4312 calls/s (4100 to 4500), the limit of the server: 40 outstanding calls gave no more``."""
-    rate, limit = throughput["highest_rate"], throughput["limit"]
-    ends = "" if rate["low"] is None else f" ({rate['low']:.0f} to {rate['high']:.0f})"
-    return f"{rate['value']:.0f} calls/s{ends}, {_LIMITS[limit['of']]}: {limit['because']}"
 
 
 def calibration_text(document: t.Mapping[str, t.Any]) -> str:

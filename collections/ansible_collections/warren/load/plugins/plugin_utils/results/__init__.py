@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The names of the former file results.py, which is now document.py in this package."""
+"""Results of runs: their types, how they are stored and loaded, and the measurements derived from raw data.
+
+The names of the former file results.py can still be imported from here.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +13,7 @@ import typing as t
 
 
 def __getattr__(name: str) -> t.Any:
-    # For a submodule, Python imports it after an AttributeError. Loading document.py for it could be a circular import.
+    # Python imports a submodule after this AttributeError. Loading the adapter first could cause a circular import.
     if name.startswith("__") or importlib.util.find_spec(f"{__name__}.{name}"):
         raise AttributeError(name)
-    return getattr(importlib.import_module(f"{__name__}.document"), name)
+    return getattr(importlib.import_module(f"{__package__.rpartition('.')[0]}._released.document"), name)

@@ -14,7 +14,8 @@ import math
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, WORKER_POLL
-from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup, value_of
+from .measurement import lookup
+from .measurement import value_of
 
 from .rounds import in_rounds
 from .timeline import offsets

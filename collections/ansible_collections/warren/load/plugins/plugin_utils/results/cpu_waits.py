@@ -19,7 +19,7 @@ import typing as t
 from collections.abc import Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.phases.methods import WRITES
-from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup
+from .measurement import lookup
 
 from .sampled import DISTURBED_LIMIT
 

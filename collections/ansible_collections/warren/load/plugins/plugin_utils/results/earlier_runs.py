@@ -9,9 +9,11 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup, value_of
+from .measurement import lookup
+from .measurement import value_of
 
-from .document import run_folder, runs_in
+from .storage import run_folder
+from .storage import runs_in
 from .rounds import in_rounds
 
 LOOKED_AT = 20  # runs, the newest first

@@ -18,13 +18,12 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 from .rounds import with_gaps
 
 Data = dict[str, t.Any]
-PROBING = ("await", "latency", "throughput")
 
 
 def with_probes(measurements: Mapping[str, t.Any], steps: Iterable[Mapping[str, t.Any]]) -> Data:
     """``create`` and ``await`` of the measurements with their ``overall_*`` keys; nothing if no step had probes.
 
-    ``steps``: the measurements of every step of a phase in PROBING.
+    ``steps``: the measurements of every step that may create probe services.
     """
     probed = [found for step in steps if (found := (step.get("planned") or step).get("probes"))]
     probed = [one for one in probed if one["sent"]]

@@ -15,7 +15,7 @@ import typing as t
 from ansible.template import Templar
 
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, Secrets, is_distinct, is_secret
-from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 
 __all__ = ["REMOVED", "Gathered", "Secrets", "is_secret", "known_to", "masked_verdict", "values_in"]
 

@@ -10,44 +10,24 @@ import typing as t
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Mapping
 
+from ansible_collections.warren.load.plugins.module_utils.capacity.options import Options as Search
 from ansible_collections.warren.load.plugins.module_utils.units import duration_seconds
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, USER_TASKS, phase_of
+from ansible_collections.warren.load.plugins.plugin_utils._phases.base import Phase, Step
+from ansible_collections.warren.load.plugins.plugin_utils._phases.create import Create
+from ansible_collections.warren.load.plugins.plugin_utils._phases.load import Load, SettingsError, StepError
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
-from . import capacity
-from .estimates import replaced
 from .files import MOST_STEPS, ROUNDS, Entry, Scenario, ScenarioError, built_in, suggest
-from .phases import PHASES, phase_of
-from .rollouts import METHODS, Replicas, RolloutError, conflict
 
 TIMEOUT = 600.0  # seconds for a step with the user's tasks
-FAULT_PHASES = ("probe", "faults", "recovery")  # they signal each other, and time the fault from the first create
-
-Settings = Mapping[str, t.Any]
-Derive = Callable[[Mapping[str, t.Any]], Settings]
-"""The keys of lookup `cluster`, with some settings replaced."""
 
 
-class Step(t.TypedDict):
-    """One execution of a step."""
-
-    key: str  # the id, and from the second round on id-2, id-3, ...
-    id: str
-    phase: str
-    title: str
-    round: int
-    rounds: int
-    tasks: str  # the task file, if no module is called
-    vars: dict[str, t.Any]  # `with` of a step with the user's tasks
-    timeout: float
-    settings: dict[str, t.Any]  # the keys of lookup `cluster` that differ for this step
-    first: int  # the number of the first service that it creates or waits for
-    beside: str  # the key of the step that it runs beside
-    host: str  # the companion host that runs it then
-    companions: list[str]  # the keys of the steps that run beside it
-    touches: list[str]  # files in the run's folder on the generator that say that it has ended
-    after_failure: bool
-    probes: bool  # it may create probe services
-    merged: bool  # it is part of measurements.PHASE
-    separate: bool  # it is in measurements.steps
+Derive = Callable[[Mapping[str, object]], Settings]
+"""Returns the settings of the run, with some of them replaced."""
+FAULT_PHASES = [name for name, phase in PHASES.items() if phase.part_of_fault]
 
 
 def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None) -> list[Step]:
@@ -58,7 +38,7 @@ def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None)
     _check_beside(scenario)
     order: list[tuple[Entry, Entry | None]] = []
     companions = [one for one in scenario.each_step() if one.beside]
-    for entry in _unrolled(scenario, scenario.steps, int(settings.get(ROUNDS) or 1)):
+    for entry in _unrolled(scenario, scenario.steps, settings["rounds"] or 1):
         order += [(entry, None), *((one, entry) for one in companions if one.beside == entry.id)]
         if len(order) > MOST_STEPS:
             raise scenario.error(
@@ -66,14 +46,15 @@ def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None)
             )
     rounds, seen = Counter(entry.id for entry, _anchor in order), Counter[str]()
     steps: dict[str, Step] = {}
-    services = _Services(scenario, settings, derive)
+    expander = _StepSettings(scenario, settings, derive)
     for entry, anchor in order:
         seen[entry.id] += 1
         step = _step(scenario, entry, seen[entry.id], rounds[entry.id])
         if anchor:
             _attach(step, steps[_key(anchor.id, seen[anchor.id])])
-        services.account(entry, step)
-        if anchor and (reason := conflict(anchor.phase, entry.phase, {**settings, **step["settings"]})):
+        own = expander.apply(entry, step)
+        measured = _phase(anchor) if anchor else None
+        if measured and measured.exclusive and (reason := _phase(entry).interference(measured, own)):
             raise scenario.error(entry.source, "beside", reason)
         steps[step["key"]] = step
     _link(list(steps.values()))
@@ -82,9 +63,20 @@ def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None)
     return list(steps.values())
 
 
-def built_in_steps(name: str, settings: Settings | None = None) -> list[Step]:
-    """The steps of a built-in scenario, for callers that name only the scenario."""
-    return expand(built_in(name), {"services": 1, "replicas": 1, **(settings or {})})
+def built_in_steps(name: str, settings: Mapping[str, object] | None = None) -> list[Step]:
+    """Return the steps of a built-in scenario, for callers that have no inventory."""
+    return expand(built_in(name), placeholder_settings(settings or {}))
+
+
+def placeholder_settings(given: Mapping[str, object]) -> Settings:
+    """Return the declared defaults with ``given`` applied. Keys that depend on an inventory are missing."""
+    declared = {name: Public({}).get(name) for name in SETTINGS}
+    derived = {"services": 1, "replicas": 1, "rounds": 1, "latency_seconds": Search.seconds, "kinds": "", "fault": {}}
+    return t.cast("Settings", {**declared, **derived, **given})
+
+
+def _phase(entry: Entry) -> Phase:
+    return PHASES.get(entry.phase, USER_TASKS)
 
 
 def _unrolled(scenario: Scenario, entries: list[Entry], rounds: int) -> Iterator[Entry]:
@@ -99,7 +91,7 @@ def _key(step_id: str, number: int) -> str:
 
 
 def _step(scenario: Scenario, entry: Entry, number: int, rounds: int) -> Step:
-    phase = phase_of({"phase": entry.phase})
+    phase = _phase(entry)
     timeout = duration_seconds(str(entry.source.get("timeout", TIMEOUT)))
     if not 1 <= timeout <= 7 * 86400:
         raise scenario.error(
@@ -125,7 +117,7 @@ def _step(scenario: Scenario, entry: Entry, number: int, rounds: int) -> Step:
         touches=[],
         after_failure=phase.after_failure,
         probes=False,
-        merged=phase.merge is not None,
+        merged=phase.merged,
         separate=False,
     )
 
@@ -155,26 +147,26 @@ def _link(steps: list[Step]) -> None:
 
 
 def _probing(steps: list[Step]) -> list[Step]:
-    """The steps that create probe services: those that time calls after a create, or else the last await.
+    """Return the steps that create probe services.
 
-    None in a scenario that creates nothing, which stays read-only, or that has a fault, which they would measure.
+    A scenario that creates nothing stays read-only, and in one with a fault the probes would measure the fault.
     """
-    if any(step["phase"] in FAULT_PHASES for step in steps):
+    if any(phase_of(step).part_of_fault for step in steps):
         return []
-    loaded = list(itertools.dropwhile(lambda step: step["phase"] != "create", steps))
-    timing: dict[str, Step] = {}  # one of the steps that run together, or their probes would have the same names
-    for step in (one for one in loaded if one["phase"] in ("latency", "throughput")):
-        timing.setdefault(step["beside"] or step["key"], step)
-    return list(timing.values()) or [step for step in loaded if step["phase"] == "await"][-1:]
+    loaded = list(itertools.dropwhile(lambda step: not phase_of(step).creates_services, steps))
+    chosen: dict[str, Step] = {}  # one of the steps that run together, or their probes would have the same names
+    for step in (one for one in loaded if phase_of(one).probes == "always"):
+        chosen.setdefault(step["beside"] or step["key"], step)
+    return list(chosen.values()) or [step for step in loaded if phase_of(step).probes == "last resort"][-1:]
 
 
 def _check_beside(scenario: Scenario) -> None:
     entries = list(scenario.each_step())
-    anchors = [one.id for one in entries if not one.beside and not phase_of({"phase": one.phase}).after_failure]
-    first_create = next((one.id for one in entries if one.phase == "create"), "create")
+    anchors = [one.id for one in entries if not one.beside and not _phase(one).after_failure]
+    first_create = next((one.id for one in entries if _phase(one).creates_services), Create.name)
     together = sorted(one.phase for one in entries if one.phase in FAULT_PHASES) == sorted(FAULT_PHASES)
     for entry in entries:
-        may, item = phase_of({"phase": entry.phase}).beside, entry.source
+        may, item = _phase(entry).beside, entry.source
         if entry.beside and may == "never":
             raise scenario.error(
                 item, "beside", f"phase {entry.phase} cannot run beside another step: remove `beside`."
@@ -194,95 +186,58 @@ def _check_beside(scenario: Scenario) -> None:
             )
 
 
-class _Services:
-    """Follows the run's services through the steps, and derives each step's settings."""
+class _StepSettings:
+    """Follows the load through the steps, and derives the settings of each."""
 
     def __init__(self, scenario: Scenario, settings: Settings, derive: Derive | None) -> None:
         self._scenario, self._settings, self._derive = scenario, settings, derive
-        self._next = 1
-        self._live: list[tuple[int, Settings]] = []  # creates since the last delete: first number and settings
-        self._awaited = 0  # how many of them
-        self._replicas = Replicas()
-        self._rolled_out = ""  # the phase that changed the live services since they were created
+        self._load = Load()
         self._cache: dict[str, Settings] = {}
 
-    def account(self, entry: Entry, step: Step) -> None:
-        if phase_of(step).needs_services and not self._live:
-            raise self._scenario.error(
-                entry.source, None, f"`{entry.phase}` needs services: add a `create` step before it."
-            )
-        covered = self._live
-        if entry.phase == "await":
-            step["merged"] = self._awaited < len(self._live)  # containers that were counted must not count again
-            covered = self._live[self._awaited :] or self._live
-            step["first"], self._awaited = covered[0][0], len(self._live)
-        own = self._settings if entry.tasks else self._own(entry, covered if phase_of(step).needs_services else [])
-        step["settings"] = {name: value for name, value in own.items() if value != self._settings.get(name)}
-        if entry.phase == "create":
-            step["first"] = self._next
-            self._live.append((self._next, own))
-            self._next += own["services"]
-            self._replicas.create(own)
-        elif entry.phase == "hold" and own.get("churn"):
-            if self._rolled_out:
-                problem = (
-                    f"churn would undo the earlier `{self._rolled_out}` step: put the `hold` step first, or set "
-                    "`churn: 0`."
-                )
-                raise self._scenario.error(entry.source, None, problem)
-            interval = own["churn_interval"]
-            self._next += replaced(own["services"], own["churn"], own["hold"] + 2 * interval, interval)
-        elif entry.phase == "settle":
-            self._live, self._awaited, self._replicas = [], 0, Replicas()
-            self._rolled_out = ""
-        elif entry.phase == "capacity":
-            step["settings"] |= self._search(entry, step, own)
-        elif entry.phase in METHODS:
-            step["settings"] |= self._roll_out(entry, own)
-            self._rolled_out = "" if step["settings"].get("scale_to") == "initial" else entry.phase
-
-    def _search(self, entry: Entry, step: Step, own: Settings) -> dict[str, t.Any]:
-        others = [one for one in self._scenario.each_step() if one is not entry and not one.tasks]
-        if others or step["rounds"] > 1:
-            problem = "phase capacity makes its own load: run it once, with no other phase in the scenario."
-            raise self._scenario.error(entry.source, None, problem)
+    def apply(self, entry: Entry, step: Step) -> Settings:
+        """Apply the step to the load, and return its settings."""
+        phase = _phase(entry)
         try:
-            return capacity.step_settings(own if self._derive else capacity.DEFAULTS)
-        except ValueError as error:
+            self._check_place(entry, step)
+            own = self._settings if entry.tasks else self._own(entry)
+            step["settings"] = {name: value for name, value in own.items() if value != self._settings.get(name)}
+            phase.apply(self._load, step, own)
+        except SettingsError as error:
             raise ScenarioError(str(error)) from None
-
-    def _roll_out(self, entry: Entry, own: Settings) -> dict[str, t.Any]:
-        if self._awaited < len(self._live):
-            raise self._scenario.error(
-                entry.source, None, f"`{entry.phase}` needs running containers: add an `await` step before it."
-            )
-        try:
-            return self._replicas.roll_out(entry.phase, own)
-        except RolloutError as error:
+        except StepError as error:
             if error.setting in entry.given:
                 raise self._scenario.error(entry.given, error.setting, str(error)) from None
-            prefix = "warren_load_" if error.setting else ""
-            raise self._scenario.error(entry.source, None, f"{prefix}{error}") from None
+            raise self._scenario.error(entry.source, None, f"{PREFIX if error.setting else ''}{error}") from None
+        return own
 
-    def _own(self, entry: Entry, covered: list[tuple[int, Settings]]) -> Settings:
-        """The settings of a step that works on the services of these creates."""
+    def _check_place(self, entry: Entry, step: Step) -> None:
+        phase = _phase(entry)
+        if phase.needs_services and not self._load.batches:
+            raise StepError(f"`{phase.name}` needs services: add a `create` step before it.")
+        others = (one for one in self._scenario.each_step() if one is not entry and not one.tasks)
+        if phase.standalone and (step["rounds"] > 1 or any(others)):
+            raise StepError(f"phase {phase.name} makes its own load: run it once, with no other phase in the scenario.")
+
+    def _own(self, entry: Entry) -> Settings:
         if self._derive is None:
             return self._settings
         if "replicas" in entry.given and self._settings["kinds"]:
             raise self._scenario.error(entry.given, "replicas", "services_file sets the replicas: remove this line.")
+        covered = [batch.settings for batch in _phase(entry).covers(self._load)]
         changes = dict(entry.given)
-        if covered and [own for _first, own in covered] != [self._settings]:
-            changes |= {"services": sum(own["services"] for _first, own in covered)}
-            changes |= {} if self._settings["kinds"] else {"replicas": covered[-1][1]["replicas"]}
-        if entry.phase == "create" and self._settings["fault"] and self._next > 1:
-            changes["fault_target"] = ""  # only the first create is paced to surround the fault
+        if covered and covered != [self._settings]:
+            changes |= {"services": sum(one["services"] for one in covered)}
+            changes |= {} if self._settings["kinds"] else {"replicas": covered[-1]["replicas"]}
+        changes |= _phase(entry).forced_settings(self._load, self._settings)
         if not changes:
             return self._settings
         if repr(changes) not in self._cache:
             self._cache[repr(changes)] = self._derive(changes)
-        own = self._cache[repr(changes)]
+        own = self._cache[repr(changes)].copy()
         for error in (one for one in own["errors"] if one not in self._settings["errors"]):
-            for name in (one for one in entry.given if f"warren_load_{one}" in error):
-                raise self._scenario.error(entry.given, name, error.replace("warren_load_", ""))
-        counted = {"containers": sum(one["containers"] for _first, one in covered)} if covered else {}
-        return {**own, **counted, "errors": self._settings["errors"]}
+            for name in (one for one in entry.given if f"{PREFIX}{one}" in error):
+                raise self._scenario.error(entry.given, name, error.replace(PREFIX, ""))
+        own["errors"] = self._settings["errors"]
+        if covered:
+            own["containers"] = sum(one["containers"] for one in covered)
+        return own

@@ -16,10 +16,9 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCENARIOS
-from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, TASKS, USER_TASKS
 from ansible_collections.warren.load.plugins.plugin_utils.settings import declarations, objectives_file, user_yaml
-
-from .phases import PHASES, TASKS
 
 BUILT_IN = Path(COLLECTION, "roles/load/files/scenarios")
 DEFAULT = "load"
@@ -255,7 +254,7 @@ def _check_repeat(scenario: Scenario, item: dict[str, t.Any]) -> None:
 def _check_keys(scenario: Scenario, mapping: dict[str, t.Any], known: tuple[str, ...], what: str) -> None:
     for key in mapping:
         if key not in known:
-            in_with = key in PHASES.get(str(mapping.get("phase")), PHASES["footprint"]).settings
+            in_with = key in PHASES.get(str(mapping.get("phase")), USER_TASKS).settings
             remedy = f"write `with: {{{key}: ...}}`." if in_with else suggest(key, known)
             raise scenario.error(mapping, key, f"{what} has no key {key!r}: {remedy}")
 

@@ -7,26 +7,27 @@ from __future__ import annotations
 
 import json
 import typing as t
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import PERCENTILES
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, TASKS
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
 from . import files
 from .expansion import Derive, expand
 from .files import Scenario
-from .phases import PHASES, TASKS
 
 LATENCY_PLAN = {"latency_calls", "latency_rate", "latency_seconds"}  # two of them give the third
 
 
 def prepare(
-    scenario: Scenario, settings: Mapping[str, t.Any], derive: Derive, built_in_objectives: list[t.Any]
+    scenario: Scenario, settings: Settings, derive: Derive, built_in_objectives: list[t.Any]
 ) -> dict[str, t.Any]:
     """``{name, judge_as, file, steps, objectives}`` as plain data. Raises ScenarioError."""
     steps = expand(scenario, settings, derive)
-    faults = next((one for one in scenario.each_step() if one.phase == "faults"), None)
+    faults = next((one for one in scenario.each_step() if not one.tasks and PHASES[one.phase].injects_fault), None)
     if faults and not (settings["fault"] and scenario.judge_as in _fault_objectives(built_in_objectives)):
         remedy = (
             "add `settings: {fault_target: leader}` and `judge_as: leader-loss`; for a worker fault, use the values "

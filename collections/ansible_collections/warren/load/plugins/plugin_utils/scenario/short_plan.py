@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.plugin_utils.report.columns import (
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import (
     WIDTH,
     Line,
     clip,

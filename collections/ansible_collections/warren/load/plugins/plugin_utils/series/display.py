@@ -13,10 +13,10 @@ import typing as t
 from ansible.utils.display import Display
 
 from ansible_collections.warren.load.plugins.module_utils.units import clock
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import NAME, Board, Row
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import playbook_pid
-from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clean
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASES
 
 if t.TYPE_CHECKING:
     from .driver import Progress

@@ -13,9 +13,9 @@ import typing as t
 import xml.etree.ElementTree as ET
 
 from ansible_collections.warren.load.plugins.module_utils.units import clock
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import read_set
-from ansible_collections.warren.load.plugins.plugin_utils.report.wording import shown
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError, prepare, runs_in
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, prepare, runs_in
 
 from .record import Attempt, Series
 

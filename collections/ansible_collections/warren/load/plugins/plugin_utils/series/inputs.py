@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import plain
-from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup, recorded
+from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup, recorded
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import plain
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX
 
 from .request import Program

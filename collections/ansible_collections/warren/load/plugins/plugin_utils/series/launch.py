@@ -14,8 +14,8 @@ import sys
 import typing as t
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError
-from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
 from . import supervisor
 

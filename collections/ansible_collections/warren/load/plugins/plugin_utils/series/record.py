@@ -16,7 +16,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, read_set
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import (
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     ResultsError,
     encode,
     point_latest,

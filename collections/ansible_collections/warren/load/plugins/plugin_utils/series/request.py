@@ -13,10 +13,10 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.units import some
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import FEWEST
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError
-from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import built_in_names
 
 if t.TYPE_CHECKING:

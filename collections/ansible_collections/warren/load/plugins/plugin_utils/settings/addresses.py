@@ -12,6 +12,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.node import ports
 
 from .inventory import Surroundings
+from .model import Manager
 from .values import Public, shown
 
 PORTS = 10  # of each node of the sandbox
@@ -28,7 +29,7 @@ def read_endpoint(public: Public) -> str:
     return endpoint
 
 
-def of_manager(public: Public, around: Surroundings, host: str, port: int | None, real: bool) -> dict[str, t.Any]:
+def of_manager(public: Public, around: Surroundings, host: str, port: int | None, real: bool) -> Manager:
     """A manager's addresses: its own variables, else loopback ports from ``port`` on (the sandbox), else Warren's."""
     ip = _node_address(around, host)
     ip = f"[{ip}]" if ":" in ip and not ip.startswith("[") else ip
@@ -41,7 +42,7 @@ def of_manager(public: Public, around: Surroundings, host: str, port: int | None
         if given and not _is_address(str(given)):
             public.errors.append(f"warren_load_{name} of {host} is {shown(given)!r}: give {ADDRESS_FORM}.")
         found[name] = str(given or default)
-    return found
+    return t.cast("Manager", found)
 
 
 def free_port_base(first: int, nodes: int) -> int:

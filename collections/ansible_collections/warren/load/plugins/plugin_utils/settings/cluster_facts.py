@@ -15,6 +15,7 @@ from . import fault_plans, folders, inventory, load_plan, processes
 from .declarations import HOST_CREATION, PER_HOST, SETTINGS
 from .folders import path_setting
 from .inventory import NAMESPACES, Surroundings
+from .model import FaultPlan, Sampler, Settings
 from .topology import WORDS, Cluster
 from .values import Public
 
@@ -26,14 +27,14 @@ OWNER_MARKS = {"lima": "lima_owner", "aws": "warren_load_host_id", "hetzner": "w
 SIMULATED = "Simulated managers have no profiles: to profile a real Warren, give its path in warren_load_binary."
 
 
-def derive(public: Public, around: Surroundings) -> Facts:
+def derive(public: Public, around: Surroundings) -> Settings:
     """Everything the roles and playbooks ask of the cluster; `errors` holds a sentence for each wrong setting."""
     cluster = Cluster(public, around)
     facts = {name: public.get(name) for name in PLAIN if name != "port_base"}  # whose limit depends on the cluster
     facts |= _nodes(cluster) | _hosts(cluster) | _folders(cluster) | _connection(cluster) | _processes(cluster)
     facts |= _load(cluster, facts["samplers"])
     facts["_flags"], facts["_notes"] = _flags(facts), cluster.notes()
-    return facts | {"errors": list(dict.fromkeys(public.errors))}
+    return t.cast("Settings", facts | {"errors": list(dict.fromkeys(public.errors))})
 
 
 def _nodes(cluster: Cluster) -> Facts:
@@ -139,7 +140,7 @@ def _connection(cluster: Cluster) -> Facts:
         # Where a fleet registers when the manager it knows does not lead.
         "raft_map": ",".join(f"{row['raft_address']}={row['api_address']}" for row in managers if row["raft_address"]),
         "connection": {
-            "managers": [{key: row[key] for key in ("name", "api_address", "raft_address")} for row in managers],
+            "managers": [{key: value for key, value in row.items() if key != "http_address"} for row in managers],
             **protocol,
             **{name: path or None for name, path in files.items()},
             **{name: public.get(name) for name in ("tls_name", "follow_unlisted")},
@@ -164,7 +165,7 @@ def _processes(cluster: Cluster) -> Facts:
     }
 
 
-def _load(cluster: Cluster, samplers: list[Facts]) -> Facts:
+def _load(cluster: Cluster, samplers: list[Sampler]) -> Facts:
     public, size = cluster.public, load_plan.workload(cluster)
     clock_factor = float(public.get("clock_factor", cluster.found.get("clock_factor")))
     fault = _fault(cluster, samplers, size["services"])
@@ -178,7 +179,7 @@ def _load(cluster: Cluster, samplers: list[Facts]) -> Facts:
         **load_plan.latency_plan(public, public.get("scale"), clock_factor if cluster.simulated else 1.0),
         "latency_methods": load_plan.methods(public),
         "clock_factor": clock_factor,
-        "fault": fault,
+        "fault": fault or {},
         "create_rate": rate,
         "create_concurrency": concurrency,
         "pull_before": public.get("image_pull") == "before",
@@ -187,10 +188,10 @@ def _load(cluster: Cluster, samplers: list[Facts]) -> Facts:
     }
 
 
-def _fault(cluster: Cluster, samplers: list[Facts], services: int) -> Facts:
+def _fault(cluster: Cluster, samplers: list[Sampler], services: int) -> FaultPlan | None:
     public, role = cluster.public, cluster.public.get("fault_target")
     if not role:
-        return {}
+        return None
     nodes, count = {host: host for host in cluster.hosts}, len(cluster.hosts)
     if role == "worker":
         nodes = {cluster.worker(host): host for host in cluster.workers} | {name: name for name in cluster.apart}

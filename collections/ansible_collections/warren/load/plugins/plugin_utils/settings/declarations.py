@@ -15,7 +15,7 @@ import yaml
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.warren.load.plugins.module_utils.units import duration_seconds
-from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 
 PREFIX = "warren_load_"
 MOST = 1e9  # no number reaches it

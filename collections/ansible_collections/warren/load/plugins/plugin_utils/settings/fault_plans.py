@@ -22,6 +22,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, SILENCING
 from ansible_collections.warren.load.plugins.module_utils.faults.watchdog import LONGEST
 
+from .model import FaultPlan, FaultTarget, Manager, Sampler
 from .values import Public
 
 AFTER = {"leader": 30.0, "follower": 30.0, "worker": 60.0}  # seconds from the first create, as the guide has them
@@ -43,7 +44,7 @@ def fault_plan(
     create_rate: float,
     endpoint: str,
     single_manager: bool = False,
-) -> dict[str, t.Any]:
+) -> FaultPlan:
     """``{role, kind, after, seconds, count, noticed, together, anyway, ask, last, span, create_rate, probe_rate}``.
 
     ``role``: whose turn it is; ``there``: how many managers, or for role worker how many workers, the cluster has;
@@ -105,10 +106,11 @@ def fault_plan(
         "span": span,
         "create_rate": services / span,
         "probe_rate": public.get("probe_rate"),
+        "candidates": [],
     }
 
 
-def recovering(fault: dict[str, t.Any], factor: float, scheduling: float) -> tuple[float, float]:
+def recovering(fault: FaultPlan, factor: float, scheduling: float) -> tuple[float, float]:
     """Seconds from the end of the creates until all is well again, or is known not to be; shortest and longest."""
     silent = fault["kind"] in SILENCING
     hit = fault["after"] + (fault["count"] - 1) * fault["seconds"]  # the last of them
@@ -116,7 +118,7 @@ def recovering(fault: dict[str, t.Any], factor: float, scheduling: float) -> tup
     return max(0.0, known), max(0.0, known) + LATER / factor + scheduling
 
 
-def what(fault: dict[str, t.Any]) -> str:
+def what(fault: FaultPlan) -> str:
     """The fault in words, for the plan: kind, target, start and duration."""
     targets = {"leader": "the leader", "follower": "a follower", "worker": "the worker with the most containers"}
     one = targets[fault["role"]]
@@ -126,7 +128,7 @@ def what(fault: dict[str, t.Any]) -> str:
     return f"{fault['kind']} of {one}, {fault['after']:g} s after the first create, {lasts}"
 
 
-def meaning(fault: dict[str, t.Any]) -> list[str]:
+def meaning(fault: FaultPlan) -> list[str]:
     """What that means for the cluster, as sentences."""
     found = []
     if fault["role"] == "leader" and fault["kind"] in SILENCING:
@@ -159,19 +161,20 @@ def meaning(fault: dict[str, t.Any]) -> list[str]:
 
 
 def candidates(
-    fault: dict[str, t.Any],
-    samplers: list[dict[str, t.Any]],
+    fault: FaultPlan,
+    samplers: list[Sampler],
     nodes: t.Mapping[str, str],
-    managers: list[dict[str, t.Any]],
+    managers: list[Manager],
     shares_kernel: t.Callable[[str], bool],
-) -> list[dict[str, t.Any]]:
+) -> list[FaultTarget]:
     """Those that the fault may hit: ``{name, host, dir, ask}``.
 
     ``dir`` is the folder of the host's faults, ``ask`` what M(fault) is told; ``nodes``: the managers or workers
     that are meant, by the names of their processes.
     """
-    names, api, raft = ([row[key] for row in managers] for key in ("name", "api_address", "raft_address"))
-    found = []
+    names, api = [row["name"] for row in managers], [row["api_address"] for row in managers]
+    raft = [row["raft_address"] for row in managers]
+    found: list[FaultTarget] = []
     for sampler in samplers:
         base = posixpath.dirname(posixpath.dirname(sampler["dir"]))
         for process in sampler["processes"]:
@@ -183,7 +186,7 @@ def candidates(
                 "target": nodes[process["name"]],
                 "pid_file": process["pid_file"],
                 # A manager calls the others, whose ports may be other ones; a worker calls the managers' API alone.
-                "addresses": api + raft if process["name"] in names else api,
+                "addresses": [*api, *raft] if process["name"] in names else api,
                 "path": posixpath.dirname(process["pid_file"]),
                 "shares_kernel": shares_kernel(sampler["host"]),
                 "anyway": fault["anyway"],
@@ -193,7 +196,7 @@ def candidates(
     return found
 
 
-def unfair(fault: dict[str, t.Any], generator: str) -> t.Iterator[str]:
+def unfair(fault: FaultPlan, generator: str) -> t.Iterator[str]:
     """A sentence if the fault would also hit the generator: the run would then measure the generator."""
     names = [one["name"] for one in fault["candidates"] if one["host"] == generator]
     if names and fault["kind"] in OF_THE_HOST and not fault["anyway"]:

@@ -11,7 +11,7 @@ import typing as t
 from dataclasses import replace
 
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
-from ansible_collections.warren.load.plugins.plugin_utils.results.places import caller_folder
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import caller_folder
 
 from . import former_state
 from .inventory import FLEETS, NAMESPACES, Surroundings, is_here, machine_id

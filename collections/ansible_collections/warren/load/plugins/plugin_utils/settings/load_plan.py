@@ -14,7 +14,6 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import wind
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import lasting, mean_share
 from ansible_collections.warren.load.plugins.module_utils.phases.methods import DEFAULT, parse_mix
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.estimates import replaced
 
 from . import services_file
 from .folders import path_setting
@@ -133,3 +132,9 @@ def methods(public: Public) -> list[str]:
         public.errors.append(f"warren_load_latency_methods: {error}.")
         mix = {DEFAULT: 1}
     return [f"{name}:{parts}" for name, parts in mix.items()]
+
+
+def replaced(services: int, churn: float, hold: float, interval: float) -> int:
+    """How many services a held load replaces, at ``churn`` percent every ``interval`` seconds."""
+    share = max(1, round(churn * services / 100)) if churn else 0
+    return share * max(0, math.ceil(hold / interval) - 1)

@@ -13,8 +13,8 @@ import typing as t
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.plugin_utils.actions.ansible_compat import split_args
-from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import split_args
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 
 from .declarations import PREFIX, SETTINGS, SHORT_NAMES
 from .public_variables import SERIES_ARGUMENTS

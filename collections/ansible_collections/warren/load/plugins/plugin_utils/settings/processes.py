@@ -10,10 +10,11 @@ import re
 import typing as t
 
 from .inventory import NAMESPACES, NEAR, is_here, machine_id, machine_of
+from .model import Process, Profiler, Sampler
 from .topology import Cluster
 
 
-def samplers(cluster: Cluster) -> list[dict[str, t.Any]]:
+def samplers(cluster: Cluster) -> list[Sampler]:
     """One sampler for each machine: ``{host, dir, processes}``, as module `sampler` takes them.
 
     Hosts of one machine (the sandbox's, or names of one address) share one; the generator's own processes come last.
@@ -64,15 +65,15 @@ def samplers(cluster: Cluster) -> list[dict[str, t.Any]]:
     for host, fleet in cluster.fleets.items():
         add_hollow(host, fleet["name"])
     machine(cluster.generator)  # the engine's
-    return [{key: found[key] for key in ("host", "dir", "processes")} for found in machines.values()]
+    return [Sampler(host=one["host"], dir=one["dir"], processes=one["processes"]) for one in machines.values()]
 
 
-def profilers(samplers: list[dict[str, t.Any]]) -> list[dict[str, t.Any]]:
+def profilers(samplers: list[Sampler]) -> list[Profiler]:
     """Of each machine the processes that may serve profiles, as module `profile` takes them."""
-    found = []
+    found: list[Profiler] = []
     for sampler in samplers:
         processes = [
-            {key: value for key, value in row.items() if key != "log_file"}
+            t.cast("Process", {key: value for key, value in row.items() if key != "log_file"})
             for row in sampler["processes"]
             if row["kind"] in ("manager", "worker") and ("metrics_url" in row or "pprof_url" in row)
         ]
@@ -83,7 +84,7 @@ def profilers(samplers: list[dict[str, t.Any]]) -> list[dict[str, t.Any]]:
     return found
 
 
-def shares_host(cluster: Cluster, samplers: list[dict[str, t.Any]]) -> bool:
+def shares_host(cluster: Cluster, samplers: list[Sampler]) -> bool:
     """Whether the load is sent from a manager's machine: the sandbox's, the same host, or its namespaces."""
     if cluster.endpoint:
         return bool(NEAR.match(cluster.endpoint))

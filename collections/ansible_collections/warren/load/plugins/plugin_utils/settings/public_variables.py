@@ -13,7 +13,7 @@ from ansible import constants
 from ansible.errors import AnsibleError
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.plugin_utils.actions.ansible_compat import load_extra_vars
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import load_extra_vars
 
 from .declarations import PREFIX, SETTINGS, SHORT_NAMES
 from .values import EMPTY, Public

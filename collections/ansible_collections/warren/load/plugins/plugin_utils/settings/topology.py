@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources
 
 from . import addresses, folders
 from .inventory import FLEETS, NEAR, Surroundings, machine_of
+from .model import Fleet, Manager
 from .values import Public
 
 # The guide's clusters. `dialect` is that of the sandbox: containers where the guide has one manager, since Warren
@@ -78,7 +79,7 @@ class Cluster:
         """What the worker of a host, and its folder, are called: a host may be manager and worker."""
         return f"{host}-worker" if host in self.hosts else host
 
-    def fleet(self, host: str) -> dict[str, t.Any]:
+    def fleet(self, host: str) -> Fleet:
         """A host's share of the hollow workers: the ``name`` of their process, the ``first`` number, the ``count``."""
         name = "hollow-workers" if host == self.generator or not self.fleet_hosts else f"{host}-hollow-workers"
         if host not in self.fleet_hosts:
@@ -160,7 +161,7 @@ class Cluster:
             return self.found.get("dialect", self._detected_dialect() or "auto")
         return self.found.get("dialect", "tasks" if len(self.hosts) > 1 else self.scale["dialect"])
 
-    def _managers(self) -> list[dict[str, t.Any]]:
+    def _managers(self) -> list[Manager]:
         if self.endpoint:
             return [{"name": self.endpoint, "api_address": self.endpoint, "raft_address": None, "http_address": None}]
         ports = (self.port_base + addresses.PORTS * index if self.sandbox else None for index in range(len(self.hosts)))
@@ -191,7 +192,7 @@ class Cluster:
             )
         return [f"worker-{number + 1}" for number in range(self.hollow)] if apart else []
 
-    def _fleets(self) -> dict[str, dict[str, t.Any]]:
+    def _fleets(self) -> dict[str, Fleet]:
         """The fleet() of each host that runs one."""
         hosts = [] if self.apart else self.fleet_hosts or [self.generator]
         return {host: fleet for host in hosts if (fleet := self.fleet(host))["count"]}

@@ -18,7 +18,7 @@ import yaml
 from ansible.errors import AnsibleError
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.plugin_utils.actions.ansible_compat import EncryptedString
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import EncryptedString
 
 VAULT = "$ANSIBLE_VAULT"
 LIMIT = untrusted.MEGABYTE

@@ -67,7 +67,8 @@ class Checkout:
         yield from (f"lookup-result {name}" for name in LOOKUPS)
         yield from (f"role {path.parent.name}" for path in sorted(self.collection.glob("roles/[!_]*/tasks")))
         for path in sorted(plugins.glob("*_utils/**/[!_]*.py")):
-            if "PRIVATE" not in (ast.get_docstring(ast.parse(path.read_text())) or ""):
+            private = path.relative_to(plugins).parts[1].startswith("_")
+            if not private and "PRIVATE" not in (ast.get_docstring(ast.parse(path.read_text())) or ""):
                 yield f"python {'.'.join(path.relative_to(plugins).with_suffix('').parts)}"
         yield from ("all playbooks", "all objectives", "all targets", "all groups")
 

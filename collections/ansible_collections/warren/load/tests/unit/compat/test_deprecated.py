@@ -27,7 +27,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine import arrivals
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
 from ansible_collections.warren.load.plugins.module_utils.phases import runner
 from ansible_collections.warren.load.plugins.modules import latency, simulator_archive, throughput
-from ansible_collections.warren.load.plugins.plugin_utils.deploy import fetching
+from ansible_collections.warren.load.plugins.plugin_utils.actions import fetching
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.tests.unit.plugins.action.conftest import Host
 from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import RUN_ID, DoubleCluster

@@ -24,9 +24,9 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import sa
 from ansible_collections.warren.load.plugins.module_utils.objectives import judging, merging, rows
 from ansible_collections.warren.load.plugins.module_utils.phases import await_containers, calling, create, probe
 from ansible_collections.warren.load.plugins.module_utils.units import number
+from ansible_collections.warren.load.plugins.plugin_utils._released import outcome
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.results import document as results
-from ansible_collections.warren.load.plugins.plugin_utils.results import outcome
 from ansible_collections.warren.load.tests.support.results_rules import results_problems
 
 from .interface import RELEASED, RELEASES, ROOT

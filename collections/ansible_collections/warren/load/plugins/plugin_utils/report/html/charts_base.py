@@ -11,7 +11,7 @@ import html
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import number
-from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clean, clip
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean, clip
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

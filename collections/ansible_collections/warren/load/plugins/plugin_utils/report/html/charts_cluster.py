@@ -14,6 +14,7 @@ import typing as t
 from collections import Counter, defaultdict
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils._phases import standalone_phase
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import MEANING
 
 from . import charts_base as base
@@ -171,7 +172,7 @@ def _missed(run: Run) -> str:
 def containers(run: Run) -> Iterator[Chart]:
     """The containers that were asked for, that have a node, and that run."""
     services, ended = _services(run)
-    if not services or run.get("measurements.capacity"):  # a search keeps no samples of its containers
+    if not services or standalone_phase(run.document):  # a search keeps no samples of its containers
         return
     changes: dict[str, Points] = {"created": [], "scheduled": [], "running": []}
     for service in services:

@@ -14,7 +14,7 @@ import typing as t
 from collections import Counter, defaultdict
 
 from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
-from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clean
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 
 from . import charts_base as base
 from .charts_base import Chart

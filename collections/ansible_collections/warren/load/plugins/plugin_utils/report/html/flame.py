@@ -16,8 +16,8 @@ from ansible_collections.warren.load.plugins.module_utils.pprof import reading
 from ansible_collections.warren.load.plugins.module_utils.pprof.flame import Node
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError
 from ansible_collections.warren.load.plugins.module_utils.pprof.views import origin, shortened
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.summary import MODULE
-from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clean
 
 from . import charts_base as base
 from .charts_base import Chart

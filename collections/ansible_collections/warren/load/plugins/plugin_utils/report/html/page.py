@@ -22,7 +22,7 @@ import jinja2
 from markupsafe import Markup
 
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
-from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clean
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import Objective, Report, content
 
 from . import charts, plotly_js

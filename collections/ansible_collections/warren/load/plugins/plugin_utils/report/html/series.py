@@ -22,7 +22,8 @@ import zlib
 from collections import defaultdict
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import lookup
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 from ansible_collections.warren.load.plugins.plugin_utils.results.timeline import offsets
 
 if t.TYPE_CHECKING:
@@ -257,12 +258,13 @@ class Run:
         for event in self.journal:
             phase, begins = str(event.get("phase")), event["event"] == "phase-begins"
             name = str(event.get("step") or phase)
-            if phase == "faults":
+            if phase in PHASES and PHASES[phase].injects_fault:
                 continue
             # The first release did not journal steps: they last from their first event to their last.
             if begins or (phase not in marked and name not in running):
                 running[name] = len(spans)
-                spans.append(Span("beside" if phase in ("probe", "recovery") else "step", name, event["t"], None))
+                beside = phase in PHASES and PHASES[phase].beside == "must"
+                spans.append(Span("beside" if beside else "step", name, event["t"], None))
             if name in running and (event["event"] == "phase-ended" or phase not in marked):
                 spans[running[name]] = spans[running[name]]._replace(end=event["t"])
         with contextlib.suppress(*MALFORMED):

@@ -23,7 +23,7 @@ from ansible.vars.manager import VariableManager
 
 from ansible_collections.warren.load.plugins.action._check_settings import _Check
 from ansible_collections.warren.load.plugins.filter._seconds import seconds
-from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.settings import unused
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS
 

@@ -17,8 +17,8 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.warren.load.plugins.action import plan, report
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports, screen
-from ansible_collections.warren.load.plugins.plugin_utils.results import document as results
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError
+from ansible_collections.warren.load.plugins.plugin_utils.results import storage as results
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
 from .conftest import Host
 

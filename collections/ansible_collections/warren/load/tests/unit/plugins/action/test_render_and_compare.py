@@ -10,8 +10,9 @@ from unittest.mock import Mock
 import pytest
 
 from ansible_collections.warren.load.plugins.action import compare, render
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble, encode, point_latest
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import encode, point_latest
 from ansible_collections.warren.load.tests.support import stored_runs
 
 RUN = {"scale": "small", "services": 50, "replicas": 3}

@@ -14,7 +14,8 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
 from ansible_collections.warren.load.plugins.action import _series
-from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup, public_variables
+from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
+from ansible_collections.warren.load.plugins.plugin_utils.settings import public_variables
 
 FILES = {
     "mine.yml": "settings: {services_file: services.yml}\nsteps: [{phase: create}, {tasks: tasks.yml}]\n",

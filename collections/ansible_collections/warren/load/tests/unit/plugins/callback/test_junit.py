@@ -14,8 +14,8 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.warren.load.plugins.callback import junit
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import report_output
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.phases import PHASES
 
 
 def result(action, data=None, *, name="a task", host="gen", uuid="1"):

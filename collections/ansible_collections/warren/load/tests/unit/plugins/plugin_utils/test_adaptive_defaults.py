@@ -12,9 +12,10 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
+from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
 from ansible_collections.warren.load.plugins.plugin_utils.series import request
-from ansible_collections.warren.load.plugins.plugin_utils.settings import addresses, cluster_lookup
+from ansible_collections.warren.load.plugins.plugin_utils.settings import addresses
 
 DIGEST = "ab" * 32
 CONTENT = {

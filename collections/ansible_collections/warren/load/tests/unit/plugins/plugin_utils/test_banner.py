@@ -7,11 +7,11 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import width
+from ansible_collections.warren.load.plugins.plugin_utils._released.outcome import outcome
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import STYLES, banner, plan_lines, render
-from ansible_collections.warren.load.plugins.plugin_utils.report.columns import width
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import files
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble
-from ansible_collections.warren.load.plugins.plugin_utils.results.outcome import outcome
 
 
 def text_of(options):

@@ -9,10 +9,9 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.capacity.answer import concluded
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
-from ansible_collections.warren.load.plugins.plugin_utils.report.capacity_section import entries
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact
+from ansible_collections.warren.load.plugins.plugin_utils._phases import capacity
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts import charts
-from ansible_collections.warren.load.plugins.plugin_utils.report.model import Fact
-from ansible_collections.warren.load.plugins.plugin_utils.results import capacity
 from ansible_collections.warren.load.tests.support.searches import objectives
 
 HEARTBEAT = {"cause": "heartbeats", "of": "warren", "evidence": "the heartbeat of worker-1 was late"}
@@ -101,7 +100,11 @@ def grown(**more):
 def test_the_report_names_what_grows_faster_and_extrapolates():
     found = grown(predict=1000)
     assert found["prediction"]["memory"]["value"] == pytest.approx(230)  # without the size after the overload
-    facts = {one.name: one.text for one in entries({"measurements": {"capacity": found}}) if isinstance(one, Fact)}
+    facts = {
+        one.name: one.text
+        for one in capacity.Capacity.sections["capacity"]({"measurements": {"capacity": found}})
+        if isinstance(one, Fact)
+    }
     assert facts["Faster than linear"].startswith("manager CPU, as size^2 ")
     assert ";" not in facts["Faster than linear"]
     assert facts["At 1000 services (extrapolated)"].startswith("manager memory 230 MB (")
@@ -117,7 +120,7 @@ def test_four_charts_against_size(tmp_path):
 @pytest.mark.parametrize(("waited_ms", "gave_out"), [(400, "warren"), (30_000, "hollow-workers")])
 def test_starved_hollow_workers_on_another_host_are_named(waited_ms, gave_out):
     fleet = {"name": "hollow-workers", "host": "h", "cpu_wait": f"190:0 230:{waited_ms}"}
-    measured = capacity.measured({"capacity": answer(size(100), size(200, HEARTBEAT))}, {"others": [fleet]}, {})
+    measured = capacity.with_samples({"capacity": answer(size(100), size(200, HEARTBEAT))}, {"others": [fleet]}, {})
     assert measured["capacity"]["gave_out"] == gave_out
 
 
@@ -128,7 +131,9 @@ def test_samplers_supply_the_figures_of_a_manager_on_another_host():
     series = {"rss": f"1101:{100 << 20} 1201:{600 << 20}", "cpu": "1101:1 1111:3 1201:5 1211:10"}
     manager = {"name": "m", "host": "h", "counters": series, "cpu_wait": "1090:0 1130:400 1190:400 1230:400"}
     peak = {"manager_rss_max": {"value": 600}}
-    measured = capacity.measured({"capacity": search, "resources": peak}, {"managers": [manager]}, {"h": (1000, 0.1)})
+    measured = capacity.with_samples(
+        {"capacity": search, "resources": peak}, {"managers": [manager]}, {"h": (1000, 0.1)}
+    )
     found = measured["capacity"]
     assert [(row["memory"], row["cpu"], row["cpu_wait"]) for row in found["sizes"][:2]] == [(100, 20, 1), (600, 50, 0)]
     assert found["summary"] == "holds 100 services, fails at 200: Manager memory was 600 MB (limit < 512 MB)"

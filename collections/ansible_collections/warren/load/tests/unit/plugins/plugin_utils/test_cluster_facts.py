@@ -13,8 +13,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from ansible_collections.warren.load.plugins.plugin_utils._run.cluster_lookup import FOUND_ONCE, SETTLED
 from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import derive
-from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_lookup import FOUND_ONCE, SETTLED
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SHORT_NAMES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import Surroundings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES

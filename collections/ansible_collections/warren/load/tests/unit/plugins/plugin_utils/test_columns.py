@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.warren.load.plugins.plugin_utils.report.columns import clean, clip, pad, width, wrap
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean, clip, pad, width, wrap
 
 
 @pytest.mark.parametrize(("text", "columns"), [("", 0), ("abc", 3), ("é", 1), ("e\u0301", 1), ("漢字", 4), ("✓ 🚀", 4)])

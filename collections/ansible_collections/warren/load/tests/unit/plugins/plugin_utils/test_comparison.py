@@ -9,15 +9,15 @@ import re
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.phases.await_report import by_ticks
-from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
-from ansible_collections.warren.load.plugins.plugin_utils.report.columns import width
-from ansible_collections.warren.load.plugins.plugin_utils.report.comparison import (
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import width
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.two_runs import (
     CHANCE,
     compare,
     markdown,
     screen_lines,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 
 
 @pytest.fixture

@@ -16,8 +16,9 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.engine.answers import Answers, answers
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
+from ansible_collections.warren.load.plugins.plugin_utils._run import fold
 from ansible_collections.warren.load.plugins.plugin_utils.report.sections import sections
-from ansible_collections.warren.load.plugins.plugin_utils.results import cost, fold
+from ansible_collections.warren.load.plugins.plugin_utils.results import cost
 
 START = 1_800_000_000.0
 CLOCKS = {"node": (0.0, 0.0)}

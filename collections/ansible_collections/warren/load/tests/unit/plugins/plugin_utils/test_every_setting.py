@@ -16,8 +16,8 @@ import yaml
 
 from ansible_collections.warren.load.plugins.module_utils.engine import arrivals
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import KINDS
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import cloud_hosts, host_facts
-from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts, declarations
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import Surroundings

@@ -16,7 +16,7 @@ from unittest.mock import Mock
 import pytest
 from ansible.errors import AnsibleError
 
-from ansible_collections.warren.load.plugins.plugin_utils.deploy.fetching import fetch
+from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching import fetch
 
 
 def action(terminal: bool = False, cut: int | None = None) -> Any:

@@ -11,10 +11,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCENARIOS
+from ansible_collections.warren.load.plugins.plugin_utils._released.outcome import outcome
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import RULES, find
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble
-from ansible_collections.warren.load.plugins.plugin_utils.results.outcome import outcome
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps
 
 

@@ -11,6 +11,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import (
     RED,
     STATES,
@@ -19,7 +20,6 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.junit import (
     document_cases,
     objective_case,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble
 from ansible_collections.warren.load.tests.support.results_rules import strict_problems
 
 

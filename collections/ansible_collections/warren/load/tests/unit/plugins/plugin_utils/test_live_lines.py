@@ -11,8 +11,8 @@ import tty
 
 import pytest
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import width
 from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import ERASE, Board, Row, redraws
-from ansible_collections.warren.load.plugins.plugin_utils.report.columns import width
 
 CALLS = Row("latency", "612 of 1000 calls, p50 1.8 ms, p99 7.1 ms, 0 errors", 61, "0:23 left")
 

@@ -7,8 +7,8 @@ import re
 
 import pytest
 
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import LIMIT, escaped, markdown
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble
 
 
 def test_a_comment_says_it_all(small):

@@ -10,7 +10,7 @@ import json
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.warren.load.plugins.plugin_utils import own_host
+from ansible_collections.warren.load.plugins.plugin_utils._released import own_host
 
 MODULE = """
 import os

@@ -3,14 +3,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
+import collections
+
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.phases.await_report import by_ticks
 from ansible_collections.warren.load.plugins.module_utils.phases.probe_results import Probe, measurements
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
-from ansible_collections.warren.load.plugins.plugin_utils.results.fold import fold
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
+from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
 from ansible_collections.warren.load.plugins.plugin_utils.results.probed import with_probes
-from ansible_collections.warren.load.plugins.plugin_utils.scenario import probing
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps
 
 
@@ -95,5 +97,9 @@ def test_how_many_probes_a_step_gets(changes, count):
         "latency_rate": 1000 / 60,
         "latency_concurrency": 0,
         "clock_factor": 1.0,
+        "probe_services": None,
+        "images": ["pause"],
     }
-    assert probing.count(options | changes) == count
+    options = collections.defaultdict(lambda: None, options | changes)
+    options["step"].setdefault("probes", False)
+    assert PHASES[options["step"]["phase"]].arguments(options).get("probes", 0) == count

@@ -16,11 +16,11 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.pprof import reading
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import Frame, Location, Sample
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import profile_lines
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import summary as profiles
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import banner, render
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import shown
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble
 from ansible_collections.warren.load.tests.unit.fixtures.pprof import made
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.record import HERE
 

@@ -11,7 +11,6 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import clas
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS
 from ansible_collections.warren.load.plugins.module_utils.phases import probe
 from ansible_collections.warren.load.plugins.module_utils.phases.calling import describe
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import cleared, plain
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import (
     REMOVED,
     Secrets,
@@ -19,6 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.redaction impo
     known_to,
     values_in,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import cleared, plain
 
 TOKEN = "0123456789abcdef" * 4
 

@@ -13,10 +13,11 @@ from pathlib import Path
 import jsonschema
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import (
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     LIMIT,
     ResultsError,
-    assemble,
     bounded,
     cleared,
     encode,
@@ -29,7 +30,6 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.document impor
     run_folder,
     write,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets
 
 SCHEMA = json.loads((Path(__file__).parents[4] / "docs/results.schema.json").read_text())
 VALIDATOR = jsonschema.Draft202012Validator(SCHEMA)

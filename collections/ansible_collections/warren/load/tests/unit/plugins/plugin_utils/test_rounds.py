@@ -14,8 +14,8 @@ import yaml
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
-from ansible_collections.warren.load.plugins.plugin_utils.results.outcome import outcome
-from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils._released.outcome import outcome
 from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import over_rounds
 
 

@@ -8,7 +8,7 @@ import itertools
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.series import launch, request
 from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Driver
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import Attempt, Series

@@ -11,15 +11,16 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import width
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import formats, one_set, two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import changes
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.conditions import conditions, differences
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import conclude, threshold_of
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import GAUGE, Measure, readings
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import GAUGE, readings
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, find_set, read_set
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
-from ansible_collections.warren.load.plugins.plugin_utils.report.columns import width
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError, load
+from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, load
 from ansible_collections.warren.load.tests.support.stored_runs import HOSTILE, RELEASED, objective, run, store
 
 LATENCY = Measure("latency", "Latency", "ms", primary=True)

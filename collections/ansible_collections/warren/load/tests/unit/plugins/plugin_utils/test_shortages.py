@@ -8,7 +8,8 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
-from ansible_collections.warren.load.plugins.plugin_utils.results import document, shortages
+from ansible_collections.warren.load.plugins.plugin_utils._run import assembly
+from ansible_collections.warren.load.plugins.plugin_utils.results import shortages
 from ansible_collections.warren.load.tests.confusion.worlds import rows
 
 STUCK = {"expected": 10_000, "running": 0, "settled": False, "nodes_ready": 100, "ended": 200, "duration": 100}
@@ -91,7 +92,7 @@ def test_the_verdict_of_a_run_whose_await_timed_out(waits, switched_off, verdict
         "judgement": judge(measurements, {}, objectives, scale="massive", marks=["hollow"]),
     }
     empty = {"marks": [], "findings": [], "audit": {}, "environment": {}, "plan": {}, "files": {}}
-    found = document.assemble(empty | options)["judgement"]
+    found = assembly.assemble(empty | options)["judgement"]
     assert (found["verdict"], found["green"]) == (verdict, False)
     assert ("the hosts had too little CPU" in found["summary"]) == (verdict == "invalid")
 

@@ -10,13 +10,13 @@ import shlex
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.causes import grouped
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import width
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import banner, render
-from ansible_collections.warren.load.plugins.plugin_utils.report.columns import width
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import command, settings
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import Fact, Finding, Section, content
 from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import escaped, markdown
 from ansible_collections.warren.load.plugins.plugin_utils.report.summary import summary
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import assemble
 
 
 def lines_of(report, columns=78):

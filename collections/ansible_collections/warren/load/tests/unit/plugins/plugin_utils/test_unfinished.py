@@ -11,10 +11,11 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import COLUMNS
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, ENDED
+from ansible_collections.warren.load.plugins.plugin_utils._run import unfinished
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import markdown
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import screen_lines
-from ansible_collections.warren.load.plugins.plugin_utils.results import unfinished
-from ansible_collections.warren.load.plugins.plugin_utils.results.document import ResultsError, assemble
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
 RUN_ID = "20261123-120102-4f1a"
 STARTED = 1795435262.0

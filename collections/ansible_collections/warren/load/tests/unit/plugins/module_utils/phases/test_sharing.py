@@ -23,8 +23,8 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.judging imp
 from ansible_collections.warren.load.plugins.module_utils.phases import latency, sharing, throughput
 from ansible_collections.warren.load.plugins.module_utils.phases.runner import CONNECTION, RUN
 from ansible_collections.warren.load.plugins.modules import _share
-from ansible_collections.warren.load.plugins.plugin_utils.actions import relay
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.lanes import Lanes
+from ansible_collections.warren.load.plugins.plugin_utils._run import relay
+from ansible_collections.warren.load.plugins.plugin_utils._run.lanes import Lanes
 from ansible_collections.warren.load.tests.support.joined_samples import ROUNDING, own_samples, percentiles, rows_of
 
 from .conftest import RUN_ID

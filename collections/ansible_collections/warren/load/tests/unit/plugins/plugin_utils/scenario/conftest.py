@@ -11,9 +11,9 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.warren.load.plugins.plugin_utils.results.places import COLLECTION
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.run_state import RunState
-from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_lookup
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
+from ansible_collections.warren.load.plugins.plugin_utils._run.run_state import RunState
 
 
 @pytest.fixture

@@ -17,9 +17,8 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.judging imp
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError, load_rows
 from ansible_collections.warren.load.plugins.module_utils.ownership.lock import SILENCE
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import summary
-from ansible_collections.warren.load.plugins.plugin_utils.results import unfinished
-from ansible_collections.warren.load.plugins.plugin_utils.results.fold import fold
-from ansible_collections.warren.load.plugins.plugin_utils.scenario import lanes
+from ansible_collections.warren.load.plugins.plugin_utils._run import lanes, unfinished
+from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
 
 GROWTH = """
 steps:

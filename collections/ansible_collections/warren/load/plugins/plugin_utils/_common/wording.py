@@ -1,0 +1,45 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Phrases that plans, findings and reports share."""
+
+from __future__ import annotations
+
+import typing as t
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import STEPS
+from ansible_collections.warren.load.plugins.module_utils.units import number
+
+
+def shown(folder: Path) -> str:
+    """A folder as it is best typed: relative to the current directory if it lies below."""
+    try:
+        return str(folder.relative_to(Path.cwd()))
+    except (ValueError, OSError):
+        return str(folder)
+
+
+def rate_text(arrivals: t.Any, rate: float) -> str:
+    """When planned calls come: ``at 16.7/s (Poisson)``, ``at 0 to 33.3/s (ramp)``; ``rate`` is the highest."""
+    shown = number(rate)
+    return {
+        "constant": f"at {shown}/s (constant)",
+        "ramp": f"at 0 to {shown}/s (ramp)",
+        "steps": f"at {number(rate / STEPS)} to {shown}/s ({STEPS} steps)",
+    }.get(str(arrivals), f"at {shown}/s (Poisson)")
+
+
+_LIMITS = {
+    "generator": "possibly the generator's limit, not the server's",
+    "server": "the limit of the server",
+    "streams": "the limit of one connection",
+    "callers": "possibly below the server's limit",
+}
+
+
+def highest_rate_text(throughput: t.Mapping[str, t.Any]) -> str:
+    """``4312 calls/s (4100 to 4500), the limit of the server: 40 outstanding calls gave no more``."""
+    rate, limit = throughput["highest_rate"], throughput["limit"]
+    ends = "" if rate["low"] is None else f" ({rate['low']:.0f} to {rate['high']:.0f})"
+    return f"{rate['value']:.0f} calls/s{ends}, {_LIMITS[limit['of']]}: {limit['because']}"

@@ -1,0 +1,63 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The phases that a scenario can use. Each has one file, with everything that the controller knows about it.
+
+base.py describes what a phase can declare. The code that runs on the generator is in module_utils/phases.
+"""
+
+from __future__ import annotations
+
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
+
+from .audit_writes import AuditWrites
+from .await_containers import Await
+from .base import Phase, StepOutline
+from .capacity import Capacity
+from .create import Create
+from .faults import Faults
+from .footprint import Footprint
+from .hold import Hold
+from .latency import Latency
+from .probe import Probe
+from .recovery import Recovery
+from .rolling_update import RollingUpdate
+from .scale import Scale
+from .settle import Settle
+from .throughput import Throughput
+from .user_tasks import UserTasks
+
+# In the order of their sections in a report.
+PHASES: dict[str, Phase] = {
+    phase.name: phase
+    for phase in (
+        Create(),
+        Await(),
+        Latency(),
+        Throughput(),
+        Capacity(),
+        Scale(),
+        RollingUpdate(),
+        Hold(),
+        Settle(),
+        Footprint(),
+        Probe(),
+        Faults(),
+        Recovery(),
+        AuditWrites(),
+    )
+}
+PHASE_OF_MODULE = {phase.module: name for name, phase in PHASES.items() if phase.module}
+USER_TASKS = UserTasks()
+TASKS = USER_TASKS.name
+
+
+def phase_of(step: StepOutline) -> Phase:
+    """Return the phase of a step."""
+    return PHASES.get(step["phase"], USER_TASKS)
+
+
+def standalone_phase(document: Results) -> Phase | None:
+    """Return the phase of a run that created its own load, if it measured anything."""
+    measured = document.get("measurements") or {}
+    return next((phase for name, phase in PHASES.items() if phase.standalone and measured.get(name)), None)

@@ -1,0 +1,141 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Phase `await`: wait until all containers run."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.units import many, number, some
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Table
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import only_scheduler
+from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
+    Entry,
+    count_at,
+    fact,
+    value_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
+from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+
+from . import probe_services, timing
+from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
+from .load import Batch, Load
+
+MOST_TICKS = 20  # of the scheduler that a table shows
+
+
+def _scheduler_section(document: Results) -> Iterator[Entry]:
+    """The guide's Test Scheduler Performance: what the scheduler made of the burst, tick by tick."""
+    measured = document["measurements"]
+    found = lookup(measured, "await.scheduler")
+    if not only_scheduler(document["run"].get("phases") or []) or not found:
+        return
+    yield "Scheduler Burst"
+    services, concurrency = count_at(measured, "create.services"), count_at(measured, "create.concurrency")
+    spent = value_at(measured, "create.duration")
+    if services and concurrency:
+        took = f", took {number(spent)}s" if spent else ""
+        yield fact("Burst", f"{many(services, 'create')}, {concurrency} at a time{took}")
+    expected, missing = count_at(measured, "await.expected") or 0, count_at(measured, "await.unscheduled") or 0
+    after = value_at(found, "duration")
+    if after is not None:
+        text = f"{expected - missing} of {expected} containers after {number(after)}s"
+        yield fact("Scheduled", f"{text}, in {many(int(found['ticks']), 'scheduler tick')}")
+    rate = value_at(found, "rate")
+    if rate is not None:
+        yield fact("Scheduling Rate", f"{number(rate)} containers/min")
+    placed = lookup(measured, "await.placement") or {}
+    if placed:
+        ready = count_at(measured, "await.nodes_ready")
+        of = f" (of {many(ready, 'ready node')})" if ready else ""
+        yield fact("Placement", ("all on " if len(placed) == 1 else "") + _nodes(placed) + of)
+    rows = found["rows"]
+    if not rows:
+        return
+    cells = tuple(
+        (
+            str(place),
+            f"{row['t']:.1f}s",
+            f"{number(row['duration'])}s",
+            *(str(row[name]) for name in ("services", "containers", "running")),
+            _nodes(row["nodes"], most=1),
+        )
+        for place, row in enumerate(rows[:MOST_TICKS], 1)
+    )
+    yield Table(("Tick", "Began", "Took", "Services", "Containers", "Running", "On"), cells, (4, 8, 8, 9, 11, 8, 0))
+    if found["ticks"] > MOST_TICKS:
+        yield Note(f"  and {int(found['ticks']) - MOST_TICKS} more ticks, see results.json", "dim")
+
+
+def _nodes(placed: dict[str, int], most: int = 3) -> str:
+    """``worker-1 480, worker-2 20 and 3 more``, the fullest first; the number only where there are several."""
+    names = sorted(placed, key=lambda name: (-placed[name], name))
+    if len(names) == 1:
+        return clean(names[0])
+    return some([f"{clean(name)} {placed[name]}" for name in names], most)
+
+
+class Await(Phase):
+    name = "await"
+    module = "await_containers"
+    title = "Wait until all containers run"
+    settings = ("await_deadline", "probe_services")
+    beside = "never"
+    probes = "last resort"
+    needs_services = changes_load = merged = True
+    sections = {"scheduler": _scheduler_section}
+    # Not the scheduler latency: it depends on where in the scheduler's period the burst of creates falls.
+    comparable = (Measure("scheduling-work", "Time to place", "s", paths=("await.scheduler.placing",), row=90),)
+
+    def arguments(self, options: Options) -> Arguments:
+        return {
+            "first": options["step"]["first"],
+            "ask_after": options["ask_after"] if options["container_hosts"] else None,
+            "clock_factor": timing.clock_factor(options),
+            **probe_services.arguments(options, spread=False),
+        }
+
+    def deadline(self, options: Options) -> float:
+        return options["await_deadline"]
+
+    def covers(self, load: Load) -> list[Batch]:
+        return load.batches[load.awaited :] or load.batches
+
+    def apply(self, load: Load, step: Step, settings: Settings) -> None:
+        step["first"] = self.covers(load)[0].first
+        step["merged"] = load.awaited < len(load.batches)  # containers must not be counted twice
+        load.awaited = len(load.batches)
+
+    def steady_since(self, measurements: Measurements) -> float | None:
+        return measurements.get("last_running") if measurements.get("settled") else None
+
+    def estimate(self, options: Options) -> Span:
+        earlier = timing.from_earlier_runs(options, self.name, timing.START / timing.speed_up(options))
+        return timing.starting(options, options["containers"], earlier)
+
+    def samples(self, options: Options) -> int:
+        return options["containers"]
+
+    def describe(self, options: Options) -> Lines:
+        if options["phases"] == ["create", self.name]:  # such a run is about the scheduler
+            yield from _describe_burst(options)
+        yield from probe_services.describe(options, spread=False)
+
+
+def _describe_burst(options: Options) -> Lines:
+    yield (
+        "Measures",
+        "each container's time until it is scheduled (by the leader's clock, grouped by scheduler tick) and until it "
+        "is seen running",
+    )
+    if options["create_concurrency"] < options["services"]:
+        yield (
+            NOTE,
+            f"Creates are sent {options['create_concurrency']} at a time, not all {options['services']} at once: "
+            "raise warren_load_create_concurrency for a steeper burst.",
+        )

@@ -1,0 +1,158 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The base class of all phases, and the types that its methods take."""
+
+from __future__ import annotations
+
+import typing as t
+from collections.abc import Callable, Iterator, Mapping, Sequence
+
+from ansible_collections.warren.load.plugins.plugin_utils.results.entries import Entry
+from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+
+from .folding import Folding, Interrupted
+from .load import Batch, Demand, Load
+from .step import Options, Step, StepOutline
+
+__all__ = ["NOTE", "Arguments", "Lines", "Options", "Phase", "Remark", "Span", "Step", "StepOutline"]
+
+Arguments = dict[str, object]
+Span = tuple[float, float]
+"""The shortest and the longest time, in seconds."""
+Lines = Iterator[tuple[str, str]]
+"""Lines of the plan, as (label, text)."""
+NOTE = ""
+"""The label of a line that is printed below the plan."""
+
+
+class Remark(str):
+    """A note that asks for no action. The short plan omits it."""
+
+    __slots__ = ()
+
+
+class Phase:
+    """A kind of step. A subclass needs a name, a title and a module, and overrides what differs from these defaults."""
+
+    name: str
+    """The default id of a step, and thus its JUnit name and its key in the measurements."""
+    title: str
+    module = ""
+    tasks = ""
+    """A task file of role load, for a phase that needs other hosts than the generator."""
+
+    # Options
+
+    settings: tuple[str, ...] = ()
+    """The settings that a step may change in `with`."""
+    run_settings: tuple[str, ...] = ()
+    """Other settings that only this phase reads."""
+    rpc = ""
+    """An RPC that the phase needs and that some versions of Warren lack."""
+    judge_as = ""
+    """The built-in scenario whose objectives apply to a scenario with this phase."""
+
+    def arguments(self, options: Options) -> Arguments:
+        """Return the module's own arguments. Those that are None are omitted."""
+        return {}
+
+    def deadline(self, options: Options) -> float:
+        """Return the seconds after which the module stops."""
+        return 120.0
+
+    def is_shared(self, options: Options) -> bool:
+        """Return whether several generators can share the step's schedule of calls."""
+        return False
+
+    # Place in a scenario
+
+    beside: t.Literal["may", "must", "never"] = "may"
+    """Whether a step can run at the same time as another one."""
+    standalone = False
+    """Whether it creates its own load, so that a scenario can have no other phase."""
+    part_of_fault = False
+    injects_fault = False
+    host = ""
+    """The name of its companion host, if that is not derived from the step's id."""
+    until: tuple[str, str] | None = None
+    """(phase, file): it runs until that phase ends, which creates the file in this step's folder."""
+    watches = ""
+    """The file that tells it that the step it runs beside has ended."""
+    after_failure = False
+    """Whether it also runs after another step has failed."""
+    resume: t.Literal["again", "if finished", "never"] = "if finished"
+    """When a killed run with this phase can be resumed."""
+    probes: t.Literal["always", "last resort", "never"] = "never"
+    """Whether it creates probe services. A last resort does so only if no other step can."""
+
+    # Effect on the load
+
+    needs_services = False
+    creates_services = False
+    changes_load = False
+    """Whether the load is unsteady while it runs."""
+    exclusive = False
+    """Whether it needs the services to itself."""
+
+    def covers(self, load: Load) -> list[Batch]:
+        """Return the batches of services that the step works on."""
+        return load.batches if self.needs_services else []
+
+    def forced_settings(self, load: Load, settings: Settings) -> dict[str, object]:
+        """Return the settings that the step's position in the scenario changes."""
+        return {}
+
+    def apply(self, load: Load, step: Step, settings: Settings) -> None:
+        """Update ``load`` and ``step`` as the scenario is expanded. Raises StepError if the step cannot run here."""
+
+    def interference(self, measured: Phase, settings: Settings) -> str:
+        """Return why the step cannot run beside a phase that needs the services to itself, or ""."""
+        return ""
+
+    def add_demand(self, demand: Demand, options: Options) -> None:
+        """Add what the step asks of the cluster and the disk."""
+
+    def steady_since(self, measurements: Measurements) -> float | None:
+        """Return the Unix time since which the load was steady, if this is the last step that changed it."""
+        return None
+
+    # Plan
+
+    def estimate(self, options: Options) -> Span | None:
+        """Return how long the step should take, or None if it adds no time to the run."""
+        return None
+
+    def describe(self, options: Options) -> Lines:
+        """Yield the step's lines in the plan."""
+        yield from ()
+
+    def samples(self, options: Options) -> int:
+        """Return how many samples its percentiles will have, or 0 if that is unknown."""
+        return 0
+
+    # Results
+
+    reported = True
+    """Whether it has a row in the results and a JUnit case."""
+    merged = False
+    """Whether all its steps are judged together. Otherwise each is judged separately."""
+    yields: tuple[str, ...] = ()
+    """Other keys of the measurements that come from it."""
+    sections: Mapping[str, Callable[[Results], Iterator[Entry]]] = {}
+    """Its sections of a report, by id. A section without entries is omitted."""
+    comparable: Sequence[Measure] = ()
+
+    def timed_calls(self, measurements: Measurements) -> Measurements | None:
+        """Return the part of a step's measurements that describes calls sent on a schedule."""
+        return None
+
+    def fold(self, run: Folding) -> Measurements:
+        """Return the measurements to add or replace once the run is over. Called even if the run has no such step."""
+        return {}
+
+    def salvage(self, step: Interrupted) -> Measurements:
+        """Return what the journal and the samples tell about a step that was killed."""
+        return {}

@@ -1,0 +1,150 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The base class of the phases that time calls sent on a schedule."""
+
+from __future__ import annotations
+
+import collections
+import csv
+import heapq
+import io
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.api.rollouts import SCALE
+from ansible_collections.warren.load.plugins.module_utils.api.timers import cycles_seen
+from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, lasting
+from ansible_collections.warren.load.plugins.module_utils.node.csv_cells import unguarded
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import summary
+from ansible_collections.warren.load.plugins.module_utils.units import number
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import SAMPLES
+from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import some as some_hosts
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+
+from . import probe_services, timing
+from .base import NOTE, Arguments, Lines, Options, Phase
+from .folding import Interrupted
+from .hold import STEADY, Hold, no_trend
+
+TOLERANCE = 0.98  # share of the latency window that is enough: rates are rounded
+SLOWEST = 10  # calls that the results list
+
+
+class Calls(Phase):
+    settings: tuple[str, ...] = (
+        *(f"latency_{name}" for name in ("calls", "rate", "seconds", "arrivals", "methods", "warm_up")),
+        *("give_up", "seed", "probe_services"),
+    )
+    resume = "again"
+    probes = "always"
+
+    def arguments(self, options: Options) -> Arguments:
+        return {
+            "methods": options["latency_methods"],
+            "arrivals": options["latency_arrivals"],
+            "calibration": options["latency_calibration"],
+            "warm_up": options["latency_warm_up"],
+            "window": options["latency_window"],
+            "give_up": options["give_up"],
+            "seed": options["seed"],
+            "shares_host_with": options["shares_host_with"],
+            "watch_containers": options["real_workers"],
+            "clock_factor": timing.clock_factor(options),
+            **probe_services.arguments(options, spread=self.is_shared(options)),
+        }
+
+    def interference(self, measured: Phase, settings: Settings) -> str:
+        if any(word.partition(":")[0] == SCALE for word in settings.get("latency_methods", ())):
+            return f"calls of {SCALE} would undo the {measured.name} step: take that method out of latency_methods."
+        return ""
+
+    def describe_calls(self, options: Options, what: str) -> Lines:
+        """Yield the lines of the plan. ``what`` says which calls are sent."""
+        generators, scheduled = options["generators"], self.is_shared(options)
+        senders = options["generator"]
+        if len(generators) > 1 and options["shared"]:
+            senders = f"{len(generators)} generators: {some_hosts(generators)}"
+        yield "Measures", f"{what}, from {senders}"
+        before = (
+            (options["latency_calibration"], f"of calls to a dummy server, to calibrate {options['generator']}"),
+            (options["latency_warm_up"], "to warm up"),
+        )
+        yield "Warm-up", "; ".join(f"{number(seconds)} s {purpose}" for seconds, purpose in before if seconds)
+        if scheduled:
+            yield from _describe_window(options)
+        yield from probe_services.describe(options, spread=scheduled)
+
+    def salvage(self, step: Interrupted) -> Measurements:
+        path = step.samples / f"{step.key}-samples.csv"
+        if not path.is_file():
+            return {}
+        text = untrusted.read_file(path, SAMPLES).decode("ascii", "replace")
+        rows = [
+            row | {"error": unguarded(row.get("error") or "")}
+            for row in csv.DictReader(
+                io.StringIO(text[: text.rfind("\n") + 1], newline="")
+            )  # the last one may be cut off
+            if row.get("part", "planned") == "planned" and row.get("method")
+        ]
+        calls = [
+            tuple(float(row[name]) for name in ("origin_unix_s", "intended_s", "sent_s", "done_s")) for row in rows
+        ]
+        errors = collections.Counter(row["error"] for row in rows if row["error"])
+        answered = [call for call, row in zip(calls, rows, strict=True) if not row["error"]]
+        slowest = heapq.nlargest(SLOWEST, zip(calls, rows, strict=True), key=lambda one: one[0][3] - one[0][1])
+        return {
+            "method": "+".join(dict.fromkeys(row["method"] for row in rows)),
+            "methods": [],
+            "calls": len(rows),
+            "ok": len(answered),
+            "errors": dict(errors.most_common(20)),
+            "error_count": errors.total(),
+            "rate_planned": None if step.options.get("concurrency") else step.options.get("rate"),
+            "concurrency": step.options.get("concurrency"),
+            "service_time": summary([1e3 * (done - sent) for _origin, _intended, sent, done in answered], "ms"),
+            "response_time": summary([1e3 * (done - intended) for _origin, intended, _sent, done in answered], "ms"),
+            "slowest": [
+                {
+                    "due": round(origin + intended, 3),
+                    "waited": round(1e3 * (done - intended), 3),
+                    "method": row["method"],
+                    "error": row["error"],
+                }
+                for (origin, intended, _sent, done), row in slowest
+            ],
+        }
+
+
+def sending(options: Options) -> float:
+    """Return for how many seconds scheduled calls are sent."""
+    return lasting(options["latency_arrivals"], options["latency_rate"], options["latency_calls"])
+
+
+def warm_up(options: Options) -> float:
+    return options["latency_calibration"] + options["latency_warm_up"]
+
+
+def methods_text(options: Options) -> str:
+    mix = [word.partition(":")[::2] for word in options["latency_methods"]]
+    return str(mix[0][0]) if len(mix) == 1 else ", ".join(f"{name} x {parts or 1}" for name, parts in mix)
+
+
+def _describe_window(options: Options) -> Lines:
+    seconds, factor = sending(options), options["clock_factor"] if "simulator" in options["marks"] else 1.0
+    yield "Covers", f"{timing.time_text(seconds)} of calls: {cycles_seen(seconds, factor)} (assumed)"
+    if options["latency_arrivals"] in RISING:
+        yield (
+            NOTE,
+            "The rate of calls rises (warren_load_latency_arrivals), so latency is reported for each rate but not "
+            "judged: the limits assume a constant rate.",
+        )
+    elif seconds < TOLERANCE * options["latency_window"]:
+        yield (
+            NOTE,
+            f"API latency p99 can fail but not pass: measuring for {timing.time_text(seconds)} is too short. Raise "
+            f"warren_load_latency_seconds to {timing.time_text(options['latency_window'])} to cover four cycles of "
+            "each of Warren's timers. The run assumes the timers' periods and does not measure them.",
+        )
+    if Hold.name not in options["phases"] and seconds < STEADY:
+        yield no_trend("soak.yml holds a load for any duration.")

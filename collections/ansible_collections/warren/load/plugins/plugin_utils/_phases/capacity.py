@@ -1,0 +1,256 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Phase `capacity`: raise the load until an objective fails."""
+
+from __future__ import annotations
+
+import typing as t
+from collections.abc import Iterator, Mapping
+
+from ansible_collections.warren.load.plugins.module_utils.capacity.answer import (
+    FITTED,
+    HOLLOW,
+    LIMITED_BY,
+    OF_WORKERS,
+    PREDICTED,
+    WARREN,
+    Failure,
+    concluded,
+    ranked,
+)
+from ansible_collections.warren.load.plugins.module_utils.capacity.options import FIRST_SIZES, MAX_SIZES, SCENARIO
+from ansible_collections.warren.load.plugins.module_utils.capacity.search import DIMENSIONS, size_text
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
+from ansible_collections.warren.load.plugins.module_utils.stats.growth import FEWEST_SIZES
+from ansible_collections.warren.load.plugins.module_utils.units import clock, number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Table
+from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_waits import of_managers, of_rows
+from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
+    Entry,
+    fact,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
+from ansible_collections.warren.load.plugins.plugin_utils.results.shortages import STARVED
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+
+from . import timing
+from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
+from .folding import Folding
+from .load import Demand, Load, SettingsError
+
+OVERRUN = 180.0  # seconds after the budget, for calls that are under way and for stopping the added nodes
+MEMORY_SHARE = 0.8  # of a real worker's free memory that containers may take
+MEGABYTE = 1 << 20
+PEAKS = ("manager_rss_max", "worker_rss_max")
+NAMES = {
+    "latency_p50": "median latency",
+    "scheduler_time": "scheduler time",
+    "memory": "manager memory",
+    "cpu": "manager CPU",
+}
+COLUMNS = {
+    "latency_p50": "p50 ms",
+    "latency_p99": "p99 ms",
+    "scheduler_time": "Sched. s",
+    "memory": "MB",
+    "cpu": "CPU %",
+}
+
+
+def _section(document: Results) -> Iterator[Entry]:
+    """The answer, how the measurements grow, and a row for each size."""
+    search = document["measurements"].get("capacity") or {}
+    if "sizes" not in search:
+        return
+    yield "Capacity"
+    yield fact("Result", search["summary"])
+    for text in search["evidence"][1:]:
+        yield fact("Also at that size", text)
+    if search["ended"]:
+        yield Fact("Search ended early", search["ended"], "warning")
+    yield fact("Faster than linear", _growth(search["growth"]))
+    if predicted := search["prediction"]:
+        kind = "extrapolated" if predicted["extrapolated"] else "interpolated"
+        estimates = "; ".join(_estimate(name, predicted[name]) for name in PREDICTED if predicted[name])
+        estimates = (
+            estimates
+            or f"unknown, because these figures were measured at fewer than {FEWEST_SIZES} of the sizes that held"
+        )
+        yield fact(f"At {size_text(predicted['size'], search['dimension'])} ({kind})", estimates)
+    rows = tuple(
+        (str(row["size"]), *("–" if row[name] is None else number(row[name]) for name in COLUMNS), outcome(row))
+        for row in search["sizes"]
+    )
+    columns = (DIMENSIONS[search["dimension"]].capitalize(), *COLUMNS.values(), "Outcome")
+    yield Table(columns, rows, (9, 8, 8, 9, 6, 7, 0))
+
+
+class Capacity(Phase):
+    name = module = judge_as = "capacity"
+    title = "Find the capacity"
+    run_settings = (
+        *(f"capacity_{name}" for name in ("dimension", "budget", "start", "max", "predict")),
+        *("services", "replicas", "latency_rate", "latency_seconds", "latency_methods"),
+    )
+    beside = "never"
+    resume = "never"
+    standalone = True
+    sections = {"capacity": _section}
+
+    def arguments(self, options: Options) -> Arguments:
+        hollow = [options["python"], options["simulator"], "hollow-workers", "start", *options["_flags"]["hollow"]]
+        here = next(one for one in options["samplers"] if one["host"] == options["generator"])
+        most_containers = None
+        if memory := options["memory"]:
+            most_containers = int(MEMORY_SHARE * memory["available"] / options["container_memory"]) or 1
+        return {
+            "dimension": options["capacity_dimension"],
+            "budget": options["capacity_budget"] or None,
+            "start": options["capacity_start"] or None,
+            "max_size": options["capacity_max"] or None,
+            "predict": options["capacity_predict"] or None,
+            "max_containers": most_containers,
+            "services": options["services"],
+            "replicas": options["replicas"],
+            "kinds": options["kinds"],
+            "image": options["images"][0],
+            "rate": options["latency_rate"],
+            "seconds": options["latency_seconds"],
+            "methods": options["latency_methods"],
+            "scale": options["scale"],
+            "fail_at": options["fail_at"],
+            "objectives": [row for row in options["objectives"] if SCENARIO in row.get("scenarios", [SCENARIO])],
+            "clock_factor": timing.clock_factor(options),
+            "hollow_workers": options["hollow_pid_file"],
+            "hollow_command": hollow + (["--ca-file", options["ca_file"]] if options["ca_file"] else []),
+            "processes": [one for one in here["processes"] if one["kind"] == "manager"],
+        }
+
+    def deadline(self, options: Options) -> float:
+        return options["capacity_budget"] + OVERRUN
+
+    def apply(self, load: Load, step: Step, settings: Settings) -> None:
+        start, most = settings["capacity_start"], settings["capacity_max"]
+        if settings["capacity_dimension"] == "replicas" and settings["kinds"]:
+            raise SettingsError(
+                "warren_load_services_file sets the replicas: remove that setting, or choose another "
+                "warren_load_capacity_dimension."
+            )
+        if start and most and start > most:
+            raise SettingsError("warren_load_capacity_start is above warren_load_capacity_max: lower it.")
+        if settings["capacity_budget"] < 2 * settings["latency_seconds"]:
+            least = clock(2 * settings["latency_seconds"])
+            raise SettingsError(f"warren_load_capacity_budget is too short to measure one size: give at least {least}.")
+
+    def add_demand(self, demand: Demand, options: Options) -> None:
+        demand.add(options["services"], options["containers"])  # only the first size is known
+
+    def estimate(self, options: Options) -> Span:
+        return min(options["capacity_budget"], 4 * options["latency_seconds"]), options["capacity_budget"]
+
+    def describe(self, options: Options) -> Lines:
+        dimension = options["capacity_dimension"]
+        most = options["capacity_max"] or MAX_SIZES[dimension]
+        default = FIRST_SIZES.get(dimension) or options["replicas" if dimension == "replicas" else "services"]
+        first = min(most, options["capacity_start"] or default)
+        base = {"services": f"of {options['replicas']} replicas", "replicas": f"of {options['services']} services"}
+        beside = base.get(dimension, f"with {options['services']} services x {options['replicas']}")
+        yield "Creates", f"from {first} up to {size_text(most, dimension)} {beside}, until an objective fails"
+        yield (
+            "Measures",
+            f"latency, scheduler, heartbeats and memory for {number(options['latency_seconds'])} s at each size",
+        )
+        if options["real_workers"] and not options["memory"] and dimension in base and not options["capacity_max"]:
+            yield (
+                NOTE,
+                "The workers' free memory is unknown, so the search can exhaust it: set warren_load_capacity_max.",
+            )
+
+    def fold(self, run: Folding) -> Measurements:
+        return with_samples(run.measurements, run.seen.resources, run.seen.clocks)
+
+
+def with_samples(
+    measurements: Measurements, resources: Mapping[str, t.Any], clocks: Mapping[str, tuple[float, float]]
+) -> Measurements:
+    """Complete the sizes of a search with what the samplers saw on other hosts. Return the changed measurements."""
+    if "sizes" not in (search := measurements.get("capacity") or {}):
+        return {}
+    waits = of_managers(resources, clocks).values()
+    hollow = of_rows(resources.get("others") or [], clocks).values()
+    sizes = []
+    for row in search["sizes"]:
+        window = row["started"], row["ended"]
+        seen = {
+            "memory": [
+                max(value for _at, value in one) / MEGABYTE for one in _within(resources, "rss", window, clocks)
+            ],
+            "cpu": [
+                100 * (one[-1][1] - one[0][1]) / (one[-1][0] - one[0][0])
+                for one in _within(resources, "cpu", window, clocks)
+                if one[-1][0] > one[0][0]
+            ],
+            "cpu_wait": [min(100.0, 100 * share) for one in waits if (share := one.mean(window)) is not None],
+        }
+        added = {name: round(max(values), 2) for name, values in seen.items() if values and row[name] is None}
+        limit, memory = search["memory_limit"], added.get("memory")
+        beyond = []
+        if limit and memory and memory >= limit:
+            text = f"Manager memory was {quantity(memory, 'MB')} (limit < {quantity(limit, 'MB')})"
+            beyond = [Failure(cause="memory", of=WARREN, evidence=text)]
+        starved = max((one.mean(window) or 0.0 for one in hollow), default=0.0)
+        failures = [_excused(one, starved) for one in row["failures"]]
+        sizes.append(row | added | {"failures": failures + beyond})
+    found = {"capacity": concluded(search | {"sizes": sizes})}
+    if own := measurements.get("resources"):
+        note = {"unjudged": "the peak includes sizes that failed; the capacity search judges each size separately"}
+        found["resources"] = own | {name: own[name] | note for name in PEAKS if own.get(name)}
+    return found
+
+
+def _excused(failure: Failure, starved: float) -> Failure:
+    """A failure of workers is not Warren's if hollow workers waited for a CPU for that share of the time."""
+    if starved < STARVED or failure["of"] != WARREN or failure["cause"] not in OF_WORKERS:
+        return failure
+    evidence = f"{failure['evidence']}, while hollow workers waited {min(1.0, starved):.0%} of the time for a CPU"
+    return Failure(cause=failure["cause"], of=HOLLOW, evidence=evidence)
+
+
+def _within(
+    resources: Mapping[str, t.Any], name: str, window: tuple[float, float], clocks: Mapping[str, tuple[float, float]]
+) -> Iterator[list[tuple[float, float]]]:
+    """The readings of a series within a window of the generator's clock, for each manager that has some."""
+    for manager in resources.get("managers") or []:
+        ahead, within = clocks.get(manager.get("host"), (0.0, 0.0))
+        start, end = (moment + (ahead if abs(ahead) > within else 0.0) for moment in window)
+        for life in counters.decode((manager.get("counters") or {}).get(name) or ""):
+            if points := [point for point in life if start <= point[0] <= end]:
+                yield points
+
+
+def outcome(row: Mapping[str, t.Any]) -> str:
+    """What became of a size, in a few words."""
+    if not row["failures"]:
+        return "recovered" if row["recovery"] else "holds"
+    root = ranked(row)[0]
+    return f"{'not recovered' if row['recovery'] else 'fails'}: {LIMITED_BY.get(root['of'], root['cause'])}"
+
+
+def exponent_text(exponent: Mapping[str, t.Any]) -> str:
+    """``size^1.9 (1.7 to 2.1)``."""
+    return f"size^{number(exponent['value'])} ({number(exponent['low'])} to {number(exponent['high'])})"
+
+
+def _growth(growth: Mapping[str, t.Any]) -> str:
+    if not growth:
+        return f"unknown, because fewer than {FEWEST_SIZES} sizes held"
+    faster = [
+        f"{NAMES[name]}, as {exponent_text(one['exponent'])}" for name, one in growth.items() if one["superlinear"]
+    ]
+    return "; ".join(faster) or "nothing that the data shows"
+
+
+def _estimate(name: str, estimate: Mapping[str, t.Any]) -> str:
+    interval = f"{number(estimate['low'])} to {number(estimate['high'])}"
+    return f"{NAMES[name]} {quantity(estimate['value'], FITTED[name])} ({interval})"

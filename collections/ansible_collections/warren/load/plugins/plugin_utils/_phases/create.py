@@ -1,0 +1,94 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Phase `create`: add services."""
+
+from __future__ import annotations
+
+import collections
+
+from ansible_collections.warren.load.plugins.module_utils.units import number
+from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+
+from . import timing
+from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
+from .folding import Interrupted
+from .load import Demand, Load
+
+LINGER = 20.0  # seconds that the step may go on polling: most containers start within them
+MOST_KINDS = 5  # of services that a plan shows
+
+
+class Create(Phase):
+    name = module = "create"
+    title = "Create the services"
+    settings = ("services", "replicas", "create_concurrency", "create_rate", "create_deadline")
+    creates_services = changes_load = merged = True
+    comparable = (Measure("create-p50", "Create p50", "ms", paths=("create.service_time.p50",), row=60),)
+
+    def arguments(self, options: Options) -> Arguments:
+        return {
+            "services": options["services"],
+            "replicas": options["replicas"],
+            "kinds": options["kinds"],
+            "image": options["images"][0],
+            "concurrency": options["create_concurrency"],
+            "rate": options["create_rate"],
+            "first": options["step"]["first"],
+            "linger": LINGER if options["followed_by"] == "await" else None,
+        }
+
+    def deadline(self, options: Options) -> float:
+        return options["create_deadline"]
+
+    def forced_settings(self, load: Load, settings: Settings) -> dict[str, object]:
+        # Only the first create is paced to surround the fault.
+        return {"fault_target": ""} if settings["fault"] and load.next_number > 1 else {}
+
+    def apply(self, load: Load, step: Step, settings: Settings) -> None:
+        step["first"] = load.next_number
+        load.add(settings)
+
+    def interference(self, measured: Phase, settings: Settings) -> str:
+        return f"{self.name} changes the services that {measured.name} measures: remove `beside`."
+
+    def add_demand(self, demand: Demand, options: Options) -> None:
+        demand.add(options["services"], options["containers"])
+        demand.concurrent_creates = max(demand.concurrent_creates, options["create_concurrency"])
+
+    def estimate(self, options: Options) -> Span:
+        return timing.creating(options)
+
+    def samples(self, options: Options) -> int:
+        return options["services"]
+
+    def describe(self, options: Options) -> Lines:
+        at_a_time, rate = options["create_concurrency"], options["create_rate"]
+        order = "one after another" if at_a_time == 1 else f"{at_a_time} at a time"
+        if rate:
+            order = f"planned at {number(rate)}/s, {order if at_a_time == 1 else 'at most ' + order}"
+        size = f"{options['services']} services x {options['replicas']}"
+        if kinds := [f"{kind['services']} of {kind['image']} x {kind['replicas']}" for kind in options["kinds_shown"]]:
+            more = f" and {len(kinds) - MOST_KINDS} more kinds" if len(kinds) > MOST_KINDS else ""
+            size = f"{options['services']} services, {', '.join(kinds[:MOST_KINDS])}{more}"
+        yield "Creates", f"{size} = {options['containers']} containers, {order}"
+        if 0 < rate <= 1 and not options["fault"]:
+            yield (
+                NOTE,
+                f"Services are created at {number(rate)}/s (warren_load_create_rate), which does not exceed the target "
+                "of the Service creation objective: set a higher rate to have that objective judged.",
+            )
+
+    def salvage(self, step: Interrupted) -> Measurements:
+        counts = collections.Counter(str(event.get("event")) for event in step.events)
+        sent = [event["t"] for event in step.events if event.get("event") == "create"]
+        acknowledged = [event["t"] for event in step.events if event.get("event") in ("created", "found")]
+        return {
+            "services": step.options.get("services"),
+            "replicas": step.options.get("replicas"),
+            **{status: counts[status] for status in ("created", "found", "failed", "ambiguous")},
+            "first_sent": min(sent, default=None),
+            "last_acknowledged": max(acknowledged, default=None),
+        }

@@ -1,0 +1,70 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a phase is given to turn the records of its steps into results."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.plugin_utils.results import timeline
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Record
+
+from .step import StepOutline
+
+Data = Mapping[str, t.Any]
+
+
+@dataclasses.dataclass(frozen=True)
+class Observations:
+    """What was collected beside the steps. A killed run has none of it."""
+
+    resources: Data = dataclasses.field(default_factory=dict)  # see sampled.merged
+    hollow: Data = dataclasses.field(default_factory=dict)  # the statistics of the hollow workers
+    profiles: Data = dataclasses.field(default_factory=dict)  # the result of module profile_report
+    samplers: Sequence[Data] = ()  # the results of module sampler
+    removed: Sequence[Data] = ()  # the results of module containers
+    containers: Data = dataclasses.field(default_factory=dict)  # which containers the run had
+    hosts: Sequence[Data] = ()
+    generator: str = ""
+    workers: Sequence[str] = ()  # the hosts with containers
+    has_hollow_workers: bool = False
+    fault_target: str = ""
+    managers: int = 0  # how many the inventory or the sandbox has
+
+    @property
+    def clocks(self) -> dict[str, tuple[float, float]]:
+        """How far each host's clock is ahead of the generator's, and the uncertainty of that."""
+        return timeline.offsets(self.hosts, self.generator)
+
+
+@dataclasses.dataclass(frozen=True)
+class Folding:
+    """A run that is over. ``measurements`` has what the phases before this one have folded."""
+
+    steps: Sequence[StepOutline]
+    records: Mapping[str, Record]
+    seen: Observations
+    measurements: Measurements
+
+    def of_phase(self, phase: str) -> list[Measurements]:
+        """Return the measurements of each step of a phase."""
+        records = (self.records.get(step["key"], {}) for step in self.steps if step["phase"] == phase)
+        return [record["measurements"] for record in records if "measurements" in record]
+
+
+@dataclasses.dataclass(frozen=True)
+class Interrupted:
+    """A step that was running when its run was killed."""
+
+    key: str
+    events: Sequence[Data]  # the journal, from the event with which the step began
+    samples: Path  # the folder with the run's samples
+
+    @property
+    def options(self) -> Data:
+        """The options with which its module was called."""
+        return self.events[0].get("options") or {}

@@ -1,0 +1,133 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Phase `hold`: keep the load running, optionally replacing some of its services."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
+    Entry,
+    fact,
+    percentiles,
+    value_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
+from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import replaced
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+
+from . import timing
+from .base import NOTE, Arguments, Lines, Options, Phase, Remark, Span, Step
+from .load import Demand, Load, StepError
+
+STEADY = 300.0  # seconds of steady load that a memory trend needs
+
+
+def no_trend(remedy: str, *, expected: bool = False) -> tuple[str, str]:
+    """Return the note that the run is too short for a memory trend. It is a warning if a trend is ``expected``."""
+    text = f"Memory growth is not judged: it needs {STEADY:.0f} s of steady load. {remedy}"
+    return NOTE, text if expected else Remark(text)
+
+
+def _section(document: Results) -> Iterator[Entry]:
+    """How the load was held, what was replaced of it, and what grew."""
+    held = document["measurements"].get("hold")
+    if not held:
+        return
+    yield "Soak"
+    yield fact("Held", f"{number(held['duration'])}s, checked {held['looks']} times")
+    least = value_at(held, "running_least")
+    if least is not None:
+        yield fact("Fewest Containers Running", f"{number(least)}% of {held['containers']}")
+    churn = held["churn"]
+    if churn:
+        text = f"{churn['deleted']} deleted, {churn['created']} created in {churn['cycles']} cycles"
+        yield fact("Services Replaced", text + (f", {churn['failed']} failed" if churn["failed"] else ""))
+        yield fact("Records Left Behind", f"{churn['records_left']}, {churn['records_purged']} of them purged")
+        yield from percentiles("Create Time", churn["create_time"], "p50 p95 max")
+        yield from percentiles("Create to Running", churn["to_running"], "p50 p95 max")
+    resources = document["measurements"].get("resources") or {}
+    for name, path, unit in (
+        ("Memory", "memory_growth", "MB/min"),
+        ("Goroutines", "goroutines_growth", "/min"),
+        ("Open Files", "open_files_growth", "/min"),
+    ):
+        rate = resources.get(path)
+        text = "not known"
+        if rate:
+            low, high = (number(rate[end]) if rate[end] is not None else "?" for end in ("low", "high"))
+            text = f"{number(rate['value'])} {unit} ({low} to {high})"
+        yield fact(f"{name} Grew By", text)
+
+
+class Hold(Phase):
+    name = module = "hold"
+    title = "Hold the load"
+    settings = ("hold", "churn", "churn_interval", "churn_purge")
+    judge_as = "soak"
+    resume = "never"
+    needs_services = True
+    sections = {"hold": _section}
+    comparable = (Measure("churn-p95", "Churn to running p95", "s", paths=("hold.churn.to_running.p95",), row=150),)
+
+    def arguments(self, options: Options) -> Arguments:
+        return {
+            "seconds": options["hold"],
+            "replicas": options["replicas"],
+            "kinds": options["kinds"],
+            "image": options["images"][0],
+            "churn": options["churn"],
+            "churn_interval": options["churn_interval"],
+            "purge": options["churn_purge"],
+            "hollow_workers": options["hollow_pid_file"],
+        }
+
+    def deadline(self, options: Options) -> float:
+        return options["hold"] + 180  # to finish a churn: three ticks of the reconciler, and the deletes
+
+    def apply(self, load: Load, step: Step, settings: Settings) -> None:
+        if not settings.get("churn"):
+            return
+        if load.changed_by:
+            raise StepError(
+                f"churn would undo the earlier `{load.changed_by}` step: put the `hold` step first, or set `churn: 0`."
+            )
+        interval = settings["churn_interval"]
+        load.next_number += replaced(settings["services"], settings["churn"], settings["hold"] + 2 * interval, interval)
+
+    def interference(self, measured: Phase, settings: Settings) -> str:
+        if settings.get("churn"):
+            return f"{self.name} changes the services that {measured.name} measures: remove `beside`."
+        return ""
+
+    def add_demand(self, demand: Demand, options: Options) -> None:
+        demand.hold += options["hold"]
+        demand.profile_interval = max(demand.profile_interval, options["hold_profile_interval"])
+        if not options["churn_purge"]:
+            demand.created += options["replicas"] * _replaced(options)
+
+    def estimate(self, options: Options) -> Span:
+        return options["hold"], options["hold"] + (timing.FINISH if options["churn"] else 0.0)
+
+    def describe(self, options: Options) -> Lines:
+        text = f"the load for {timing.time_text(options['hold'])}"
+        if options["churn"]:
+            share = max(1, round(options["churn"] * options["services"] / 100))
+            total, interval = _replaced(options), timing.time_text(options["churn_interval"])
+            text += f", replacing {many(share, 'service')} every {interval}, {total} in all"
+        yield "Holds", text
+        if options["hold"] < STEADY:
+            yield no_trend("Hold the load for longer (warren_load_hold).", expected=True)
+        if options["churn"] and not options["churn_purge"]:
+            yield (
+                NOTE,
+                "If Warren keeps the container records of deleted services, as v1.6.0 does, each replaced service adds "
+                f"{many(options['replicas'], 'record')} to the load (warren_load_churn_purge is false).",
+            )
+
+
+def _replaced(options: Options) -> int:
+    return replaced(options["services"], options["churn"], options["hold"], options["churn_interval"])

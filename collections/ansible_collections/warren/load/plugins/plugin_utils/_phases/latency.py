@@ -1,0 +1,133 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Phase `latency`: time calls at a fixed rate, or in a closed loop."""
+
+from __future__ import annotations
+
+import typing as t
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING
+from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Table
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import rate_text
+from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
+    Entry,
+    value_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
+from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
+
+from . import calls, timing
+from .base import NOTE, Arguments, Lines, Options, Span
+from .load import Demand
+
+
+def _rates_section(document: Results) -> Iterator[Entry]:
+    """What each rate took, where the calls became more."""
+    rows = lookup(document["measurements"], "latency.rates")
+    if not rows:
+        return
+    yield "API Latency by Rate"
+    cells: list[tuple[str, ...]] = []
+    apart = len({row["method"] for row in rows}) > 1
+    told_of = ""
+    for row in rows:
+        if apart and row["method"] != told_of:
+            told_of = row["method"]
+            cells.append((told_of,))
+        rate = number(row["high"]) if row["low"] == row["high"] else f"{number(row['low'])} to {number(row['high'])}"
+        times = [row["response_time"][name] for name in ("p50", "p99")]
+        told = [
+            f"{'≥ ' if one.get('at_least') else ''}{number(one['value'])}ms" if one["value"] is not None else "–"
+            for one in times
+        ]
+        cells.append((rate, str(row["calls"]), str(row["error_count"]), *told))
+    yield Table(("Calls/s", "Calls", "Errors", "p50", "p99"), tuple(cells), (13, 7, 7, 9, 9))
+
+
+def _generators_section(document: Results) -> Iterator[Entry]:
+    """What each generator sent of a shared schedule."""
+    rows = lookup(document["measurements"], "latency.generators") or []
+    if not rows:
+        return
+    yield "Generators"
+    head = ("Generator", "Sent", "p99", "Send lag p99", "Clock ahead", "Audit")
+    yield Table(head, tuple(map(_generator, rows)), (16, 16, 9, 13, 17, 0))
+
+
+def _generator(row: dict[str, t.Any]) -> tuple[str, ...]:
+    times = (value_at(row, "response_time.p99"), value_at(row, "audit.send_lag_p99_ms"))
+    offset = row["clock_offset"]
+    clock = f"{1e3 * offset['value']:+.1f} ± {500 * (offset['high'] - offset['low']):.1f} ms" if offset else "–"
+    audit = "lost" if row["lost"] else "fit to measure" if row["audit"]["valid"] else "not fit to measure"
+    shown = ("–" if time is None else quantity(time, "ms") for time in times)
+    return (row["name"], f"{row['sent']} of {row['calls']}", *shown, clock, audit)
+
+
+def _paths(statistic: str) -> tuple[str, ...]:
+    """A closed loop has only the service time."""
+    return f"latency.response_time.{statistic}", f"latency.service_time.{statistic}"
+
+
+class Latency(calls.Calls):
+    name = module = "latency"
+    title = "Measure latency"
+    settings = (*calls.Calls.settings, "latency_concurrency")
+    sections = {"rates": _rates_section, "generators": _generators_section}
+    comparable = (
+        Measure("api-latency-p50", "API latency p50", "ms", primary=True, gauged=True, paths=_paths("p50"), row=10),
+        Measure("api-latency-p99", "API latency p99", "ms", paths=_paths("p99"), row=20),
+        Measure("cpu-per-call", "CPU per call", "ms", primary=True, gauged=True, paths=("cost.cpu_per_call",), row=30),
+        Measure(
+            "allocated-per-call", "Allocated per call", "KB", primary=True, paths=("cost.allocated_per_call",), row=40
+        ),
+        Measure("scheduler-period", "Scheduler period", "s", paths=("latency.probes.scheduler_period",), row=80),
+    )
+
+    def arguments(self, options: Options) -> Arguments:
+        return super().arguments(options) | {
+            "calls": options["latency_calls"],
+            "rate": options["latency_rate"],
+            "concurrency": options["latency_concurrency"],
+        }
+
+    def deadline(self, options: Options) -> float:
+        return 120 + 2 * options["latency_seconds"] + options["latency_warm_up"]
+
+    def is_shared(self, options: Options) -> bool:
+        return not options["latency_concurrency"]
+
+    def add_demand(self, demand: Demand, options: Options) -> None:
+        demand.calls += options["latency_calls"]
+
+    def estimate(self, options: Options) -> Span:
+        low = high = calls.sending(options)
+        if options["latency_concurrency"]:
+            low, high = timing.calls_in_turn(options["latency_calls"])
+        return low + calls.warm_up(options), high + calls.warm_up(options)
+
+    def samples(self, options: Options) -> int:
+        judged = not options["latency_concurrency"] and options["latency_arrivals"] not in RISING
+        return options["latency_calls"] if judged else 0
+
+    def describe(self, options: Options) -> Lines:
+        closed, what = (
+            options["latency_concurrency"],
+            f"{options['latency_calls']} calls of {calls.methods_text(options)}",
+        )
+        pace = (
+            f", {closed} at a time" if closed else f" {rate_text(options['latency_arrivals'], options['latency_rate'])}"
+        )
+        yield from self.describe_calls(options, what + pace)
+        if closed:
+            yield (
+                NOTE,
+                "Latency is measured in a closed loop (warren_load_latency_concurrency), which hides stalls: the "
+                "latency is reported but not judged.",
+            )
+
+    def timed_calls(self, measurements: Measurements) -> Measurements:
+        return measurements

@@ -1,0 +1,90 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The services of a run, as its steps create, change and delete them."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+
+
+class StepError(Exception):
+    """A step that cannot run. The message has the remedy, and ``setting`` names the setting at fault, if any."""
+
+    def __init__(self, message: str, setting: str = "") -> None:
+        super().__init__(message)
+        self.setting = setting
+
+
+class SettingsError(Exception):
+    """Settings of the run that contradict each other, so that no line of the scenario is at fault."""
+
+
+class Batch(t.NamedTuple):
+    """The services of one create step."""
+
+    first: int
+    settings: Settings
+
+
+@dataclasses.dataclass
+class Group:
+    """Services that have the same number of replicas."""
+
+    services: int
+    initial_replicas: int
+    replicas: int
+
+
+@dataclasses.dataclass
+class Load:
+    """The services that exist at one point of a scenario."""
+
+    next_number: int = 1
+    batches: list[Batch] = dataclasses.field(default_factory=list)
+    groups: list[Group] = dataclasses.field(default_factory=list)
+    awaited: int = 0  # how many of the batches are known to run
+    changed_by: str = ""  # the phase that changed the services since they were created
+
+    @property
+    def containers(self) -> int:
+        return sum(one.services * one.replicas for one in self.groups)
+
+    def add(self, settings: Settings) -> None:
+        """Add a batch of services."""
+        self.batches.append(Batch(self.next_number, settings))
+        self.next_number += settings["services"]
+        sizes = [(kind["services"], kind["replicas"]) for kind in settings.get("kinds_shown", ())]
+        for services, replicas in sizes or [(settings["services"], settings["replicas"])]:
+            self.groups.append(Group(services, replicas, replicas))
+
+    def clear(self) -> None:
+        """Delete all services. Their numbers are not used again."""
+        self.batches, self.groups, self.awaited, self.changed_by = [], [], 0, ""
+
+
+@dataclasses.dataclass
+class Demand:
+    """What the steps of a run ask of the cluster and the disk."""
+
+    services: int = 0
+    containers: int = 0
+    created: int = 0  # container records. Those of deleted services stay until they are purged
+    scaled_up: int = 0  # the most containers that scaling adds
+    calls: int = 0  # that are kept as samples
+    hold: float = 0.0  # seconds
+    concurrent_creates: int = 1
+    profile_interval: float = 0.0  # seconds between heap profiles, if a step has its own interval
+
+    @property
+    def records(self) -> int:
+        """The number of container records before the cleanup."""
+        return self.created + self.scaled_up
+
+    def add(self, services: int, containers: int) -> None:
+        self.services += services
+        self.containers += containers
+        self.created += containers

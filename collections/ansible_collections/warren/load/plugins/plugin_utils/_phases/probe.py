@@ -1,0 +1,35 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Phase `probe`: poll every manager during a fault, to time the outage."""
+
+from __future__ import annotations
+
+from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+
+from .base import Arguments, Options
+from .faults import PartOfFault
+from .recovery import Recovery
+
+
+class Probe(PartOfFault):
+    name = module = "probe"
+    title = "Probe reads and writes"
+    run_settings = ("probe_rate",)
+    host = "probes"
+    until = (Recovery.name, "probe-end")
+    yields = ("failover",)
+    comparable = (
+        Measure("failover-election", "Election of a leader", "s", paths=("failover.election",), row=160),
+        Measure("write-outage", "Write outage", "s", paths=("failover.write_outage",), row=170),
+    )
+
+    def arguments(self, options: Options) -> Arguments:
+        return {
+            "seconds": super().deadline(options),
+            "rate": options["fault"]["probe_rate"],
+            "shares_host_with": options["shares_host_with"],
+        }
+
+    def deadline(self, options: Options) -> float:
+        return super().deadline(options) + 60

@@ -1,0 +1,33 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How many probe services a step creates, and what the plan says about them."""
+
+from __future__ import annotations
+
+from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import lasting
+from ansible_collections.warren.load.plugins.module_utils.phases.probe_results import ENOUGH, EXTRA, default_count
+
+from .base import Arguments, Lines, Options
+
+
+def count(options: Options, *, spread: bool) -> int:
+    """Return the number of probes. ``spread``: the step sends calls on a schedule, over which probes are spread."""
+    wanted = options["probe_services"]
+    if not options["step"]["probes"] or wanted == 0:
+        return 0
+    if not spread:
+        return 1
+    seconds = lasting(options["latency_arrivals"], options["latency_rate"], options["latency_calls"])
+    return wanted or default_count(seconds, options["clock_factor"])
+
+
+def arguments(options: Options, *, spread: bool) -> Arguments:
+    probes = count(options, spread=spread)
+    return {"probes": probes, "probe_image": options["images"][0]} if probes else {}
+
+
+def describe(options: Options, *, spread: bool) -> Lines:
+    if probes := count(options, spread=spread):
+        most = (probes if spread else 0) + (EXTRA if probes < ENOUGH else 0)
+        yield "Probes", f"up to {most} extra services of 1 replica, to time creates and the scheduler"

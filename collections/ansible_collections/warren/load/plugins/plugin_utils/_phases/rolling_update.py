@@ -1,0 +1,69 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Phase `rolling_update`: replace the replicas of all services."""
+
+from __future__ import annotations
+
+from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
+from ansible_collections.warren.load.plugins.module_utils.api.images import unfit
+from ansible_collections.warren.load.plugins.module_utils.api.rollouts import UPDATE, unsupported
+from ansible_collections.warren.load.plugins.module_utils.phases.rolling_update import SUFFIX
+from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+
+from . import timing
+from .base import NOTE, Arguments, Lines, Options, Span
+from .load import Load, StepError
+from .rollout import STOP_TIMEOUT, Rollout, rollout_options, stopping
+
+
+class RollingUpdate(Rollout):
+    name = module = "rolling_update"
+    title = "Roll out an update"
+    settings = ("update_image", "await_deadline")
+    rpc = UPDATE
+    comparable = (Measure("update-time", "Time to update", "s", paths=("rolling_update.time",), row=140),)
+
+    def arguments(self, options: Options) -> Arguments:
+        own = {"image": options["update_image"], "retag": rollout_options(options)["retag"]}
+        return super().arguments(options) | own
+
+    def deadline(self, options: Options) -> float:
+        """Allow for a Warren that stops and replaces one replica at a time."""
+        each = (timing.START + STOP_TIMEOUT) / timing.speed_up(options)
+        return super().deadline(options) + rollout_options(options)["most_replicas"] * each
+
+    def change(self, load: Load, settings: Settings) -> dict[str, object]:
+        if settings.get("simulated") and settings.get("dialect") == Dialect.TASKS:
+            raise StepError(
+                f"the simulator has no RPC {UPDATE} in the dialect `tasks`, and a rolling update needs it: set "
+                "warren_load_dialect=containers and warren_load_managers=1."
+            )
+        if settings.get("dialect") == Dialect.TASKS:
+            raise StepError(unsupported(UPDATE))
+        image = settings.get("update_image") or ""
+        # Only in a sandbox is it certain that no worker pulls images.
+        hollow = bool(settings.get("sandbox")) and not settings.get("container_hosts")
+        if image and not hollow and (wrong := unfit(image, "update_image")):
+            raise StepError(wrong, "update_image")
+        return {"update_image": image, "retag": hollow}
+
+    def estimate(self, options: Options) -> Span:
+        """From all replicas at once to one after another."""
+        in_turn = (rollout_options(options)["most_replicas"] - 1) * timing.START / timing.speed_up(options)
+        longest = timing.starting(options, options["containers"])[1] + in_turn + stopping(options)
+        return 0.0, min(longest, self.deadline(options))
+
+    def describe(self, options: Options) -> Lines:
+        retag = rollout_options(options)["retag"]
+        default = f"a made-up tag ({SUFFIX}) of their image" if retag else "their current image"
+        image = options["update_image"] or default
+        yield "Updates", f"all services at once, {many(options['containers'], 'container')}, to {image}"
+        if not (options["update_image"] or retag):
+            yield (
+                NOTE,
+                "The rolling update redeploys the same image, since the workers may be unable to pull another. The run "
+                "assumes that Warren still replaces the replicas. To change the image, set warren_load_update_image.",
+            )

@@ -1,0 +1,90 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The base class of the phases that change the replicas of all services."""
+
+from __future__ import annotations
+
+import typing as t
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.plugin_utils.results import rollouts
+from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
+    Entry,
+    fact,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+
+from . import timing
+from .base import Arguments, Options, Phase, Step
+from .load import Load, StepError
+
+STOP_TIMEOUT = 30.0  # seconds: a worker's poll, 10 s from SIGTERM to SIGKILL, a heartbeat, and a margin
+POLL = 0.1  # seconds
+LEAST_STOP_TIMEOUT, LEAST_POLL = 5.0, 0.02  # with a faster clock
+
+
+class RolloutOptions(Options):
+    """Rollout.apply() adds these to the settings of a step."""
+
+    containers_before: int
+    containers_created: int
+    most_replicas: int
+    retag: bool  # whether an update gives the image a made-up tag
+
+
+def rollout_options(options: Options) -> RolloutOptions:
+    return t.cast("RolloutOptions", options)
+
+
+def _section(document: Results) -> Iterator[Entry]:
+    facts = list(rollouts.facts(document["measurements"]))
+    if facts:
+        yield "Scaling and Updates"
+    for name, text in facts:
+        yield fact(name, text)
+
+
+class Rollout(Phase):
+    beside = "never"
+    resume = "never"
+    needs_services = changes_load = exclusive = True
+    sections = {"rollouts": _section}
+
+    def change(self, load: Load, settings: Settings) -> dict[str, object]:
+        """Change the replicas in ``load``, and return the step's own settings. Raises StepError."""
+        raise NotImplementedError
+
+    def apply(self, load: Load, step: Step, settings: Settings) -> None:
+        if load.awaited < len(load.batches):
+            raise StepError(f"`{self.name}` needs running containers: add an `await` step before it.")
+        before, load.changed_by = load.containers, self.name
+        step["settings"] |= self.change(load, settings) | {
+            "containers": load.containers,
+            "containers_before": before,
+            "containers_created": sum(one.services * one.initial_replicas for one in load.groups),
+            "most_replicas": max(one.replicas for one in load.groups),
+        }
+
+    def arguments(self, options: Options) -> Arguments:
+        return {"interval": max(LEAST_POLL, POLL / timing.speed_up(options)), "stop_timeout": _stop_timeout(options)}
+
+    def deadline(self, options: Options) -> float:
+        """Scale the deadline of the created containers to the number that there is now."""
+        own = rollout_options(options)
+        most = max(own["containers"], own["containers_before"])
+        return own["await_deadline"] * max(1.0, most / own["containers_created"])
+
+    def steady_since(self, measurements: Measurements) -> float | None:
+        converged = measurements.get("unconverged") == 0
+        return float(measurements["started"] + measurements["duration"]) if converged else None
+
+
+def stopping(options: Options) -> float:
+    """Return the longest time that old containers take to stop."""
+    return _stop_timeout(options) if options["real_workers"] else 0.0
+
+
+def _stop_timeout(options: Options) -> float:
+    return max(LEAST_STOP_TIMEOUT, STOP_TIMEOUT / timing.speed_up(options))

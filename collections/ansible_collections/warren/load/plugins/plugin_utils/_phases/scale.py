@@ -1,0 +1,60 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Phase `scale`: change the replica count of all services."""
+
+from __future__ import annotations
+
+from ansible_collections.warren.load.plugins.module_utils.api.rollouts import SCALE
+from ansible_collections.warren.load.plugins.module_utils.phases.scale import DOUBLE, MOST, scaled
+from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+
+from . import timing
+from .base import Arguments, Lines, Options, Span
+from .load import Demand, Load, StepError
+from .rollout import Rollout, rollout_options, stopping
+
+
+class Scale(Rollout):
+    name = module = "scale"
+    title = "Scale the services"
+    settings = ("scale_to", "await_deadline")
+    rpc = SCALE
+    comparable = (Measure("scale-time", "Time to scale", "s", paths=("scale.time",), row=130),)
+
+    def arguments(self, options: Options) -> Arguments:
+        return super().arguments(options) | {"to": options["scale_to"]}
+
+    def change(self, load: Load, settings: Settings) -> dict[str, object]:
+        to = str(settings.get("scale_to", DOUBLE))
+        try:
+            counts = [scaled(to, one.replicas, one.initial_replicas) for one in load.groups]
+        except ValueError as error:
+            raise StepError(f"scale_to is {to!r}: {error}.", "scale_to") from None
+        if counts == [one.replicas for one in load.groups]:
+            raise StepError(
+                f"scale_to is {to}, which is already the replica count at this step: give another number.", "scale_to"
+            )
+        if max(counts) > MOST:
+            raise StepError(f"this step gives a service more than {MOST} replicas: repeat it less often.")
+        for group, count in zip(load.groups, counts, strict=True):
+            group.replicas = count
+        if to == "initial":
+            load.changed_by = ""
+        return {"scale_to": to}
+
+    def add_demand(self, demand: Demand, options: Options) -> None:
+        demand.containers = options["containers"]
+        demand.scaled_up = max(demand.scaled_up, options["containers"] - rollout_options(options)["containers_created"])
+
+    def estimate(self, options: Options) -> Span:
+        added = options["containers"] - rollout_options(options)["containers_before"]
+        longest = timing.starting(options, abs(added))[1] + (stopping(options) if added < 0 else 0)
+        return 0.0, min(longest, self.deadline(options))
+
+    def describe(self, options: Options) -> Lines:
+        change = f"from {rollout_options(options)['containers_before']} to {many(options['containers'], 'container')}"
+        when = " in the first round" if options["step"]["rounds"] > 1 else ""
+        yield "Scales", f"all services at once, {change}{when}"

@@ -1,0 +1,56 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Phase `settle`: delete all services of the run, then wait."""
+
+from __future__ import annotations
+
+from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+
+from . import timing
+from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
+from .load import Demand, Load
+
+
+class Settle(Phase):
+    name = module = "settle"
+    title = "Delete the services and let the cluster settle"
+    settings = ("settle",)
+    beside = "never"
+    resume = "never"
+    needs_services = changes_load = merged = True
+
+    def arguments(self, options: Options) -> Arguments:
+        return {"seconds": _seconds(options)}
+
+    def deadline(self, options: Options) -> float:
+        return _seconds(options) + options["cleanup_deadline"]
+
+    def apply(self, load: Load, step: Step, settings: Settings) -> None:
+        load.clear()
+
+    def add_demand(self, demand: Demand, options: Options) -> None:
+        demand.services = demand.containers = 0
+
+    def estimate(self, options: Options) -> Span:
+        return _seconds(options), _seconds(options) + timing.FINISH
+
+    def describe(self, options: Options) -> Lines:
+        rounds = options["step"]["rounds"]
+        yield (
+            "Repeats",
+            f"the load {many(rounds, 'time')}; each round deletes the services, lets the cluster settle for "
+            f"{timing.time_text(_seconds(options))}, and checks what is left",
+        )
+        if rounds < 3:
+            yield (
+                NOTE,
+                "One round shows only a before-and-after difference. Telling a leak from noise needs at least two "
+                "rounds, preferably three (warren_load_rounds).",
+            )
+
+
+def _seconds(options: Options) -> float:
+    """Return the wait of one round."""
+    return options["settle"] / options["step"]["rounds"]

@@ -1,0 +1,86 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A step of a scenario, and the options that its phase gets."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+
+
+class StepOutline(t.TypedDict):
+    """The part of a step that is needed to fold its record. It is stored in begun.json."""
+
+    key: str  # the id, and from the second round on id-2, id-3, ...
+    id: str
+    phase: str
+    beside: str  # the key of the step that it runs beside
+    merged: bool  # whether it is part of measurements.PHASE
+    separate: bool  # whether it is in measurements.steps
+
+
+class Step(StepOutline):
+    """One execution of a step. Users' task files see it as load_step."""
+
+    title: str
+    round: int
+    rounds: int
+    tasks: str  # the task file, if no module is called
+    vars: dict[str, object]  # `with` of a step with the user's tasks
+    timeout: float
+    settings: dict[str, object]  # the options that differ from the run's settings
+    first: int  # the number of the first service that it creates or waits for
+    host: str  # its companion host, if it runs beside another step
+    companions: list[str]  # the keys of the steps that run beside it
+    touches: list[str]  # the files in the run's folder that it creates when it ends
+    after_failure: bool
+    probes: bool  # whether it may create probe services
+
+
+class WorkerMemory(t.TypedDict, total=False):
+    """The memory of the first real worker in MB, as preflight found it."""
+
+    name: str
+    needed: float
+    available: float
+
+
+class ObjectiveRow(t.TypedDict, total=False):
+    """The keys of an objective that the controller reads. module_utils/objectives/rows.py validates all of them."""
+
+    id: str
+    label: str
+    path: str
+    statistic: str
+    direction: str
+    scenarios: list[str]
+    samples: str
+    each: str
+    exact: bool
+    disabled: bool
+
+
+class RunOptions(Settings):
+    """The settings of a run, and what else its phases need to know about it."""
+
+    run_dir: str
+    marks: list[str]
+    ask_after: float  # seconds without a running container after which the workers' hosts are asked why
+    real_workers: bool
+    hollow_pid_file: str | None
+    shares_host_with: list[str]
+    memory: WorkerMemory
+    objectives: list[ObjectiveRow]
+    image_at_hand: bool | None  # whether every worker has pulled the image; None if that is unknown
+    earlier: list[dict[str, float]]  # the containers and the phases' durations of earlier runs
+
+
+class Options(RunOptions):
+    """The options of a run, with the settings of one step applied."""
+
+    step: Step
+    phases: list[str]  # all phases of the scenario, in order
+    followed_by: str  # the phase of the next step, or "" if another step runs beside either
+    shared: bool  # whether the step's calls are shared if there are several generators

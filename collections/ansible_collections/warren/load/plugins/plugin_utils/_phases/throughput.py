@@ -1,0 +1,108 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Phase `throughput`: find the highest rate of calls, then time calls at half of it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.api.timers import SCHEDULER_TICK
+from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import highest_rate_text, rate_text
+from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
+    Entry,
+    fact,
+    percentiles,
+    value_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
+
+from . import calls, timing
+from .base import Arguments, Lines, Options, Span
+from .folding import Folding, Interrupted
+from .load import Demand
+
+AB_CALLS, AB_CONCURRENCY, CLIENTS, CALLS_EACH = 1000, 10, 10, 100  # the guide's API Throughput Test
+MOST_SAMPLES = 300_000  # that the module keeps
+
+
+def _section(document: Results) -> Iterator[Entry]:
+    """The guide's API Throughput Test: what its closed loops reached, and planned arrivals at half of it."""
+    measured = document["measurements"].get("throughput")
+    if not measured or "ab" not in measured:  # of a killed step, only the planned calls are known
+        return
+    yield "API Throughput"
+    for one in (measured["ab"], measured["parallel"], *measured["wider"]):
+        connections = many(one["connections"], "connection")
+        together = "clients" in one
+        how = f"{one['clients']} clients x {one['calls_each']}" if together else f"{one['concurrency']} at a time"
+        rate = value_at(one, "rate")
+        reached = f"{rate:.0f} calls/s" if rate is not None else "no answer"
+        yield fact(f"{one['calls']} calls, {how}, {connections}", f"{reached}, {one['error_count']} errors")
+        yield from percentiles("  Service Time", one["service_time"], "p50 p95 p99 max")
+    highest = value_at(measured, "highest_rate")
+    yield fact("Highest Rate", highest_rate_text(measured) if highest else "none")
+    if planned := measured["planned"]:
+        yield fact(
+            f"{planned['calls']} calls planned {rate_text(planned.get('arrivals'), planned['rate_planned'])}",
+            f"{value_at(planned, 'rate_achieved') or 0:.0f} calls/s, {planned['error_count']} errors",
+        )
+        yield from percentiles("  Response Time", planned["response_time"], "p50 p95 p99 max")
+
+
+class Throughput(calls.Calls):
+    name = module = "throughput"
+    title = "Measure throughput"
+    yields = ("latency",)
+    sections = {"throughput": _section}
+    comparable = (
+        Measure(
+            "highest-rate",
+            "Highest call rate",
+            "1/s",
+            higher_is_better=True,
+            primary=True,
+            paths=("throughput.highest_rate",),
+            row=50,
+        ),
+    )
+
+    def arguments(self, options: Options) -> Arguments:
+        return super().arguments(options) | {"seconds": options["latency_seconds"]}
+
+    def deadline(self, options: Options) -> float:
+        return 320 + 2 * (options["latency_seconds"] + options["latency_warm_up"])
+
+    def is_shared(self, options: Options) -> bool:
+        return True
+
+    def add_demand(self, demand: Demand, options: Options) -> None:
+        demand.calls += MOST_SAMPLES
+
+    def estimate(self, options: Options) -> Span:
+        low, high = timing.calls_in_turn(AB_CALLS + CLIENTS * CALLS_EACH)
+        tick = SCHEDULER_TICK / timing.speed_up(options)  # each wider loop lasts that long
+        planned = calls.sending(options) + calls.warm_up(options) + options["latency_warm_up"]  # it warms up twice
+        return low + tick + planned, high + 2 * tick + planned
+
+    def describe(self, options: Options) -> Lines:
+        return self.describe_calls(
+            options,
+            f"{AB_CALLS} calls of {calls.methods_text(options)}, {AB_CONCURRENCY} at a time on one connection; "
+            f"{CLIENTS} clients x {CALLS_EACH} calls on separate connections; then open-loop calls at half of the "
+            "sustained rate",
+        )
+
+    def timed_calls(self, measurements: Measurements) -> Measurements | None:
+        return measurements.get("planned")
+
+    def fold(self, run: Folding) -> Measurements:
+        """The latency objectives judge the scheduled calls, unless the run has a latency step."""
+        planned = self.timed_calls(run.measurements.get(self.name, {}))
+        return {key: planned for key in self.yields if planned and key not in run.measurements}
+
+    def salvage(self, step: Interrupted) -> Measurements:
+        planned = super().salvage(step)
+        return {"planned": planned} if planned else {}

@@ -1,0 +1,105 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Costs and helpers for the phases' estimates.
+
+The costs were measured with three managers on one small machine: a sequential create takes 2 to 4 ms, a call 0.3 ms of
+an idle manager and 10 ms of a busy one, the scheduler's scan 7 us per service and container, and a purge 20 ms per
+record.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ansible_collections.warren.load.plugins.module_utils.api.timers import (
+    HEARTBEAT,
+    RECONCILER_TICK,
+    SCHEDULER_TICK,
+    WORKER_POLL,
+)
+from ansible_collections.warren.load.plugins.module_utils.units import number
+
+from .base import Span
+from .step import RunOptions
+
+CREATE = (0.0015, 0.02)  # seconds per create, fast and slow
+CALL = (0.0003, 0.01)  # seconds of the manager per call
+SCHEDULE = 0.01  # seconds per container record at most: one commit
+SCAN = 7e-6  # seconds per service and container, each tick
+PURGE = (0.003, 0.015)  # seconds per record
+# Seconds per container of a real worker, with and without the image. Warren pulls and unpacks it for each container.
+WARM, COLD = (0.02, 0.12), (0.1, 0.8)
+LIKE = 1.5  # factor by which a run may differ from earlier ones
+FINISH = 30.0  # seconds to finish a churn or to delete a round's services
+START = SCHEDULER_TICK + WORKER_POLL + HEARTBEAT  # seconds until a new replica is reported running, at most
+
+
+def speed_up(options: RunOptions) -> float:
+    """Return the factor by which Warren's timers run faster."""
+    return max(options["clock_factor"], 0.001)
+
+
+def clock_factor(options: RunOptions) -> float:
+    """Return the module argument of that name. Only the simulator's clock can run faster."""
+    return options["clock_factor"] if options["simulated"] else 1
+
+
+def creating(options: RunOptions) -> Span:
+    """Estimate the time to create the services."""
+    services = options["services"]
+    at_once = min(max(options["create_concurrency"], 1), 4)  # Raft commits concurrent creates together, up to a point
+    paced = services / options["create_rate"] if options["create_rate"] else 0.0
+    return max(paced, services * CREATE[0] / at_once), max(paced, services * CREATE[1] / at_once)
+
+
+def starting(options: RunOptions, containers: int, earlier: Span | None = None) -> Span:
+    """Estimate the time until the containers run. With real workers, prefer the estimate from ``earlier`` runs."""
+    scans = 0.0 if options["costs"] == "ideal" else 4 * options["services"] * containers * SCAN
+    low, high = 0.0, START / speed_up(options) + containers * SCHEDULE + scans
+    if options["real_workers"]:
+        fast, slow = per_container(options)
+        low, high = earlier or (containers * fast, high + containers * slow)
+    return min(low, options["await_deadline"]), min(high, options["await_deadline"])
+
+
+def cleanup(options: RunOptions, containers: int) -> Span:
+    """Estimate the time to delete the services and purge their containers."""
+    tick, deletes = RECONCILER_TICK / speed_up(options), options["services"] * CREATE[0]
+    return from_earlier_runs(options, "cleanup", 3 * tick) or (
+        deletes + 2 * tick + containers * PURGE[0],
+        deletes + 3 * tick + containers * PURGE[1],
+    )
+
+
+def per_container(options: RunOptions) -> Span:
+    """Estimate the time that a real worker takes for one container."""
+    pulled = options["image_at_hand"]
+    return (COLD if pulled is False else WARM)[0], (WARM if pulled else COLD)[1]
+
+
+def calls_in_turn(calls: int) -> Span:
+    """Estimate the time for calls that only the manager limits."""
+    return calls * CALL[0], calls * CALL[1]
+
+
+def from_earlier_runs(options: RunOptions, phase: str, fixed: float) -> Span | None:
+    """Scale the phase's time in earlier runs to this load. Up to ``fixed`` seconds do not depend on the load."""
+    containers = options["services"] * options["replicas"]
+    found = [
+        min(fixed, run[phase]) + max(0.0, run[phase] - fixed) * containers / run["containers"]
+        for run in options["earlier"]
+        if phase in run
+    ]
+    return (min(found) / LIKE, max(found) * LIKE) if found else None
+
+
+def span_text(span: Sequence[float]) -> str:
+    """Format a range of seconds: ``5 s``, ``10 to 23 s``, ``2 to 5 min``."""
+    per, unit = (60, "min") if span[1] >= 180 else (1, "s")
+    shortest, longest = (number(round(end / per) if end >= per else round(end / per, 1)) for end in span)
+    return f"{longest} {unit}" if shortest == longest else f"{shortest} to {longest} {unit}"
+
+
+def time_text(seconds: float) -> str:
+    return span_text((seconds, seconds))

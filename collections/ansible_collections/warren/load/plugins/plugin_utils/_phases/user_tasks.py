@@ -1,0 +1,22 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A step that runs the user's task file. A scenario selects it with `tasks`, not with `phase`."""
+
+from __future__ import annotations
+
+from .base import Lines, Options, Phase, Span
+
+
+class UserTasks(Phase):
+    name = "tasks"
+    title = "Run the tasks"
+
+    def deadline(self, options: Options) -> float:
+        return options["step"]["timeout"]
+
+    def estimate(self, options: Options) -> Span:
+        return 0.0, options["step"]["timeout"]
+
+    def describe(self, options: Options) -> Lines:
+        yield "Runs", options["step"]["tasks"]

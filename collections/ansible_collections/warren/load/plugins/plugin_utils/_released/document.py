@@ -1,0 +1,30 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The names of results/document.py."""
+
+from __future__ import annotations
+
+from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING_KNOWN
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import METHOD, assemble
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
+    LIMIT,
+    SAMPLES,
+    SCHEMA,
+    ResultsError,
+    bounded,
+    cleared,
+    encode,
+    find_run,
+    load,
+    moment,
+    part_with_earlier,
+    plain,
+    point_latest,
+    prepare,
+    run_folder,
+    run_id,
+    runs_in,
+    whole,
+    write,
+)

@@ -1,0 +1,39 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Filter `outcome`: results by phase, folded as those of a built-in scenario."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
+from ansible_collections.warren.load.plugins.plugin_utils._run.fold import BEFORE, fold
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps
+
+__all__ = ["BEFORE", "Told", "outcome"]
+
+Told = t.Mapping[str, t.Any]
+
+
+def outcome(
+    results: t.Mapping[str, Told],
+    scenario: str = "load",
+    broken: t.Mapping[str, str] | None = None,
+    resources: Told | None = None,
+    hollow: Told | None = None,
+) -> dict[str, t.Any]:
+    """``{measurements, audit, phases, problems}`` from what the modules returned, by phase. See outcome.yml."""
+    steps = built_in_steps(scenario)
+    found = fold(
+        steps,
+        {name: dict(result) for name, result in results.items()},
+        broken or {},
+        Observations(resources=resources or {}, hollow=hollow or {}),
+    )
+    for name, result in results.items():  # also of phases that the scenario does not have
+        if "measurements" in result and name not in found["measurements"]:
+            found["measurements"][name] = result["measurements"]
+            found["audit"] |= result.get("audit") or {}
+            found["problems"] += result.get("problems") or []
+    return found

@@ -1,0 +1,19 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The names of results/unfinished.py."""
+
+from __future__ import annotations
+
+from ansible_collections.warren.load.plugins.plugin_utils._phases.calls import SLOWEST
+from ansible_collections.warren.load.plugins.plugin_utils._run.unfinished import (
+    BEGUN,
+    STATUS,
+    Document,
+    begin,
+    end,
+    find,
+    options,
+    outline,
+    told,
+)

@@ -1,0 +1,111 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Assemble results.json from the measurements and the judgement of a run."""
+
+from __future__ import annotations
+
+import datetime
+import json
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING_KNOWN, Secrets
+from ansible_collections.warren.load.plugins.module_utils.objectives.judging import conclude
+from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
+from ansible_collections.warren.load.plugins.plugin_utils.results import shortages
+from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import anatomy
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import SCHEMA, bounded, moment, plain, run_id
+from ansible_collections.warren.load.plugins.plugin_utils.results.timeline import timeline
+
+METHOD = 2  # of measuring: raise it when a value changes its meaning. Results without run.method have method 1.
+
+
+def assemble(options: dict[str, t.Any], secrets: Secrets = NOTHING_KNOWN) -> dict[str, t.Any]:
+    """The results document, from the arguments of the module ``report``: plain JSON data without ``secrets``."""
+    run = dict(options["run"])
+    run["id"] = run_id(run)
+    started, finished = moment(run.get("started")), moment(run.get("finished"))
+    for name, value in (("started", started), ("finished", finished)):
+        run[name] = value.isoformat(timespec="seconds") if value else None
+    lasted = (finished - started).total_seconds() if started and finished else None
+    run["duration"] = None if lasted is None or lasted < 0 else round(lasted, 3)
+    if isinstance(run.get("services"), int) and isinstance(run.get("replicas"), int):
+        run.setdefault("containers", run["services"] * run["replicas"])
+    run.setdefault("method", METHOD)
+    run["marks"] = list(options["marks"])
+    run["phases"] = list(options["phases"])
+    measurements = dict(options["measurements"])
+    judged = options["judgement"] or {}
+    judgements = judged.get("judgements", [])
+    broken = {
+        str(phase.get("name")): str(phase.get("error")) for phase in run["phases"] if phase.get("status") == "failed"
+    }
+    # A phase that ran out of time on starved hosts is no error, provided that an objective says so.
+    notes = {entry.get("note") for entry in judgements if entry["verdict"] == "invalid"}
+    starved = {name: why for name, why in shortages.by_phase(measurements).items() if why in notes}
+    broken = {name: error for name, error in broken.items() if name not in starved}
+    concluded = conclude(judgements, options["audit"], broken=broken, unjudged=_reason(judged))
+    if starved:
+        concluded["summary"] += f"; {next(iter(starved.values()))}"
+    steps = anatomy(measurements, run, options["environment"])
+    raw = {
+        "schema": SCHEMA,
+        "run": run,
+        "environment": options["environment"],
+        "plan": options["plan"],
+        "measurements": measurements,
+        "audit": options["audit"],
+        "cleanup": measurements.get("cleanup", {}),
+        **_timeline(measurements, started),
+        **({"anatomy": steps} if steps else {}),
+        "findings": [],
+        "judgement": {**concluded, "objectives": judgements},
+        "files": list(options.get("files") or []),
+    }
+    secrets = _present(secrets, [raw, options["findings"]])
+    document = plain(raw, secrets=secrets)
+    findings = [
+        {"id": found.id, "severity": found.severity, "sentence": found.sentence, "because": found.because}
+        for found in find(document)
+    ]
+    if lasted is not None and lasted < 0:
+        findings.insert(0, _clock_set_back(-lasted))
+    known = {finding["sentence"] for finding in findings}
+    for text in options["findings"]:
+        sentence = plain(str(text), secrets=secrets).strip().rstrip(".") + "."
+        if sentence not in known:
+            known.add(sentence)
+            findings.append({"id": "given", "severity": "note", "sentence": sentence, "because": ""})
+    document["findings"] = findings
+    return bounded(document)
+
+
+def _clock_set_back(seconds: float) -> dict[str, t.Any]:
+    return {
+        "id": "clock-set-back",
+        "severity": "warning",
+        "sentence": f"The controller's clock was set back by {seconds:.0f} s or more during the run.",
+        "because": "The run's duration is therefore unknown, and its timestamps are inconsistent.",
+    }
+
+
+def _present(secrets: Secrets, value: t.Any) -> Secrets:
+    """Those secrets that are somewhere in ``value``, which is told faster of all of it than of each text."""
+    try:
+        return secrets.found_in(json.dumps(value, ensure_ascii=False, default=str))
+    except (TypeError, ValueError):
+        return secrets
+
+
+def _timeline(measurements: dict[str, t.Any], started: datetime.datetime | None) -> dict[str, t.Any]:
+    """``timeline`` of a run with faults or probes; nothing of another."""
+    faults, probe = (measurements.get("faults") or {}).get("faults") or [], measurements.get("probe") or None
+    begins = [*([started.timestamp()] if started else []), *([probe["started"]] if probe else [])]
+    if not (faults or probe):
+        return {}
+    return {"timeline": timeline((begins or [faults[0]["start"]])[0], faults, measurements)}
+
+
+def _reason(judged: dict[str, t.Any]) -> str:
+    """Why there is no judgement: what the module said, if it ran and failed."""
+    return " ".join(str(judged.get("msg") or "the run ended before its objectives could be judged").split())

@@ -1,0 +1,157 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Fold the records of a run's steps into its results, whether it finished, was killed or was resumed. Pure.
+
+PRIVATE to the collection.
+"""
+
+from __future__ import annotations
+
+import itertools
+import typing as t
+from collections.abc import Mapping, Sequence
+
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, phase_of
+from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Folding, Observations
+from ansible_collections.warren.load.plugins.plugin_utils._phases.step import StepOutline
+from ansible_collections.warren.load.plugins.plugin_utils.results import (
+    container_lives,
+    cost,
+    cpu_waits,
+    published_targets,
+    replies,
+    sampled,
+    shortages,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Record
+from ansible_collections.warren.load.plugins.plugin_utils.results.probed import with_probes
+from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import over_rounds
+
+Data = Mapping[str, t.Any]
+BEFORE = ("lock", "bring-up", "preflight", "plan")  # what a run passes before its steps, in this order
+
+
+def fold(
+    steps: Sequence[StepOutline],
+    records: Mapping[str, Record],
+    broken: Mapping[str, str],
+    seen: Observations | None = None,
+) -> dict[str, t.Any]:
+    """``{measurements, audit, phases, problems}`` for the judge and the report.
+
+    ``records``: the result of each step by its key, and those of preflight and cleanup. A step that was not reached
+    has none. ``broken``: error messages by the id of a step, or by whatever else failed, such as bring-up.
+    """
+    seen = seen or Observations()
+    results = by_phase(steps, records)
+    measurements = {name: result["measurements"] for name, result in results.items() if "measurements" in result}
+    separate = {step["key"]: records.get(step["key"], {}) for step in steps if step["separate"]}
+    folding = Folding(steps, records, seen, measurements)
+    probing = (one for name, phase in PHASES.items() if phase.probes != "never" for one in folding.of_phase(name))
+    measurements |= with_probes(measurements, probing)
+    if seen.resources:
+        measurements["resources"] = seen.resources
+    for phase in PHASES.values():
+        measurements |= phase.fold(folding)
+    if seen.resources:
+        measurements["resources"] = sampled.located(measurements["resources"], measurements)
+    found = {
+        "cost": _cost(folding),
+        "hollow": seen.hollow,
+        "replies": replies.measured(records.values()),
+        "published": published_targets.measured(measurements),
+        "profiles": seen.profiles.get("profiles"),
+        "containers": container_lives.measured(
+            seen.samplers,
+            seen.containers,
+            measurements,
+            seen.removed,
+            seen.has_hollow_workers,
+            seen.hosts,
+            seen.generator,
+            seen.workers,
+        ),
+        "steps": {key: result["measurements"] for key, result in separate.items() if "measurements" in result},
+    }
+    measurements |= {name: value for name, value in found.items() if value}
+    audit = {name: part for result in results.values() for name, part in (result.get("audit") or {}).items()}
+    audits = {
+        "managers": sampled.disturbance(seen.resources),
+        "steps": {key: result["audit"] for key, result in separate.items() if result.get("audit")},
+    }
+    clocks = seen.clocks
+    waits = cpu_waits.of_managers(seen.resources, clocks)
+    measurements = cpu_waits.annotated(measurements, waits, busy=bool(audits["managers"]))
+    measurements = shortages.marked(measurements, seen.resources, clocks)
+    problems = [text for result in results.values() for text in result.get("problems") or []]
+    return {
+        "measurements": measurements,
+        "audit": audit | {name: part for name, part in audits.items() if part},
+        "phases": _rows(steps, records, broken, measurements),
+        "problems": problems
+        + [
+            f"Step {key}: {text}"
+            for key, result in separate.items()
+            for text in result.get("problems") or []
+            if not any(known.endswith(text) for known in problems)
+        ],
+    }
+
+
+def by_phase(steps: Sequence[StepOutline], records: Mapping[str, Record]) -> dict[str, Record]:
+    """One result for each phase with a module: its steps merged if the phase says how, or else the last one."""
+    results = {"preflight": records.get("preflight", {})}
+    for name in dict.fromkeys(step["phase"] for step in steps if phase_of(step).module):
+        merge = PHASES[name].merged
+        own = _records(
+            steps, records, lambda step, name=name, merge=merge: step["phase"] == name and (step["merged"] or not merge)
+        )
+        measured = [result for result in own if "measurements" in result]
+        results[name] = over_rounds(measured) if merge and measured else (measured or own or [{}])[-1]
+    return results | {"cleanup": records.get("cleanup", {})}
+
+
+def _records(
+    steps: Sequence[StepOutline], records: Mapping[str, Record], wanted: t.Callable[..., bool]
+) -> list[Record]:
+    return [records[step["key"]] for step in steps if step["key"] in records and wanted(step)]
+
+
+def _cost(run: Folding) -> Data:
+    seen = run.seen
+    calls = [found for name, phase in PHASES.items() for one in run.of_phase(name) if (found := phase.timed_calls(one))]
+    # Behind an endpoint there can be more managers than the one that is sampled.
+    expected = max(seen.managers, len(run.records.get("preflight", {}).get("managers") or []))
+    return cost.measured(
+        calls, seen.resources.get("managers") or [], expected, seen.clocks | {seen.generator: (0.0, 0.0)}
+    )
+
+
+def _rows(
+    steps: Sequence[StepOutline], records: Mapping[str, Record], broken: Mapping[str, str], measurements: Data
+) -> list[dict[str, t.Any]]:
+    """How each step ended, with its rounds in one row. It failed if it broke, or if it stopped before it was done."""
+    results: dict[str, list[Data]] = {"preflight": [records.get("preflight", {})], "lock": [], "plan": []}
+    for step in (one for one in steps if phase_of(one).reported):
+        results.setdefault(step["id"], []).append(records.get(step["key"], {}))
+    results |= {
+        "cleanup": [records.get("cleanup", {})],
+        "resources": [{"measurements": {}} if "resources" in measurements else {}],
+    }
+    passed = set(itertools.takewhile(lambda name: name not in broken, BEFORE))
+    rows = []
+    for name in [*(name for name in broken if name not in results), *results]:
+        rounds = [one for one in results.get(name, []) if "measurements" in one]
+        result = over_rounds(
+            [{**one, "measurements": {"duration": one["measurements"].get("duration")}} for one in rounds]
+        )
+        error = broken.get(name, result.get("stopped") or "")
+        row = {
+            "name": name,
+            "status": "failed" if error else "ok" if rounds or name in passed else "skipped",
+            "duration": result.get("measurements", {}).get("duration"),
+            "error": error,
+        }
+        rows.append(row | ({"retries": result["retries"]} if result.get("retries") else {}))
+    return rows

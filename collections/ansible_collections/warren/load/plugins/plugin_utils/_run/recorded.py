@@ -1,0 +1,109 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the results record of a run's settings: ``run.settings`` and ``run.digests``. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import typing as t
+from collections.abc import Collection, Mapping
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, is_secret
+from ansible_collections.warren.load.plugins.module_utils.untrusted import address
+from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
+from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS, SHORT_NAMES
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import (
+    host_settings,
+    public_variables,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.settings.unused import OF_NODES
+from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
+
+from . import cluster_lookup
+
+Data = Mapping[str, t.Any]
+
+DIGESTED = ("services_file", "scenario_file", "objectives_file")
+PATHS = ("binary", "wheels", "image_archive", "services_file", "objectives_file", "results_dir")  # made absolute
+PER_NODE = OF_NODES | {"binary"}  # hosts may need different builds
+
+
+def of_run(variables: Data, templar: t.Any, loader: t.Any, cluster: Data) -> dict[str, t.Any]:
+    """``{settings, digests}``, from the generator's variables and its result of lookup ``cluster``."""
+    scenario = cluster_lookup.scenario(variables, templar, loader)
+    public = public_variables(templar, loader, variables, scenario.settings)
+    paths = {name: cluster[name] for name in PATHS if cluster[name]}
+    from_file = not templar.template(variables.get("load_scenario", files.DEFAULT))
+    read = paths | ({"scenario_file": scenario.path} if from_file else {})
+    built_in = public.get("scenario_file") in files.built_in_names()  # its name says more than its path
+    found = changed(public, _vaulted(variables), paths if built_in else read)
+    digests = digests_of({name: read[name] for name in DIGESTED if name in read})
+    if "scenario_file" in digests and (tasks := digests_of({one.tasks: one.tasks for one in scenario.each_step()})):
+        joined = " ".join([digests["scenario_file"], *tasks.values()])
+        digests["scenario_file"] = hashlib.sha256(joined.encode()).hexdigest()
+
+    def own(host: str) -> dict[str, t.Any]:
+        raw, template = ansible_compat.raw_host_vars(variables["hostvars"], host)
+        values = {PREFIX + name: value for name, value in host_settings(raw, template).items()}
+        return given(Public(values), _vaulted(raw))
+
+    common = own(cluster["generator"])
+    for host in dict.fromkeys(host for group in ("managers", "workers") for host in variables["groups"].get(group, ())):
+        found |= of_node(host, own(host), common)
+    return {"settings": found, "digests": digests}
+
+
+def given(public: Public, vaulted: Collection[str] = ()) -> dict[str, t.Any]:
+    """The parsed value of each setting that is given, without secrets."""
+    return {
+        name: REMOVED if name in vaulted or is_secret(name) else _without_credentials(public.get(name))
+        for name in SETTINGS
+        if public.given(name) is not None
+    }
+
+
+def changed(public: Public, vaulted: Collection[str] = (), paths: Data | None = None) -> dict[str, t.Any]:
+    """Those of given() that differ from their default. ``paths``: the absolute form of those that name a file."""
+    found = {name: value for name, value in given(public, vaulted).items() if value != _default(name)}
+    return found | {
+        name: _without_credentials(path) for name, path in (paths or {}).items() if found.get(name, REMOVED) != REMOVED
+    }
+
+
+def of_node(host: str, own: Data, common: Data) -> dict[str, t.Any]:
+    """``{name@host: value}`` where a node reads another value than the inventory gives the generator (``common``)."""
+    return {
+        f"{name}@{host}": value
+        for name, value in own.items()
+        if name in PER_NODE and value != common.get(name, _default(name))
+    }
+
+
+def digests_of(paths: Mapping[str, str]) -> dict[str, str]:
+    """The SHA-256 of each file that can be read. A vault is not decrypted: its digest would help to guess secrets."""
+    found = {}
+    for name, path in paths.items():
+        with contextlib.suppress(OSError):  # whoever reads the file reports that
+            if Path(path).is_file():
+                with Path(path).open("rb") as stream:
+                    found[name] = hashlib.file_digest(stream, "sha256").hexdigest()
+    return found
+
+
+def _default(name: str) -> t.Any:
+    """None where the default depends on the case."""
+    setting = SETTINGS[name]
+    return None if setting.default is None else setting.parse(setting.default)
+
+
+def _vaulted(raw: Data) -> set[str]:
+    names = (SHORT_NAMES.get(name, name) for name in raw if isinstance(raw[name], ansible_compat.EncryptedString))
+    return {name.removeprefix(PREFIX) for name in names if name.startswith(PREFIX)}
+
+
+def _without_credentials(value: t.Any) -> t.Any:
+    return address(value) if isinstance(value, str) and "://" in value else value

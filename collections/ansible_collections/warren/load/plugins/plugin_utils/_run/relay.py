@@ -1,0 +1,231 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Relays between the engines of generators that share a step. PRIVATE to the collection.
+
+Each generator's task has a relay, which acts whenever the task polls its engine (module_utils/phases/sharing.py has the
+engines' side). The relays share nothing but the controller, so they exchange files in the folder of the lanes.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import time
+import typing as t
+from collections.abc import Callable, Mapping, Sequence
+from pathlib import Path
+
+from ansible.errors import AnsibleError
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.engine import shares
+
+from .lanes import Lanes
+
+Data = dict[str, t.Any]
+
+CLOCK_READINGS = 5
+NOTICE = 2.5  # seconds for every relay to notice the start, which is two polls
+ROUND_TRIPS = 3  # to the slowest host, on top of that
+PATIENCE = 120.0  # seconds that the first generator waits for the others, before the calls and again after them
+TRUST = ("ca_file", "pin_file")  # public, and so copied from the first generator. A client key never leaves its host.
+# Only the first generator calibrates and watches the containers.
+COMMON = (
+    *("managers", "dialect", "tls", "tls_name", "follow_unlisted", "run_id", "step", "deadline", "generators"),
+    *("methods", "arrivals", "seed", "warm_up", "give_up", "client_cert_file", "client_key_file"),
+)
+
+
+class Host(t.Protocol):
+    """A generator as its task reaches it. Every method raises AnsibleError or OSError if it fails."""
+
+    def clock(self) -> float | None:
+        """The host's Unix time, or None if the host is the controller."""
+
+    def write(self, path: str, text: str) -> None:
+        """Create a small file, whole or not at all."""
+
+    def put(self, source: Path, path: str) -> None: ...
+
+    def get(self, path: str, dest: Path) -> None: ...
+
+
+class Clock(t.NamedTuple):
+    """A host's clock is ahead of the controller's by ``low`` to ``high`` seconds. A reading took ``trip`` seconds."""
+
+    low: float
+    high: float
+    trip: float = 0.0
+
+    @property
+    def ahead(self) -> float:
+        return (self.low + self.high) / 2
+
+    def against(self, base: Clock) -> Data:
+        """How far this clock is ahead of another one, as a measurement."""
+        low, high = self.low - base.high, self.high - base.low
+        ends = {"value": (low + high) / 2, "low": low, "high": high}
+        return {name: round(seconds, 6) for name, seconds in ends.items()} | {"unit": "s", "n": CLOCK_READINGS}
+
+
+def measure_clock(read: Callable[[], float | None], now: Callable[[], float] = time.time) -> Clock:
+    """The host read its clock after the question left and before the answer came. All readings must agree on that."""
+    found: Clock | None = None
+    for _reading in range(CLOCK_READINGS):
+        asked, theirs, answered = now(), read(), now()
+        if theirs is None:
+            return Clock(0.0, 0.0)
+        new = Clock(theirs - answered, theirs - asked, answered - asked)
+        both = Clock(max(new.low, found.low), min(new.high, found.high), max(new.trip, found.trip)) if found else new
+        found = both if both.low <= both.high else new  # a clock was set in between
+    return t.cast("Clock", found)
+
+
+def reason(error: object) -> str:
+    """An error as a clause for a sentence."""
+    return untrusted.line(" ".join(str(error).split())).rstrip(".")
+
+
+class _Relay:
+    def __init__(self, host: Host, lanes: Lanes, step: str, work_dir: str, samples_dir: Path) -> None:
+        self._host, self._lanes, self._step = host, lanes, step
+        self._work_dir, self._samples_dir = work_dir, samples_dir
+        self._clock: Clock | None = None
+        self._answered: set[str] = set()
+
+    def _event(self, name: str, place: int | None = None) -> str:
+        return f"{self._step}.{name}" if place is None else f"{self._step}.{name}-{place}"
+
+    def _start(self, start: float, clock: Clock) -> None:
+        self._host.write(f"{self._work_dir}/{shares.START}", json.dumps({"start": start + clock.ahead}))
+        self._answered.add(shares.READY)
+
+    def _keep_samples(self, place: int) -> None:
+        """Fetch the generator's own samples into the results. A killed engine leaves them uncompressed."""
+        name = shares.samples_file(self._step, place)
+        for file in (f"{name}.gz", name):
+            with contextlib.suppress(AnsibleError, OSError):
+                self._samples_dir.mkdir(exist_ok=True)
+                self._host.get(f"{self._work_dir}/{file}", self._samples_dir / file)
+                return
+
+
+class First(_Relay):
+    """The relay of the generator that runs the step's own module with ``arguments``."""
+
+    def __init__(self, host: Host, lanes: Lanes, arguments: Data, samples_dir: Path) -> None:
+        super().__init__(host, lanes, arguments["step"], arguments["work_dir"], samples_dir)
+        self._arguments = arguments
+        self._others = dict(list(enumerate(arguments["generators"]))[1:])
+        self._since: dict[str, float] = {}
+        self._started: dict[int, Clock] = {}
+
+    def polled(self, asks: Mapping[str, t.Any]) -> None:
+        """Answer the engine if the other generators are far enough. If this raises, the next poll tries again."""
+        stage = str(asks.get("stage"))
+        if stage in self._answered:
+            return
+        overdue = time.monotonic() - self._since.setdefault(stage, time.monotonic()) > PATIENCE
+        if stage == shares.READY:
+            self._begin(asks.get("plan") or {}, overdue=overdue)
+        elif stage == shares.SENT:
+            self._collect(overdue=overdue)
+
+    def close(self) -> None:
+        """The step is over, so nobody may wait for its plan or its start any longer."""
+        for event in map(self._event, ("plan", "start")):
+            if self._lanes.read(event) is None:
+                self._lanes.post(event, {})
+
+    def _begin(self, plan: Mapping[str, t.Any], *, overdue: bool) -> None:
+        if self._lanes.read(self._event("plan")) is None:
+            for name in filter(self._arguments.get, TRUST):
+                with contextlib.suppress(AnsibleError):  # without TLS there is no such file
+                    self._host.get(self._arguments[name], self._lanes.file(self._event(name)))
+            common = {name: value for name, value in self._arguments.items() if name in COMMON}
+            planned = {name: plan.get(name) for name in ("manager", "rate", "calls")}
+            self._lanes.post(self._event("plan"), common | planned)
+        self._clock = self._clock or measure_clock(self._host.clock)
+        if (start := self._lanes.read(self._event("start"))) is None:
+            ready = {place: self._lanes.read(self._event("ready", place)) for place in self._others}
+            if not overdue and not all(ready[place] or self._ended(place) for place in self._others):
+                return
+            self._started = {place: Clock(**clock) for place, clock in ready.items() if clock}
+            trip = max(clock.trip for clock in (self._clock, *self._started.values()))
+            delay = NOTICE + ROUND_TRIPS * trip + float(self._arguments.get("warm_up") or 0)
+            start = {"time": time.time() + delay, "places": list(self._started)}
+            self._lanes.post(self._event("start"), start)
+        self._start(start["time"], self._clock)
+
+    def _ended(self, place: int) -> Data | None:
+        return self._lanes.read(self._event("ended", place))
+
+    def _collect(self, *, overdue: bool) -> None:
+        if not overdue and not all(map(self._ended, self._started)):
+            return
+        outcome: Data = {}
+        for place, name in self._others.items():
+            late = f"it {'had no result' if place in self._started else 'was not ready'} within {PATIENCE:.0f} s"
+            outcome[name] = self._ended(place) or {"lost": late}
+            if place in self._started and self._clock:
+                outcome[name]["clock_offset"] = self._started[place].against(self._clock)
+            if not outcome[name]["lost"]:
+                part = self._lanes.file(self._event("part", place))
+                try:
+                    self._host.put(part, f"{self._work_dir}/{shares.part_file(place)}")
+                except (AnsibleError, OSError) as error:
+                    outcome[name]["lost"] = f"its samples could not be copied to the first generator ({reason(error)})"
+        self._keep_samples(0)
+        self._host.write(f"{self._work_dir}/{shares.OUTCOME}", json.dumps(outcome))
+        self._answered.add(shares.SENT)
+
+
+class Other(_Relay):
+    """The relay of the generator at ``place``, which runs module _share."""
+
+    def __init__(self, host: Host, lanes: Lanes, step: str, work_dir: str, samples_dir: Path, place: int) -> None:
+        super().__init__(host, lanes, step, work_dir, samples_dir)
+        self._place = place
+
+    def wait_for_plan(self, lane: str) -> Data:
+        """The arguments that the first generator's lane hands out. Empty if the step ends without any."""
+        self._lanes.wait(self._event("plan"), lane)
+        return self._lanes.read(self._event("plan")) or {}
+
+    def arguments(self, plan: Data, shares_host_with: Sequence[str]) -> Data:
+        """Copy what proves the managers to the host, and return the module's arguments."""
+        found = plan | {"shares_host_with": list(shares_host_with)}
+        for name in TRUST:
+            if (file := self._lanes.file(self._event(name))).exists():
+                found[name] = f"{self._work_dir}/{name}"
+                self._host.put(file, found[name])
+        return found | {"work_dir": self._work_dir, "place": self._place}
+
+    def polled(self, asks: Mapping[str, t.Any]) -> bool:
+        """Answer the engine if the start is known. False if the step goes on without this generator."""
+        if asks.get("stage") != shares.READY or shares.READY in self._answered:
+            return True
+        if self._clock is None:
+            self._clock = measure_clock(self._host.clock)
+            self._lanes.post(self._event("ready", self._place), self._clock._asdict())
+        start = self._lanes.read(self._event("start"))
+        if start is not None and self._place not in start.get("places", ()):
+            return False
+        if start is not None:
+            self._start(start["time"], self._clock)
+        return True
+
+    def end(self, lost: str) -> str:
+        """Fetch the samples, and tell the first generator. Returns why this generator is lost, if it is."""
+        if not lost and shares.READY not in self._answered:
+            lost = "it missed the start"
+        if not lost:
+            part = f"{self._work_dir}/{shares.part_file(self._place)}"
+            try:
+                self._host.get(part, self._lanes.file(self._event("part", self._place)))
+            except (AnsibleError, OSError) as error:
+                lost = f"its samples could not be fetched ({reason(error)})"
+        self._lanes.post(self._event("ended", self._place), {"lost": lost})
+        self._keep_samples(self._place)
+        return lost

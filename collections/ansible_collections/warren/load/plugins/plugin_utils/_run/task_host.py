@@ -1,0 +1,67 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The host of a task, as a relay uses it. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import re
+import shlex
+import typing as t
+
+from ansible.errors import AnsibleError
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching import fetch
+
+if t.TYPE_CHECKING:
+    from pathlib import Path
+
+    from ansible.plugins.action import ActionBase
+
+READ_CLOCK = "import time; print('clock=%.6f' % time.time())"
+
+
+class TaskHost:
+    """Implements relay.Host over the action's connection. ``python`` is an interpreter on the host."""
+
+    def __init__(self, action: ActionBase, python: str) -> None:
+        self._action = action
+        # date starts sooner, which narrows the bounds. Not every date has fractions of a second.
+        self._clocks = ["date +clock=%s.%N", shlex.join([python, "-S", "-c", READ_CLOCK])]
+
+    def clock(self) -> float | None:
+        if self._action._connection.transport == "local":
+            return None
+        while not (found := re.search(r"clock=(\d{1,12}\.\d{6})", self._run(self._clocks[0]))):
+            if len(self._clocks) == 1:
+                raise AnsibleError("neither date nor Python printed the time")
+            del self._clocks[0]
+        return float(found[1])
+
+    def write(self, path: str, text: str) -> None:
+        part = shlex.quote(f"{path}.part")
+        self._run(f"umask 077; printf %s {shlex.quote(text)} >{part} && mv {part} {shlex.quote(path)}")
+
+    def put(self, source: Path, path: str) -> None:
+        """Through a temporary folder: the user who logs in may not be the one that the task runs as."""
+        action = self._action
+        folder = action._make_tmp_path()
+        try:
+            arrived = action._connection._shell.join_path(folder, "arrived")
+            action._transfer_file(str(source), arrived)
+            action._fixup_perms2((folder, arrived), execute=False)
+            parent = shlex.quote(path.rpartition("/")[0])
+            self._run(f"umask 077; mkdir -p {parent} && cat {shlex.quote(arrived)} >{shlex.quote(path)}")
+        finally:
+            action._remove_tmp_path(folder)
+
+    def get(self, path: str, dest: Path) -> None:
+        fetch(self._action, path, dest)
+
+    def _run(self, command: str) -> str:
+        done = self._action._low_level_execute_command(command)
+        if done.get("rc"):
+            said = " ".join(f"{done.get('stdout') or ''} {done.get('stderr') or ''}".split())
+            raise AnsibleError(untrusted.line(said[-200:]) or f"a command ended with exit code {done['rc']}")
+        return str(done.get("stdout") or "")

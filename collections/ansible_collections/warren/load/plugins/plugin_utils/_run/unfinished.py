@@ -1,0 +1,169 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A run that was killed before its results were written: what is known of it, for a report that says so.
+
+Its plan leaves begun.json in the folder of its results, which goes once they are written. What its phases returned is
+in the journal on the generator, and the calls of the one that was under way are in its samples.
+"""
+
+from __future__ import annotations
+
+import os
+import typing as t
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, ENDED, FAULT_OVER, read
+from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
+from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
+from ansible_collections.warren.load.plugins.plugin_utils._phases.create import Create
+from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Interrupted
+from ansible_collections.warren.load.plugins.plugin_utils._phases.step import StepOutline
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import playbook_pid
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
+    ResultsError,
+    encode,
+    prepare,
+    write,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps
+
+from .fold import fold
+
+BEGUN = "begun.json"
+STATUS = "status.json"  # of the engine that was killed
+
+Document = dict[str, t.Any]
+
+
+def begin(folder: Path, told: Document) -> None:
+    """Keep what a report needs to know: ``run``, ``marks``, ``plan``, ``steps``, ``work_dir``. Raises ResultsError."""
+    pid = playbook_pid()
+    owner = {"machine": process_table.machine(), "pid": pid, "start": process_table.start_time(pid)}
+    prepare(folder)
+    write(folder / BEGUN, encode({**told, "owner": owner}))
+
+
+def outline(steps: t.Iterable[StepOutline]) -> list[dict[str, object]]:
+    """What ``steps`` of begin() has to hold of each step."""
+    return [{name: value for name, value in step.items() if name in StepOutline.__annotations__} for step in steps]
+
+
+def end(folder: Path) -> None:
+    """The run has its results."""
+    (folder / BEGUN).unlink(missing_ok=True)
+
+
+def find(home: Path, wanted: str) -> Path | None:
+    """The folder of the killed run that is meant; None for one with results. ResultsError for one that goes on.
+
+    ``latest`` is a killed run where none has begun after it.
+    """
+    if wanted == "latest" and not (home / "latest").exists():
+        begun = sorted(path.parent for path in home.glob(f"*/{BEGUN}") if state_folder.NAME.fullmatch(path.parent.name))
+        ended = [folder for folder in begun if not _goes_on(folder)]
+        newest = max((path.parent.name for path in home.glob("*/results.json")), default="")
+        return ended[-1] if ended and ended[-1].name >= newest else None
+    folder = Path(os.path.expanduser(wanted)) if "/" in wanted else home / wanted
+    if not (folder / BEGUN).is_file():
+        return None
+    if _goes_on(folder):
+        raise ResultsError(f"Run {folder.resolve().name} is still running: wait until it ends.")
+    return folder.resolve()
+
+
+def told(folder: Path) -> Document:
+    """What begin() kept. Raises ResultsError."""
+    path = folder / BEGUN
+    try:
+        found = untrusted.clean(untrusted.load_json(untrusted.read_file(path), str(path)))
+        return {**found, "run": dict(found["run"]), "work_dir": str(found["work_dir"])}
+    except (OSError, ValueError, TypeError, KeyError) as error:
+        raise ResultsError(f"{path} is damaged ({error}): no further data on this run is available.") from error
+
+
+def _goes_on(folder: Path) -> bool:
+    owner = told(folder).get("owner") or {}
+    return "machine" in owner and bool(process_table.owner_alive(owner["machine"], int(owner["pid"]), owner["start"]))
+
+
+def options(folder: Path) -> Document:
+    """The arguments of M(report) for a killed run whose journal and samples lie in ``folder``/samples."""
+    known = told(folder)
+    run = known["run"]
+    events = list(read(folder / "samples/journal.jsonl"))
+    steps, records, began = _replay(known, events)
+    fault_over = _taken(folder / "samples" / FAULT_OVER)
+    ended = {key for key, result in records.items() if not result.get("stopped")}
+    ended |= {one["key"] for one in steps if fault_over and phase_of(one).injects_fault}
+    step = _interrupted(steps, began, ended)
+    for one in (one for one in steps if one["key"] in began and one["key"] not in records):
+        if phase_of(one).merged:  # partial counts lack what merging them with those of earlier steps needs
+            one["merged"] = not any(other["phase"] == one["phase"] and other["key"] in records for other in steps)
+        if part := phase_of(one).salvage(Interrupted(one["key"], events[began[one["key"]] :], folder / "samples")):
+            records[one["key"]] = {"measurements": part}
+    status = _taken(folder / "samples" / STATUS)
+    last = max([status.get("updated") or 0.0, *(float(event.get("t") or 0.0) for event in events)])
+    killed = f"the run was killed in phase {step['id']}"
+    if status.get("phase") == step["phase"] and step["key"] in began:
+        killed += f"; last progress: {status.get('text')}"
+    found = fold(steps, records, {step["id"]: killed})
+    return {
+        "run": {**run, "finished": last or None, "incomplete": killed},
+        "measurements": found["measurements"],
+        "audit": found["audit"],
+        "phases": found["phases"],
+        "judgement": {"msg": "the run was killed, so its measurements are incomplete"},
+        "environment": {},
+        "marks": known.get("marks") or [],
+        "plan": known.get("plan") or {},
+        "findings": found["problems"],
+        "records": records,
+    }
+
+
+def _replay(known: Document, events: t.Sequence[Document]) -> tuple[list[StepOutline], Document, dict[str, int]]:
+    """The run's steps, the last result of each, and the position of the event with which each last began."""
+    marks = [(place, event) for place, event in enumerate(events) if event.get("event") in (BEGINS, ENDED)]
+    # Older releases kept no steps, and named only the phase in the journal. Then each create starts a round.
+    starts = {place for place, event in marks if (event["phase"], event["event"]) == (Create.name, BEGINS)}
+    steps = known.get("steps") or built_in_steps(known["run"].get("scenario") or "load", {"rounds": len(starts)})
+    records: Document = {}
+    began: dict[str, int] = {}
+    rounds = 0
+    for place, event in marks:
+        rounds += place in starts
+        repeated = rounds > 1 and event["phase"] != "cleanup"
+        key = str(event.get("step") or (f"{event['phase']}-{rounds}" if repeated else event["phase"]))
+        if event["event"] == BEGINS:
+            began[key] = place
+            records.pop(key, None)  # the run was killed in it before, and resumed
+        elif isinstance(event.get("result"), dict):
+            records[key] = event["result"]
+    return [step.copy() for step in steps], records, began
+
+
+def _interrupted(steps: t.Sequence[StepOutline], began: t.Container[str], ended: t.Container[str]) -> StepOutline:
+    """The step that was running. An engine that loses its playbook ends early, so its step has not ``ended``."""
+    if "cleanup" in began:
+        return _stage("judge" if "cleanup" in ended else "cleanup")
+    last = max((place for place, step in enumerate(steps) if step["key"] in began and not step["beside"]), default=0)
+    left = (step for step in steps[last:] if step["key"] not in ended and not phase_of(step).until)
+    return next(left, _stage("judge"))
+
+
+def _stage(name: str) -> StepOutline:
+    """Stand in for a step where the run was killed after its last one."""
+    return {"key": name, "id": name, "phase": name, "beside": "", "merged": False, "separate": False}
+
+
+def _taken(path: Path) -> Document:
+    """What a file says that is not kept among the results."""
+    try:
+        found = untrusted.clean(untrusted.load_json(untrusted.read_file(path)))
+        path.unlink()
+    except (OSError, ValueError):
+        return {}
+    return found if isinstance(found, dict) else {}

@@ -1,0 +1,230 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Two runs side by side: values, change, verdicts, and what differs so that they cannot be compared.
+
+The plain form: two single runs, no statistics. It never says that a change means anything.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.objectives.judging import VERDICTS, audit_reasons
+from ansible_collections.warren.load.plugins.module_utils.units import convert, number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import WIDTH, Line, clean, pad, width, wrapped
+from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import escaped
+from ansible_collections.warren.load.plugins.plugin_utils.report.wording import SIGNS, program_text, value_text
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, value_of
+
+from .conditions import differences
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator
+
+
+CHANCE = (
+    "With one run per side, any change here may be noise (≈ marks a change within the intervals of both values). For "
+    "a verdict, repeat the runs with ab.yml."
+)
+LEGEND = ", ".join(f"{SIGNS[verdict]} {verdict}" for verdict in VERDICTS)
+_GONE = "·"  # the objective is not in that run
+
+# What is worth a line besides the objectives: name, path in the measurements.
+_FIGURES = (
+    ("API latency p95", "latency.response_time.p95"),
+    ("Send lag p99", "latency.send_lag.p99"),
+    ("Calls a second", "latency.rate_achieved"),
+    ("Highest call rate", "throughput.highest_rate"),
+    ("Create to running p99", "await.create_to_running.p99"),
+    ("Cleanup time", "cleanup.duration"),
+    ("Churn to running p95", "hold.churn.to_running.p95"),
+)
+
+
+@dataclasses.dataclass(frozen=True)
+class Row:
+    """One line: what was measured in both runs (texts), how it changed, and both verdicts (signs, or empty)."""
+
+    label: str
+    base: str
+    new: str
+    change: str
+    percent: str
+    verdicts: str
+    style: str
+
+
+@dataclasses.dataclass(frozen=True)
+class Comparison:
+    """Two runs side by side. ``program`` says whether both ran the same; ``differences`` are sentences, each of them a
+    reason why the values cannot be compared; ``remarks`` are sentences on single values."""
+
+    base: dict[str, t.Any]
+    new: dict[str, t.Any]
+    rows: list[Row]
+    program: str
+    differences: list[str]
+    remarks: list[str] = dataclasses.field(default_factory=list)
+
+
+def compare(base: dict[str, t.Any], new: dict[str, t.Any]) -> Comparison:
+    """Compare two results documents."""
+    return Comparison(base, new, [*_objectives(base, new), *_figures(base, new)], _program(base, new), [
+        *differences(base, new), *_audits(base, new)
+    ], list(_remarks(base, new)))  # fmt: skip
+
+
+def screen_lines(found: Comparison, written: str = "") -> list[Line]:
+    """The comparison for a terminal of 80 columns. ``written`` is the file that it was written to."""
+    rule: Line = [("━" * WIDTH, "title")]
+    lines: list[Line] = [rule, [("  Warren Load Test Comparison", "title")], rule, []]
+    for name, document in (("Base", found.base), ("New", found.new)):
+        verdict = document["judgement"]["verdict"]
+        lines.append(
+            [(f"  {name + ':':<6}{clean(document['run']['id'])}  ", ""), (f"{SIGNS[verdict]} {verdict}", verdict)]
+        )
+        lines += wrapped(program_text(document["environment"]), " " * 8)
+    lines.append([])
+    if found.differences:
+        lines += wrapped(
+            "These runs had different test conditions, so their values cannot be compared:", "", style="warning"
+        )
+        for sentence in found.differences:
+            lines += wrapped(sentence, "  - ", style="warning")
+        lines.append([])
+    lines += [*_table(found.rows), []]
+    for sentence in (found.program, *found.remarks, CHANCE):
+        lines += wrapped(sentence, "")
+    if written:
+        lines.append([(f"As Markdown: {clean(written)}", "dim")])
+    return [*lines, rule]
+
+
+def markdown(found: Comparison) -> str:
+    """The comparison as GitHub Markdown."""
+    base, new = found.base, found.new
+    lines = [f"### Warren load test: {escaped(base['run']['id'])} and {escaped(new['run']['id'])}", ""]
+    for name, document in (("Base", base), ("New", new)):
+        lines.append(
+            f"- {name}: **{document['judgement']['verdict']}**, {escaped(program_text(document['environment']))}"
+        )
+    lines.append("")
+    if found.differences:
+        lines += ["**These runs had different test conditions, so their values cannot be compared:**", ""]
+        lines += [*(f"- {escaped(sentence)}" for sentence in found.differences), ""]
+    lines += ["| | Base | New | Change | % | Verdict |", "|---|--:|--:|--:|--:|---|"]
+    for row in found.rows:
+        cells = (row.label, row.base, row.new, row.change, row.percent, row.verdicts)
+        lines.append(f"| {' | '.join(escaped(cell, 100) for cell in cells)} |")
+    lines += ["", f"Verdicts: {LEGEND}.", "", escaped(found.program), *map(escaped, found.remarks), CHANCE, ""]
+    return "\n".join(lines)
+
+
+def _objectives(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[Row]:
+    before = {entry["id"]: entry for entry in base["judgement"]["objectives"]}
+    after = {entry["id"]: entry for entry in new["judgement"]["objectives"]}
+    for name in dict.fromkeys((*after, *before)):
+        pair = (before.get(name), after.get(name))
+        shown = after.get(name) or before[name]
+        verdicts = [entry["verdict"] if entry else _GONE for entry in pair]
+        style = ""
+        if verdicts[0] != verdicts[1] and "fail" in verdicts:
+            style = "fail" if verdicts[1] == "fail" else "pass"
+        old, now = (_value(entry, str(shown["unit"])) for entry in pair)
+        signs = " → ".join(SIGNS.get(verdict, _GONE) for verdict in verdicts)
+        texts = [
+            value_text({**shown, "value": value, "at_least": entry and entry.get("at_least")})
+            for entry, value in zip(pair, (old, now), strict=True)
+        ]
+        percent = "≈" if _within(*pair) else _percent(old, now)
+        yield Row(clean(shown["label"]), texts[0], texts[1], _change(old, now), percent, signs, style)
+
+
+def _value(entry: dict[str, t.Any] | None, unit: str) -> float | None:
+    """The value of a judgement in ``unit``."""
+    value = value_of(entry)
+    return None if value is None or entry is None else convert(value, str(entry["unit"]), unit)
+
+
+def _figures(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[Row]:
+    for label, path in _FIGURES:
+        found = [lookup(document["measurements"], path) for document in (base, new)]
+        old, now = (value_of(entry) for entry in found)
+        if old is None and now is None:
+            continue
+        unit = next((str(entry["unit"]) for entry in found if isinstance(entry, dict) and entry.get("unit")), "s")
+        texts = [quantity(value, unit) if value is not None else "–" for value in (old, now)]
+        percent = "≈" if _within(*found) else _percent(old, now)
+        yield Row(label, texts[0], texts[1], _change(old, now), percent, "", "")
+
+
+def _within(base: t.Any, new: t.Any) -> bool:
+    """Whether two measured values differ, and each lies within the interval of the other."""
+    if not isinstance(base, dict) or not isinstance(new, dict) or base.get("value") == new.get("value"):
+        return False
+    ends = [(one.get("low"), one.get("high")) for one in (base, new)]
+    if value_of(base) is None or value_of(new) is None or None in (*ends[0], *ends[1]):
+        return False
+    return bool(ends[0][0] <= new["value"] <= ends[0][1] and ends[1][0] <= base["value"] <= ends[1][1])
+
+
+def _change(base: float | None, new: float | None) -> str:
+    """The change with its sign, in the unit of the values."""
+    if base is None or new is None:
+        return ""
+    return f"{'+' if new > base else ''}{number(new - base)}" if new != base else "="
+
+
+def _percent(base: float | None, new: float | None) -> str:
+    """The change in % of the base, where there is one."""
+    if not base or new is None or new == base:
+        return ""
+    return f"{'+' if new > base else ''}{number((new - base) / abs(base) * 100)} %"
+
+
+def _program(base: dict[str, t.Any], new: dict[str, t.Any]) -> str:
+    """Whether both ran the same program."""
+    programs = [document["environment"].get("program") for document in (base, new)]
+    hashes = [program.get("sha256") if isinstance(program, dict) else None for program in programs]
+    if None in hashes or "" in hashes:
+        return "The runs may have tested different programs: one run has no program hash."
+    if hashes[0] == hashes[1]:
+        return "Both runs tested the same program."
+    return f"The program differs: {program_text(base['environment'])}; now {program_text(new['environment'])}."
+
+
+def _audits(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[str]:
+    for name, document in (("base", base), ("new run", new)):
+        if audit_reasons(document.get("audit")):
+            yield f"The generator of the {name} could not keep up, so its latencies are unreliable."
+
+
+def _remarks(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[str]:
+    """What to know of the values of two throughput tests, each of which found its own rate."""
+    runs = [("base", base["measurements"]), ("new run", new["measurements"])]
+    rates = [value_of(lookup(measured, "throughput.planned.rate_planned")) for _name, measured in runs]
+    if rates[0] and rates[1]:
+        yield (
+            f"Latency was measured at {number(rates[0])} calls a second in the base run, and at {number(rates[1])} in "
+            "the new run. Each run used half of its own highest rate."
+        )
+    for name, measured in runs:
+        if lookup(measured, "throughput.limit.of") not in (None, "server"):
+            because = lookup(measured, "throughput.limit.because")
+            yield f"The highest call rate of the {name} may not be the server's limit: {clean(because)}."
+
+
+def _table(rows: list[Row]) -> Iterator[Line]:
+    cells = [(row.base, row.new, row.change, row.percent) for row in rows]
+    heads = ("Base", "New", "Change", "%")
+    wide = [max(map(width, column)) for column in zip(heads, *cells, strict=True)]
+    label = max(min(max([9, *(width(row.label) for row in rows)]), WIDTH - 2 - sum(wide) - 2 * len(wide) - 2 - 7), 10)
+    head = "".join(f"  {pad(text, size, right=True)}" for text, size in zip(heads, wide, strict=True))
+    yield [(f"  {pad('', label)}{head}  Verdict", "dim")]
+    for row, texts in zip(rows, cells, strict=True):
+        body = "".join(f"  {pad(text, size, right=True)}" for text, size in zip(texts, wide, strict=True))
+        yield [(f"  {pad(row.label, label)}{body}  ", ""), (row.verdicts, row.style)]
+    yield [(f"  {LEGEND}", "dim")]

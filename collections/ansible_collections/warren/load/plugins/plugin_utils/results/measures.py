@@ -1,0 +1,26 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A measurement that can be compared between runs."""
+
+from __future__ import annotations
+
+import dataclasses
+
+
+@dataclasses.dataclass(frozen=True)
+class Measure:
+    """A row of a comparison. ``id`` names JUnit cases and exported series, so it must never change."""
+
+    id: str
+    label: str = dataclasses.field(compare=False)
+    unit: str
+    higher_is_better: bool = dataclasses.field(default=False, compare=False)
+    primary: bool = dataclasses.field(default=False, compare=False)
+    """Whether the verdict "no change" depends on it."""
+    gauged: bool = dataclasses.field(default=False, compare=False)
+    """Whether it is corrected for the speed of the host."""
+    paths: tuple[str, ...] = dataclasses.field(default=(), compare=False)
+    """Where the measurements have it. The first path with a value is used."""
+    row: int = dataclasses.field(default=1000, compare=False)
+    """Tables are sorted by this number."""

@@ -1,0 +1,22 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Estimate the disk space that the results of a run need. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import math
+
+PROFILE = 500_000  # bytes of the profiles of a process at one moment, at the finest rate of sampling
+
+
+def room(services: int, replicas: int, calls: int) -> int:
+    """Return the MB for a sample of each call, create and container, the journal, and a reserve."""
+    samples = calls * 60 + services * 1500 + services * replicas * 300
+    return 20 + samples // 1_000_000
+
+
+def room_held(seconds: float, replaced: float, processes: int, profiled: int) -> int:
+    """Return the extra MB for a held load: the samples of each process, its profiles, and the journal of the churn."""
+    samples = processes * min(seconds, 7200.0) * 150  # including the managers' metrics
+    return math.ceil((samples + profiled * 30 * PROFILE + replaced * 700) / 1_000_000) if seconds else 0

@@ -1,0 +1,281 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a run will do, and how long it should take. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import typing as t
+from collections.abc import Iterator, Sequence
+
+from ansible_collections.warren.load.plugins.module_utils.api.timers import (
+    HEARTBEAT,
+    RECONCILER_TICK,
+    SCHEDULER_TICK,
+    WORKER_POLL,
+)
+from ansible_collections.warren.load.plugins.module_utils.objectives.judging import samples_needed
+from ansible_collections.warren.load.plugins.module_utils.phases.methods import WRITES, parse_mix
+from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of, timing
+from ansible_collections.warren.load.plugins.plugin_utils._phases.base import NOTE, Remark, Span
+from ansible_collections.warren.load.plugins.plugin_utils._phases.step import ObjectiveRow, Options, RunOptions
+from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import span_text
+
+from .schedule import Schedule
+
+HEAVY_NODE = 1000
+"""Containers on one node from which a heartbeat, one commit each, comes near its deadline of 5 s."""
+SHARING = (5.0, 15.0)  # seconds in which several generators agree on a start and hand in their samples
+SHARP_P99 = 3000
+
+
+class SampleCount(t.TypedDict):
+    """How many samples an objective on a percentile will get, and how many it needs."""
+
+    id: str
+    label: str
+    statistic: str
+    of: str
+    n: int
+    needed: int
+    exact: bool
+    enough: bool
+
+
+class PlanData(t.TypedDict):
+    """The plan as results.json stores it."""
+
+    services: int
+    replicas: int
+    containers: int
+    seconds: dict[str, list[float]]
+    samples: list[SampleCount]
+    notes: list[str]
+    facts: t.NotRequired[list[dict[str, str]]]
+
+
+class Profiling(t.TypedDict, total=False):
+    """How many managers and workers are profiled, for how many seconds of CPU, and at which interval."""
+
+    managers: int
+    workers: int
+    seconds: float
+    interval: float
+
+
+@dataclasses.dataclass(frozen=True)
+class Plan:
+    schedule: Schedule
+    judge_as: str
+    managers: int
+    workers: int
+    results_path: str
+    profiling: Profiling
+    given_notes: Sequence[str]
+
+    @property
+    def _run(self) -> RunOptions:
+        return self.schedule.run
+
+    def data(self) -> PlanData:
+        return {
+            "services": self.schedule.demand.services,
+            "replicas": self._run["replicas"],
+            "containers": self.schedule.demand.containers,
+            "seconds": {name: [round(end, 1) for end in span] for name, span in self.durations().items()},
+            "samples": self.samples,
+            "notes": [str(note) for note in self.notes],
+        }
+
+    def durations(self) -> dict[str, Span]:
+        """Return the seconds that each step should take in all its rounds, and their total.
+
+        For a step beside another, only the time by which it outlasts that one counts.
+        """
+        own: dict[str, Span] = {}
+        spans: dict[str, Span] = {}
+        for step in self.schedule.steps:
+            options = self.schedule.options(step)
+            if estimate := phase_of(step).estimate(options):
+                low, high = estimate
+                if options["shared"] and len(options["generators"]) > 1:
+                    low, high = low + SHARING[0], high + SHARING[1]
+                own[step["key"]] = low, high
+                covered, before = own.get(step["beside"], (0.0, 0.0)), spans.get(step["id"], (0.0, 0.0))
+                low, high = sorted((max(0.0, low - covered[0]), max(0.0, high - covered[1])))
+                spans[step["id"]] = (before[0] + low, before[1] + high)
+        if not self._run["keep"]:
+            spans["cleanup"] = timing.cleanup(self._run, self.schedule.demand.records)
+        return spans | {"total": (sum(low for low, _ in spans.values()), sum(high for _, high in spans.values()))}
+
+    @functools.cached_property
+    def samples(self) -> list[SampleCount]:
+        """The sample counts of the objectives on percentiles."""
+        # The number of reads depends on how long the writes take.
+        rows = (
+            row for row in self._run["objectives"] if not row.get("disabled") and ".reads." not in row.get("path", "")
+        )
+        applying = (row for row in rows if self.judge_as in (row.get("scenarios") or [self.judge_as]))
+        return [count for row in applying for count in self._sample_counts(row)]
+
+    def _sample_counts(self, row: ObjectiveRow) -> Iterator[SampleCount]:
+        """Yield the fewest samples that a step gives the objective, for each RPC that it judges separately."""
+        statistic, path, name = str(row.get("statistic", "")), str(row.get("path", "")), row.get("id", "")
+        needed = samples_needed(statistic, str(row.get("direction")))
+        steps = (step for step in self.schedule.steps if path.startswith((f"{step['phase']}.", f"steps.{step['id']}.")))
+        counts = [
+            (count, one) for one in map(self.schedule.options, steps) if (count := phase_of(one["step"]).samples(one))
+        ]
+        if needed == 1 or not counts:
+            return
+        fewest, options = min(counts, key=lambda pair: pair[0])
+        exact = bool(row.get("exact"))
+        for method, share in (_shares(options, row["each"]) if row.get("each") else {"": 1.0}).items():
+            count = round(share * fewest)
+            yield {
+                "id": f"{name}-{method.lower()}" if method else name,
+                "label": f"{method} {statistic}" if method else row.get("label") or name,
+                "statistic": statistic,
+                "of": row.get("samples", "calls"),
+                "n": count,
+                "needed": needed,
+                "exact": exact,
+                "enough": exact or count >= needed,
+            }
+
+    @functools.cached_property
+    def _step_lines(self) -> list[tuple[str, str]]:
+        """What the phases say about the steps. Only the first round is described."""
+        return [
+            (f"{label} ({step['id']})" if step["separate"] and label != NOTE else label, text)
+            for step in self.schedule.steps
+            if step["round"] == 1
+            for label, text in phase_of(step).describe(self.schedule.options(step))
+        ]
+
+    @property
+    def warnings(self) -> list[str]:
+        """The notes that may need action."""
+        return [note for note in self.notes if not isinstance(note, Remark)]
+
+    @functools.cached_property
+    def notes(self) -> list[str]:
+        """What the user should know before the run."""
+        run, containers, found = self._run, self.schedule.demand.records, list(self.given_notes)
+        if run["keep"]:
+            found.append(
+                "The services stay because warren_load_keep is set: run cleanup.yml when you no longer need them."
+            )
+        elif containers:
+            found.append(
+                Remark(
+                    "If Warren keeps the container records of deleted services, as v1.6.0 does, the run purges the "
+                    f"records that it created (about {containers}) and counts any that remain."
+                )
+            )
+        if any(kind["own"] for kind in run["kinds_shown"]):
+            found.append(
+                "In v1.6.0 containers get neither the environment nor the command of their service: they run the "
+                "image's default command."
+            )
+        found += dict.fromkeys(text for label, text in self._step_lines if label == NOTE)
+        if not self.workers:
+            found.append("No worker is ready: no container will be created, and none will run.")
+        elif containers > HEAVY_NODE and run["heartbeats"] == "full" and run["costs"] != "ideal":
+            found.append(
+                f"If Warren puts the {containers} containers on one node, as v1.6.0 does, the run may time out: with "
+                f"more than about {HEAVY_NODE} containers, that node's heartbeats may miss their deadline."
+            )
+        return found + [
+            f"{entry['label']} will have {entry['n']} {entry['of']} and needs {entry['needed']} for an upper bound: "
+            "it can fail but not pass."
+            for entry in self.samples
+            if not entry["enough"]
+        ]
+
+    def facts(self, data: PlanData) -> list[tuple[str, str]]:
+        """Return the lines of the plan as (label, text), in the order in which they are shown."""
+        run, seconds = self._run, data["seconds"]
+        name = f"{run['name']}: " if run["name"] else ""
+        managers = many(self.managers, "manager") + (" (simulator)" if "simulator" in run["marks"] else "")
+        workers = many(self.workers, "hollow worker" if "hollow" in run["marks"] else "worker")
+        parts = ", ".join(f"{name} {span_text(span)}" for name, span in seconds.items() if name != "total")
+        timers = {
+            "scheduler": SCHEDULER_TICK,
+            "worker poll": WORKER_POLL,
+            "heartbeat": HEARTBEAT,
+            "reconciler": RECONCILER_TICK,
+        }
+        periods = (f"{timer} {number(period / timing.speed_up(run))} s" for timer, period in timers.items())
+        needs = "{needed} MB for containers on {name}, which has {available} MB"
+        facts = [
+            ("Cluster", f"{name}{managers}, {workers}"),
+            ("Steps", _order(self.schedule)),
+            ("Image", "" if run["kinds_shown"] else run["image"]),
+            *self._step_lines,
+            ("Needs", needs.format(**run["memory"]) if run["memory"] else ""),
+            ("Profiles", _profiles(self.profiling)),
+            ("Duration", f"about {span_text(seconds['total'])}: {parts}"),
+            ("Assumes", _assumed(run)),
+            ("Assumed timers", ", ".join(periods)),
+            *((entry["label"], _sample_text(entry)) for entry in data["samples"]),
+            ("Results", self.results_path),
+        ]
+        return [(label, text) for label, text in facts if text and label != NOTE]
+
+
+def _shares(options: Options, each: str) -> dict[str, float]:
+    """Return the share of the calls of each RPC of a kind, "read" or "write". A single RPC has no name."""
+    mix = parse_mix(options["latency_methods"])
+    total = sum(mix.values())
+    wanted = {name: parts / total for name, parts in mix.items() if (name in WRITES) == (each == "write")}
+    return wanted if len(wanted) != 1 else {"": sum(wanted.values())}
+
+
+def _order(schedule: Schedule) -> str:
+    """List the steps if the plan names some of them."""
+    names = [
+        step["id"]
+        + (f" x {step['rounds']}" if step["rounds"] > 1 else "")
+        + (f" (beside {step['beside']})" if step["beside"] else "")
+        for step in schedule.steps
+        if step["round"] == 1
+    ]
+    return ", ".join(names) if any(step["separate"] for step in schedule.steps) else ""
+
+
+def _assumed(options: RunOptions) -> str:
+    """Say what the estimate assumes about real workers."""
+    if not options["real_workers"]:
+        return ""
+    if options["earlier"]:
+        runs = many(len(options["earlier"]), "earlier run")
+        return f"that containers start and stop as fast as in {runs} of this cluster"
+    low, high = timing.per_container(options)
+    known = {True: "already pulled", False: "not yet pulled", None: "possibly not yet pulled"}[options["image_at_hand"]]
+    each = f"{number(low)} to {number(high)} s for each container"
+    return f"that a worker takes {each}, with the image {known}; the next plan uses the times of this run"
+
+
+def _profiles(profiles: Profiling) -> str:
+    managers, workers = profiles.get("managers", 0), profiles.get("workers", 0)
+    if not managers + workers:
+        return ""
+    whose = [many(count, kind) for count, kind in ((managers, "manager"), (workers, "worker")) if count]
+    interval = f", every {number(profiles['interval'])} s" if profiles["interval"] else ""
+    cpu = f"; {number(profiles['seconds'])} s of the managers' CPU" if managers else ""
+    return f"heap and goroutines of {' and '.join(whose)} before{interval} and after{cpu}"
+
+
+def _sample_text(entry: SampleCount) -> str:
+    have = f"{entry['n']} {entry['of']}"
+    if entry["exact"]:
+        return f"{have}, all of them counted"
+    if not entry["enough"]:
+        return f"{have}, too few: an upper bound needs {entry['needed']}"
+    if entry["statistic"] == "p99" and entry["n"] < SHARP_P99:
+        return f"{have}, enough for an upper bound ({entry['needed']}); {SHARP_P99} give a tight bound"
+    return f"{have}, enough (an upper bound needs {entry['needed']})"
