@@ -23,6 +23,7 @@ from typing import Any
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
 
 MARK = "WARREN_LOAD_PROCESS"  # environment variable that marks the processes that we start
+_MARK_VALUE = re.compile(r"([0-9]{1,9}):([^:]*):(.*)", re.DOTALL)  # argument count, hash of the arguments, pid file
 
 
 @dataclass(frozen=True)
@@ -99,10 +100,13 @@ def marked_nodes(folder: str) -> list[str]:
 
 
 def _marked_pid_file(pid: int) -> str:
-    """Return the pid file named in a process's mark(), or "" if the process has no mark or only inherited one."""
+    """Return the pid file named in a process's mark(), or "" if the mark is missing, malformed or only inherited."""
     for variable in process_table.environment(pid):
         if variable.startswith(f"{MARK}=".encode()):
-            count, digest, path = variable.decode("utf-8", "replace").partition("=")[2].split(":", 2)
+            fields = _MARK_VALUE.fullmatch(variable.decode("utf-8", "replace").partition("=")[2])
+            if fields is None:
+                return ""
+            count, digest, path = fields.groups()
             words = process_table.command_line(pid)
             return path if _digest(words[len(words) - int(count) :]) == digest else ""
     return ""
