@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: _aws_other_regions
 short_description: List the collection's instances in the other regions of an AWS account
-version_added: 0.2.0
+version_added: 0.3.0
 author:
   - warren.load contributors (@warren-load)
 description:
