@@ -23,8 +23,6 @@ from .sampler import metrics_page, sampling
 PATIENCE = 15.0  # timeout in seconds for a pprof page; the heap page waits for a garbage collection
 LARGEST = 128 << 20  # maximum bytes of a pprof page; a finely sampled heap is large, and its totals come last
 COLLECTIONS = 3  # garbage collections before the heap is measured; Go frees pooled objects only in the second
-# The sockets of Warren's embedded containerd and of the system's containerd.
-SOCKETS = ("/run/warren-containerd/containerd.sock", "/run/containerd/containerd.sock")
 # Source names in the report of unparsable records.
 PROFILES = {"heap": "the heap profile", "goroutines": "the goroutine profile"}
 STATE = "warren.db"
@@ -191,7 +189,7 @@ def _databases(pid: int) -> dict[str, Database]:
 
 def _known_containers(unreadable: Tally) -> int | None:
     """Return the number of containers in Warren's containerd namespace, running or not; None if ctr cannot tell."""
-    for socket in SOCKETS:
+    for socket in containerd.SOCKETS:
         if os.path.exists(socket):
             listing = commands.output(["ctr", "--address", socket, "--namespace", "warren", "containers", "list"])
             if not listing:

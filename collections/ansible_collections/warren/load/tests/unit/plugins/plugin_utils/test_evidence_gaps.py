@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.warren.load.plugins.module_utils.node import footprint, journald, process_table
+from ansible_collections.warren.load.plugins.module_utils.node import containerd, footprint, journald, process_table
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import log_lines, metrics_page, sampler, sampling
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
@@ -222,7 +222,7 @@ def test_an_unreadable_list_may_hide_what_is_left():
 @linux
 def test_managers_do_not_speak_for_workers_with_unreadable_profiles(monkeypatch):
     monkeypatch.setattr(footprint, "_pprof_page", lambda *_words: "# HeapAlloc: 4 MB\n")
-    monkeypatch.setattr(footprint, "SOCKETS", ())
+    monkeypatch.setattr(containerd, "SOCKETS", ())
     worker = footprint.look([sampling.Target("worker-1", kind="worker", pid=os.getpid())])
     moments = [moment(process(heap=1 << 20, goroutines=9)) for _moment in range(4)]
     ids = ("leaked-heap", "leaked-goroutines")

@@ -74,7 +74,7 @@ def test_lists(ctr, monkeypatch):
     assert bad == []
     assert containerd.doing("") == "1 download, 6 created, 2 running"
     assert containerd.missing("", ["127.0.0.1:5000/archived:latest", "other"]) == ["other"]
-    monkeypatch.setattr(footprint, "SOCKETS", ("/",))
+    monkeypatch.setattr(containerd, "SOCKETS", ("/",))
     monkeypatch.setattr(commands, "output", lambda _argv: ctr["containers list"])
     assert footprint._known_containers(Tally()) == 6
 

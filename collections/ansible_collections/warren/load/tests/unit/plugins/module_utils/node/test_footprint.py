@@ -10,7 +10,7 @@ import sys
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import containers, footprint, process_table
+from ansible_collections.warren.load.plugins.module_utils.node import containerd, containers, footprint, process_table
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import metrics_page, sampling
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Target
 
@@ -117,7 +117,7 @@ def containerd(tmp_path, monkeypatch):
     program.write_text(CTR.format(socket=socket))
     program.chmod(0o755)
     monkeypatch.setenv("PATH", f"{program.parent}:/usr/bin:/bin")
-    monkeypatch.setattr(footprint, "SOCKETS", (str(tmp_path / "none.sock"), str(socket)))
+    monkeypatch.setattr(containerd, "SOCKETS", (str(tmp_path / "none.sock"), str(socket)))
     return program
 
 
@@ -140,5 +140,5 @@ def test_where_ctr_does_not_say_nothing_is_known(containerd, monkeypatch):
     containerd.write_text("#!/bin/sh\nexit 1\n")
     assert worker() == (None, ["The containers on the host of worker-1 cannot be counted: ctr did not list them."])
     monkeypatch.setattr(containers, "look", lambda: containers.Containers(0, 0, 0))
-    monkeypatch.setattr(footprint, "SOCKETS", ())
+    monkeypatch.setattr(containerd, "SOCKETS", ())
     assert worker() == (None, [])
