@@ -5,7 +5,7 @@
 """The worlds that the contract suite runs in.
 
 Every test runs on the simulator in both dialects, and on the real Warren that WARREN_BINARY names (skipped without it).
-Tests say what Warren does; where the simulator differs, the simulator is wrong. Section numbers are facts/warren.md's.
+Tests say what Warren does; where the simulator differs, the simulator is wrong.
 """
 
 from __future__ import annotations

@@ -209,7 +209,7 @@ def test_node_list(world: World, cli: Cli) -> None:
         ]
 
 
-# --- the command line's certificate (2.5, 2.6) ------------------------------------------------------------------------
+# --- the command line's certificate -----------------------------------------------------------------------------------
 
 
 @pytest.mark.containers

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How managers start, stop and die (2.7, 3.7), and who may join."""
+"""How managers start, stop and die, and who may join."""
 
 from __future__ import annotations
 
@@ -88,7 +88,7 @@ def test_joining_needs_a_managers_token(world: World, spare: Node) -> None:
 
 @pytest.mark.containers
 def test_joining_never_works(world: World, spare: Node) -> None:
-    """In every version of dialect `containers` (0.2); the cluster survives it where the joiner's CLI was not set up."""
+    """In every version of dialect `containers`; the cluster survives it where the joiner's CLI was not set up."""
     flags = ("--leader", world.first.api_address, "--token", world.tokens["manager"])
     process = spare.start("manager", "join", *flags)
     assert process.wait() == 1

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Several managers: who may write, what followers answer, and what the death of a leader costs (3.7, 4.1)."""
+"""Several managers: who may write, what followers answer, and what the death of a leader costs."""
 
 from __future__ import annotations
 

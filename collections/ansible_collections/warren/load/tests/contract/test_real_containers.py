@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a worker does in containerd (4.4): Warren's own, and the test double of tests/support/container_worlds.py."""
+"""What a worker does in containerd: Warren's own, and the test double of tests/support/container_worlds.py."""
 
 from __future__ import annotations
 

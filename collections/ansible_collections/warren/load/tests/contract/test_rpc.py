@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the API answers: every RPC, its texts, and what CreateService keeps (3.3 to 3.7)."""
+"""What the API answers: every RPC, its texts, and what CreateService keeps."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def is_uuid4(text: str) -> bool:
     return str(uuid.UUID(text)) == text and uuid.UUID(text).version == 4
 
 
-# --- which RPCs there are (3.3, 3.5) ----------------------------------------------------------------------------------
+# --- which RPCs there are ---------------------------------------------------------------------------------------------
 
 
 def test_the_dialect_is_detected(world: World) -> None:
@@ -86,7 +86,7 @@ def test_streams_are_not_implemented(world: World) -> None:
         assert status("StreamEvents") == ("UNKNOWN", "event streaming not yet implemented")
 
 
-# --- services (3.6) ---------------------------------------------------------------------------------------------------
+# --- services ---------------------------------------------------------------------------------------------------------
 
 
 def test_create_service_echoes_what_it_keeps(world: World) -> None:
@@ -188,7 +188,7 @@ def test_update_and_rollback_of_images(world: World) -> None:
         assert answer == "rollback failed: no standby version found to rollback to"
 
 
-# --- refusals (3.7) ---------------------------------------------------------------------------------------------------
+# --- refusals ---------------------------------------------------------------------------------------------------------
 
 
 def test_what_is_not_found(world: World) -> None:
@@ -356,7 +356,7 @@ def test_cluster_info(world: World) -> None:
 
 
 def test_plaintext_and_tls_do_not_mix(world: World) -> None:
-    """The api layer says so in a sentence with the remedy, before any call (3.2)."""
+    """The api layer says so in a sentence with the remedy, before any call."""
     from ansible_collections.warren.load.plugins.module_utils.api.channel import resolve
     from ansible_collections.warren.load.plugins.module_utils.api.errors import SecurityError
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the sampler finds on Warren's processes and pages (5.1, 5.3), and in their logs (2.1)."""
+"""What the sampler finds on Warren's processes and pages, and in their logs."""
 
 from __future__ import annotations
 

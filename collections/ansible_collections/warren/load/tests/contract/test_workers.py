@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Scheduler, reconciler and heartbeats, with workers that do what the test says (4.2, 4.3, 3.8); clock seconds."""
+"""Scheduler, reconciler and heartbeats, with workers that do what the test says; clock seconds."""
 
 from __future__ import annotations
 

@@ -400,7 +400,7 @@ class Node:
         return flags
 
     def wipe(self) -> None:
-        """Remove its data and certificates: a manager starts on nothing else (facts 0.3)."""
+        """Remove its data and certificates: a manager starts on nothing else."""
         for folder in (self.data, self.home):
             shutil.rmtree(folder, ignore_errors=True)
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Scheduler and reconciler decide as Warren does (facts/warren.md 4.2, 4.3)."""
+"""Scheduler and reconciler decide as Warren does."""
 
 from __future__ import annotations
 

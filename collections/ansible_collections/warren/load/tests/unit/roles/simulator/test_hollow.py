@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A hollow worker obeys and reports as Warren's worker does (facts/warren.md 4.4), and better where it says so."""
+"""A hollow worker obeys and reports as Warren's worker does, and better where it says so."""
 
 from __future__ import annotations
 

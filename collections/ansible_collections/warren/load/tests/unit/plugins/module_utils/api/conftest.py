@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Certificates with the profile of facts/warren.md 3.2, and a scripted manager that stands in for a real one."""
+"""Certificates like Warren's, and a scripted manager that stands in for a real one.
+
+A manager's certificate is signed by "Warren Root CA", and names `manager-NODE_ID`, `localhost` and the bind address.
+"""
 
 from __future__ import annotations
 

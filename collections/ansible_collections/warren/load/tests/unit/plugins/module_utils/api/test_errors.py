@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Every text of facts/warren.md 3.7, and what a client may conclude from it."""
+"""Every error message of Warren's API, and what a client may conclude from each."""
 
 from __future__ import annotations
 

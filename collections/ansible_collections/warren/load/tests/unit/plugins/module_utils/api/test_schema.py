@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The schema against facts/warren.md 3.4: counts, numbers and the bytes on the wire."""
+"""The schema matches the API of Warren v1.3.0 to v1.6.0: counts, field numbers and the bytes on the wire."""
 
 from __future__ import annotations
 
