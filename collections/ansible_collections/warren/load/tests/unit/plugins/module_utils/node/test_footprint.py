@@ -108,7 +108,7 @@ echo "9a41         docker.io/library/nginx:alpine    io.containerd.runc.v2"
 
 
 @pytest.fixture
-def containerd(tmp_path, monkeypatch):
+def fake_ctr(tmp_path, monkeypatch):
     """Puts a ctr on the path that knows two containers, and a socket where Warren's containerd has it."""
     socket = tmp_path / "containerd.sock"
     socket.touch()
@@ -127,17 +127,17 @@ def worker():
 
 
 @pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
-def test_containers_that_containerd_knows_are_counted(containerd, monkeypatch):
+def test_containers_that_containerd_knows_are_counted(fake_ctr, monkeypatch):
     assert worker() == (2, [])
-    containerd.write_text("#!/bin/sh\necho 'CONTAINER    IMAGE    RUNTIME'\n")
+    fake_ctr.write_text("#!/bin/sh\necho 'CONTAINER    IMAGE    RUNTIME'\n")
     assert worker() == (0, [])
     manager = footprint.look([Target("manager-1", pid=1)])["rows"][0]
     assert manager["containers_known"] is None
 
 
-def test_where_ctr_does_not_say_nothing_is_known(containerd, monkeypatch):
+def test_where_ctr_does_not_say_nothing_is_known(fake_ctr, monkeypatch):
     monkeypatch.setattr(containers, "look", lambda: containers.Containers(3, 1, 1))
-    containerd.write_text("#!/bin/sh\nexit 1\n")
+    fake_ctr.write_text("#!/bin/sh\nexit 1\n")
     assert worker() == (None, ["The containers on the host of worker-1 cannot be counted: ctr did not list them."])
     monkeypatch.setattr(containers, "look", lambda: containers.Containers(0, 0, 0))
     monkeypatch.setattr(containerd, "SOCKETS", ())
