@@ -273,7 +273,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils.node import identity, state_folder, supervision
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampler, sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import growth_rates, sampler, sampling
 
 ARGUMENTS: dict[str, t.Any] = {
     "state": {"type": "str", "choices": ["started", "stopped"], "default": "started"},
@@ -301,7 +301,7 @@ ARGUMENTS: dict[str, t.Any] = {
     "images": {"type": "list", "elements": "str", "default": []},
     "steady_from": {"type": "float"},
     "steady_to": {"type": "float"},
-    "shortest": {"type": "float", "default": sampler.SHORTEST},
+    "shortest": {"type": "float", "default": growth_rates.SHORTEST},
     "fetch_to": {"type": "path"},
     "label": {"type": "str", "default": "host"},
 }

@@ -23,7 +23,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[5]))  # the folder that holds ansible_collections
 
-from ansible_collections.warren.load.plugins.module_utils.node import containerd, process_table
+from ansible_collections.warren.load.plugins.module_utils.node import containerd, containerd_events, process_table
 from ansible_collections.warren.load.tests.benchmark.playbooks import machine
 from ansible_collections.warren.load.tests.support import container_worlds
 from ansible_collections.warren.load.tests.support.netns import Hosts, usable
@@ -56,7 +56,7 @@ def inside(number: int) -> int:
         start = ("run", "--detach", "--null-io", IMAGE)
         list(pool.map(lambda each: containerd.ask(address, *start, each, patience=60), ids))
     lines: list[tuple[float, str]] = []
-    watch = containerd.Watch(lambda line: lines.append((time.time(), line)))
+    watch = containerd_events.Watch(lambda line: lines.append((time.time(), line)))
     began = spent()
     watch.start()
     time.sleep(WATCHED)

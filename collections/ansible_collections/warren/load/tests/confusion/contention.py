@@ -13,7 +13,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import cpu_wait
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.cpu_contention import cpu_wait
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.phases.calling import of_plan
 from ansible_collections.warren.load.plugins.module_utils.phases.latency import Options

@@ -28,7 +28,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Warr
 from ansible_collections.warren.load.plugins.module_utils.api.lean_client import LeanClient
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine import journal, write_audit
-from ansible_collections.warren.load.plugins.module_utils.node import containerd, footprint
+from ansible_collections.warren.load.plugins.module_utils.node import containerd_events, footprint
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import log_lines, metrics_page
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError, load_rows
@@ -271,7 +271,7 @@ def read_journal(content: bytes) -> None:
 def read_containers(content: bytes) -> None:
     """As the sampler does with containerd's events, and with what it kept of them."""
     lines = content.decode("utf-8", "replace").splitlines(keepends=True)
-    json.dumps([*map(containerd.event, lines), containerd.lives(lines)])
+    json.dumps([*map(containerd_events.event, lines), containerd_events.lives(lines)])
 
 
 def read_database(content: bytes) -> None:

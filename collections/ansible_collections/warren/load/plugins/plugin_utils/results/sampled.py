@@ -8,7 +8,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import FILES, IN_MANAGER, LOG
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import FILES
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import IN_MANAGER
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import LOG
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import PAGE
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 

@@ -14,30 +14,25 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer: this run
 from __future__ import annotations
 
 import dataclasses
-import http.client
 import json
 import os
 import platform
 import re
 import signal
-import socket
 import sys
 import threading
 import time
-import zlib
 from typing import Any
 from urllib.parse import urlsplit
 
-from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import metrics_page, sampling
+
+from . import download
 
 READY = "Profiling"
 ROWS = "profiles.jsonl"
 LOAD = "load"  # name of the file that is created to signal the start of the load
-FIELDS = 15  # highest field number in the top-level message of profile.proto
-LARGEST = untrusted.PROFILE  # maximum bytes of a compressed profile; a large program's is about 1 MB
-PATIENCE = 15.0  # timeout in seconds for fetching a profile, in addition to the profile's own duration
 PAGE_PATIENCE = 1.0  # timeout in seconds for the metrics page that gives the service and container counts
 IDLE = 0.25  # seconds for which a process's background CPU use is measured before a capture
 LOOK = 0.2  # seconds between checks for a capture that is due
@@ -66,27 +61,6 @@ MOMENTS: dict[str, tuple[str, ...]] = {
 # Moments at which a garbage collection is forced first, so that the heap profile shows only live memory.
 COLLECTED = ("baseline", "settled", "after", "now")
 PORTS = {"manager": 9090, "worker": 6060}
-GZIP = b"\x1f\x8b"
-
-
-class CaptureError(Exception):
-    """A profile could not be captured. The message is a clause to embed in a sentence."""
-
-
-class NotServed(CaptureError):
-    """The server responded, but does not serve the requested profile."""
-
-
-class Silent(CaptureError):
-    """The server is unreachable, so requesting its other profiles is pointless."""
-
-
-class Stuck(Silent):
-    """The server did not respond before the timeout."""
-
-
-class NoWay(Silent):
-    """Connecting failed for a reason other than a refusal or timeout, such as an invalid address."""
 
 
 def base_url(target: sampling.Target) -> str:
@@ -96,110 +70,6 @@ def base_url(target: sampling.Target) -> str:
     if target.metrics_url:
         return target.metrics_url.rpartition("/")[0] + "/debug/pprof"
     return f"http://127.0.0.1:{PORTS.get(target.kind, 9090)}/debug/pprof"
-
-
-def get(url: str, patience: float, largest: int = LARGEST) -> bytes:
-    """Download and validate a gzipped profile, with a total timeout of ``patience`` seconds. Raises CaptureError."""
-    parts = urlsplit(url)
-    deadline = time.monotonic() + patience
-    # The server is local, so use http.client, which ignores proxy variables and does not follow redirects.
-    connection = http.client.HTTPConnection(parts.hostname or "", parts.port or 80, timeout=min(patience, PATIENCE))
-    try:
-        _connect(connection)
-        connection.sock.settimeout(patience)
-        connection.request("GET", f"{parts.path}?{parts.query}" if parts.query else parts.path)
-        response = connection.getresponse()
-        content = _read_body(response, deadline, largest)
-    except http.client.IncompleteRead as error:
-        raise CaptureError(
-            "the profile was cut short: the connection closed before the profile was complete"
-        ) from error
-    except (socket.timeout, TimeoutError) as error:  # these are the same class from Python 3.10 on
-        raise Stuck(f"no answer came within {patience:.0f} s") from error
-    except ConnectionResetError as error:
-        raise CaptureError("the profile was cut short: the connection ended without an answer") from error
-    except http.client.HTTPException as error:
-        raise CaptureError(f"the server does not speak HTTP ({type(error).__name__})") from error
-    except OSError as error:
-        raise CaptureError(f"the profile was cut short: {error.strerror or error}") from error
-    finally:
-        connection.close()
-    if response.status == 404:
-        raise NotServed("the server has no such profile")
-    if response.status != 200:
-        raise CaptureError(f"the server answers {response.status}: {_first_line(content)}")
-    check(content)
-    return content
-
-
-def _connect(connection: http.client.HTTPConnection) -> None:
-    try:
-        connection.connect()
-    except ConnectionRefusedError as error:
-        raise Silent("nothing listens there") from error
-    except (socket.timeout, TimeoutError):
-        raise
-    except OSError as error:
-        raise NoWay(f"the connection failed: {error.strerror or error}") from error
-
-
-def _read_body(response: http.client.HTTPResponse, deadline: float, largest: int) -> bytes:
-    content = bytearray()
-    while True:
-        if time.monotonic() > deadline:
-            raise TimeoutError
-        part = response.read1(65536)
-        if not part:
-            # read1() does not raise an error if the body is shorter than its Content-Length.
-            if response.length:
-                raise http.client.IncompleteRead(bytes(content), response.length)
-            return bytes(content)
-        content += part
-        if len(content) > largest:
-            raise CaptureError(f"it has more than {largest >> 20} MB")
-
-
-def _first_line(content: bytes) -> str:
-    lines = content.decode("utf-8", "replace").split("\n")
-    return next((untrusted.line(line.strip()[:120]) for line in lines if line.strip()), "nothing")
-
-
-def check(content: bytes) -> None:
-    """Raise CaptureError unless ``content`` is a complete gzip stream that contains a pprof profile."""
-    if not content:
-        raise CaptureError("the profile is empty")
-    if content[:2] != GZIP:
-        raise CaptureError(f"the response is not a profile: {_first_line(content)!r}")
-    limit = untrusted.profile_limit(len(content))
-    try:
-        unpacked = untrusted.unpack(content, "it", limit)
-    except zlib.error as error:
-        raise CaptureError(f"the profile is corrupt ({error})") from error
-    except untrusted.TooLarge as error:
-        raise CaptureError(f"it unpacks to more than {untrusted.megabytes(limit)}") from error
-    except EOFError as error:
-        raise CaptureError("the profile was cut short") from error
-    if not _is_profile_message(unpacked):
-        raise CaptureError("the response is not a profile")
-
-
-def _is_profile_message(content: bytes) -> bool:
-    """Return whether the top-level fields of ``content`` match profile.proto. The controller parses the rest."""
-    offset, types, fields = 0, 0, 0
-    try:
-        while offset < len(content):
-            fields += 1
-            if fields > untrusted.PROFILE_FIELDS:
-                return False
-            tag, offset = untrusted.varint(content, offset)
-            size, offset = untrusted.varint(content, offset)
-            if not 1 <= tag >> 3 <= FIELDS or tag & 7 not in (0, 2):
-                return False
-            offset += size if tag & 7 else 0
-            types += tag == 0x0A  # 0x0A is the tag of the sample_type field
-    except (IndexError, OverflowError):
-        return False
-    return offset == len(content) and types > 0
 
 
 def cpu_of(pid: int) -> float | None:
@@ -247,14 +117,14 @@ def taken_port(target: sampling.Target, pid: int) -> str:
     )
 
 
-def unreachable(target: sampling.Target, error: CaptureError, pid: int | None, why: str) -> str:
+def unreachable(target: sampling.Target, error: download.CaptureError, pid: int | None, why: str) -> str:
     """Return the error message, with a remedy, for a process whose profiles cannot be fetched.
 
     If ``pid`` is None, ``why`` is the reason that the process was not found.
     """
     where = urlsplit(base_url(target)).netloc
     sentence = f"{target.name} has no profile: {where} on {platform.node()}, {error}"
-    if isinstance(error, NoWay):
+    if isinstance(error, download.NoWay):
         return f"{sentence}: check that this address is valid on the process's host."
     if pid is None and (target.pid or target.pid_file or target.match):
         reason = "no such process is running on the host" if why.startswith("0 ") else why
@@ -348,18 +218,18 @@ class Taker:
         content = b""
         try:
             if url.endswith("?gc=1"):
-                get(url, PATIENCE)  # Go frees pooled buffers only in the second garbage collection
-            content = get(url, PATIENCE + seconds)
-        except Stuck as error:
+                download.get(url, download.PATIENCE)  # Go frees pooled buffers only in the second garbage collection
+            content = download.get(url, download.PATIENCE + seconds)
+        except download.Stuck as error:
             where = f"{urlsplit(url).netloc} on {platform.node()}"
             row["error"] = f"{target.name} has no {profile} profile: {where}, {error}; check whether the process hangs."
             row["silent"] = True
-        except (NotServed, Silent) as error:
+        except (download.NotServed, download.Silent) as error:
             if profile in ("mutex", "block"):
                 return None
             row["error"] = unreachable(target, error, pid, why)
-            row["silent"] = isinstance(error, Silent)
-        except CaptureError as error:
+            row["silent"] = isinstance(error, download.Silent)
+        except download.CaptureError as error:
             where = f"{urlsplit(url).netloc} on {platform.node()}"
             row["error"] = f"{target.name} has no {profile} profile: {where}, {error}; capture it again."
         spent = time.monotonic() - clock

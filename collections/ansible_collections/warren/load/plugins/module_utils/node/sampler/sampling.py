@@ -9,7 +9,7 @@ when it is signalled, when its time limit is reached, or when its folder is remo
     resources.csv   COLUMNS: a line per process and sample; a line without a pid means that the process is not running
     metrics.csv     METRIC_COLUMNS: COUNTERS, and every other metric that changed since the previous scrape;
                     GOROUTINES without a value marks the time at which a page stopped giving that metric
-    containers.csv  container events from containerd.Watch, if the settings list images
+    containers.csv  container events from containerd_events.Watch, if the settings list images
     unreadable.csv  UNREADABLE_COLUMNS: records from a page or the process table that could not be parsed
 
 The rows named ``-`` describe the sampler itself.
@@ -29,7 +29,7 @@ from typing import IO, Any
 from urllib.parse import urlsplit
 
 from ansible_collections.warren.load.plugins.module_utils.node import (
-    containerd,
+    containerd_events,
     containers,
     csv_cells,
     identity,
@@ -154,7 +154,7 @@ class Sampler:
         self.scrape_seconds = 0.0
         self.scrapes_failed = 0  # counts only pages that were scraped successfully before
         self._next_container_scan = 0.0
-        self._containerd: containerd.Watch | None = None
+        self._containerd: containerd_events.Watch | None = None
         self._resources = open(os.path.join(folder, "resources.csv"), "w", encoding="utf-8")  # noqa: SIM115
         self._metrics = open(os.path.join(folder, "metrics.csv"), "w", encoding="utf-8")  # noqa: SIM115
         self._unreadable = open(os.path.join(folder, UNREADABLE_FILE), "w", encoding="utf-8")  # noqa: SIM115
@@ -193,9 +193,9 @@ class Sampler:
 
     def watch_containers(self) -> None:
         """Start a thread that records the starts and exits of Warren's containers as they happen."""
-        stream = open(os.path.join(self.folder, containerd.WATCH_FILE), "w", encoding="utf-8")  # noqa: SIM115
-        self._write(stream, containerd.Watch.COLUMNS + "\n")
-        self._containerd = containerd.Watch(lambda line: self._write(stream, line))
+        stream = open(os.path.join(self.folder, containerd_events.WATCH_FILE), "w", encoding="utf-8")  # noqa: SIM115
+        self._write(stream, containerd_events.Watch.COLUMNS + "\n")
+        self._containerd = containerd_events.Watch(lambda line: self._write(stream, line))
         self._containerd.start()
 
     def run(self, seconds: float) -> None:

@@ -16,7 +16,7 @@ from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.node.profiler import profiling
+from ansible_collections.warren.load.plugins.module_utils.node.profiler import download
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError
 from ansible_collections.warren.load.plugins.module_utils.pprof.reading import parse
 
@@ -91,7 +91,7 @@ def test_a_bomb_for_a_profile_is_refused_at_once():
     head = _field(6, b"") + _field(6, b"a") + _field(1, b"\x08\x01\x10\x01") + _field(4, b"\x08\x01\x18\x01")
     bomb = gzip.compress(head + _field(2, b"\x0a\x01\x01\x12\x01\x01") * (100_000_000 // 8), 6)
     assert 50_000 < len(bomb) < 200_000
-    for refuse, error in ((parse, ProfileError), (profiling.check, profiling.CaptureError)):
+    for refuse, error in ((parse, ProfileError), (download.check, download.CaptureError)):
         begun = resource.getrusage(resource.RUSAGE_SELF)
         with pytest.raises(error, match="unpacks to more than"):
             refuse(bomb)

@@ -15,7 +15,14 @@ import pytest
 import yaml
 
 from ansible_collections.warren.load.plugins.module_utils.node import containerd, footprint, journald, process_table
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import log_lines, metrics_page, sampler, sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
+    cpu_contention,
+    log_lines,
+    metrics_page,
+    sampler,
+    sampling,
+    series_files,
+)
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
@@ -252,9 +259,9 @@ def test_an_example_is_short_and_holds_no_secret():
 )
 def test_a_managers_share_of_steal_time(stolen, manager, others, expected):
     times = [float(second) for second in range(10)]
-    series = sampler.Series(times=times, cpu=[manager * now for now in times])
+    series = series_files.Series(times=times, cpu=[manager * now for now in times])
     lost, busy = ({now: rate * now for now in times} for rate in (stolen, manager + others))
-    assert sampler.steal(lost, busy, series, (None, None)) == pytest.approx(expected)
+    assert cpu_contention.steal(lost, busy, series, (None, None)) == pytest.approx(expected)
 
 
 @linux

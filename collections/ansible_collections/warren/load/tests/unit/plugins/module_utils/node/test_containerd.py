@@ -16,7 +16,7 @@ import threading
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import containerd, process_table
+from ansible_collections.warren.load.plugins.module_utils.node import containerd, containerd_events, process_table
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampler, sampling
 from ansible_collections.warren.load.plugins.modules.containers import clean
 
@@ -47,16 +47,20 @@ def test_events_become_lines():
         (STARTED, 1797569621.238883, ("start", "one", "")),
         (EXITED % "one", 1797569621.433675, ("exit", "one", "137")),
     ):
-        found = containerd.event(line)
+        found = containerd_events.event(line)
         assert found[0] == pytest.approx(when, abs=1e-5)
         assert found[1:] == told
     for nothing in (EXITED % "exec-1", "", STARTED.replace("start", "create")):
-        assert containerd.event(nothing)[1:] == ("", "", "")
-    assert containerd.unix("2026-12-18 04:53:41 +0000 UTC") == containerd.unix("2026-12-18T04:53:41Z") == 1797569621.0
+        assert containerd_events.event(nothing)[1:] == ("", "", "")
+    assert (
+        containerd_events.unix("2026-12-18 04:53:41 +0000 UTC")
+        == containerd_events.unix("2026-12-18T04:53:41Z")
+        == 1797569621.0
+    )
 
 
 def test_lines_become_lives():
-    told = containerd.lives(
+    told = containerd_events.lives(
         [
             "10.0,answers,,\n",
             "12.0,seen,old,stopped\n",
@@ -84,7 +88,7 @@ def test_lines_become_lives():
 
 
 def test_a_containerd_that_is_not_there_is_silent_once(tmp_path, monkeypatch):
-    monkeypatch.setattr(containerd, "RETRY", 0.01)
+    monkeypatch.setattr(containerd_events, "RETRY", 0.01)
     asked = threading.Semaphore(0)
     lines: list[str] = []
 
@@ -93,7 +97,7 @@ def test_a_containerd_that_is_not_there_is_silent_once(tmp_path, monkeypatch):
         raise containerd.ContainerdError("nobody listens")
 
     monkeypatch.setattr(containerd, "ask", refuse)
-    watch = containerd.Watch(lines.append, str(tmp_path / "no.sock"))
+    watch = containerd_events.Watch(lines.append, str(tmp_path / "no.sock"))
     watch.start()
     for _time in range(3):
         assert asked.acquire(timeout=30)
@@ -251,17 +255,17 @@ def test_a_container_that_restarts_for_ever_is_left(monkeypatch):
 @pytest.mark.parametrize("order", [1, -1])
 def test_a_container_that_was_listed_before_it_started_has_not_died(order):
     lines = ["12,seen,a,stopped", "12.5,start,a,"][::order]
-    assert containerd.lives(lines)["lives"] == [["a", 12.5, None, None, False]]
-    assert containerd.lives([*lines, "40,seen,a,stopped"])["lives"] == [["a", 12.5, 40.0, None, False]]
+    assert containerd_events.lives(lines)["lives"] == [["a", 12.5, None, None, False]]
+    assert containerd_events.lives([*lines, "40,seen,a,stopped"])["lives"] == [["a", 12.5, 40.0, None, False]]
 
 
 def test_a_watch_that_is_full_says_so(monkeypatch):
-    monkeypatch.setattr(containerd, "MOST", 2)
+    monkeypatch.setattr(containerd_events, "MOST", 2)
     lines: list[str] = []
-    watch = containerd.Watch(lines.append)
+    watch = containerd_events.Watch(lines.append)
     for when in (1.0, 2.0, 3.0):
         watch._write_event(when, "start", str(when), "")
-    assert containerd.lives(lines)["until"] == 2.0
+    assert containerd_events.lives(lines)["until"] == 2.0
 
 
 @pytest.mark.parametrize(("ran", "until"), [("run", None), ("", 10.0)])
@@ -278,12 +282,12 @@ def test_a_watch_that_was_killed_says_so(tmp_path, monkeypatch, ran, until):
 @pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")
 def test_a_containerd_that_hangs_is_silent_until_it_answers(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)  # the path of a socket must be short
-    monkeypatch.setattr(containerd, "PULSE", 0.001)
+    monkeypatch.setattr(containerd_events, "PULSE", 0.001)
     monkeypatch.setattr(containerd, "PATIENCE", 0.01)
     monkeypatch.setattr(containerd, "ask", lambda *_words, **_options: "")
-    monkeypatch.setattr(containerd, "_ctr_command", lambda *_words: ["sleep", "600"])
+    monkeypatch.setattr(containerd, "ctr_command", lambda *_words: ["sleep", "600"])
     lines: queue.Queue[str] = queue.Queue()
-    watch = containerd.Watch(lambda line: lines.put(line.partition(",")[2]), "sock")
+    watch = containerd_events.Watch(lambda line: lines.put(line.partition(",")[2]), "sock")
     with socket.socket(socket.AF_UNIX) as server:
         server.bind("sock")
         server.listen()

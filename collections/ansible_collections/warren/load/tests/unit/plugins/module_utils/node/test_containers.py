@@ -14,7 +14,11 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import containers, process_table
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampler, sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
+    process_rows,
+    sampling,
+    series_files,
+)
 
 pytestmark = pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
 
@@ -90,16 +94,16 @@ def test_a_worker_has_a_row_for_its_containers(shim: Shim, tmp_path: Path) -> No
     shim("warren", SHIM)
     watching.tick(1.0, pages=True)
     watching.close()
-    row = sampler.row_of(
+    row = process_rows.row_of(
         target,
-        sampler.read_series(str(tmp_path / "resources.csv"))["worker-1"],
-        sampler.read_metrics(str(tmp_path / "metrics.csv"))["worker-1"],
+        series_files.read_series(str(tmp_path / "resources.csv"))["worker-1"],
+        series_files.read_metrics(str(tmp_path / "metrics.csv"))["worker-1"],
         (None, None),
     )
     assert row["containers"]["count_peak"] >= 1
     assert row["containers"]["memory_peak"]["value"] > 32
     assert row["containers"]["memory_peak"]["unit"] == "MB"
-    assert sampler.containers_of({}) is None
+    assert process_rows.containers_of({}) is None
 
 
 def test_where_the_kernel_hides_what_is_shared(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.engine import samples
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.node import csv_cells
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampler, sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling, series_files
 
 TEXTS = ["=1+1", "+A1", "-2+3", "@SUM(A1)", "\t=1", " =1", "a,=1", '"=1', "'=1", "'plain'"]
 
@@ -44,5 +44,5 @@ def test_the_name_of_a_process_is_guarded_and_read_back(name, tmp_path):
     assert not cells(line)[1].lstrip(" ").startswith(tuple("=+-@\t"))
     (tmp_path / "resources.csv").write_text(f"{sampling.COLUMNS}\n{line}")
     (tmp_path / "metrics.csv").write_text(f"{sampling.METRIC_COLUMNS}\n1.0,{csv_cells.cell(name)},m,-1\n")
-    assert list(sampler.read_series(str(tmp_path / "resources.csv"))) == [name]
-    assert sampler.read_metric(str(tmp_path / "metrics.csv"), "m") == {name: {1.0: -1.0}}
+    assert list(series_files.read_series(str(tmp_path / "resources.csv"))) == [name]
+    assert series_files.read_metric(str(tmp_path / "metrics.csv"), "m") == {name: {1.0: -1.0}}

@@ -14,7 +14,13 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.warren.load.plugins.module_utils.node import commands, containerd, evidence, footprint
+from ansible_collections.warren.load.plugins.module_utils.node import (
+    commands,
+    containerd,
+    containerd_events,
+    evidence,
+    footprint,
+)
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 from ansible_collections.warren.load.plugins.modules.containers import clean
 
@@ -42,12 +48,12 @@ def ctr(request, monkeypatch):
 def watched(monkeypatch, stdout, stderr=""):
     """The lives and unreadable records that a watch makes of a ctr that prints this, and ends."""
     script = "import sys; print(sys.argv[1], end='', flush=True); print(sys.argv[2], end='', file=sys.stderr)"
-    monkeypatch.setattr(containerd, "_ctr_command", lambda *_words: [sys.executable, "-c", script, stdout, stderr])
-    monkeypatch.setattr(containerd, "SETTLED", 600.0)
+    monkeypatch.setattr(containerd, "ctr_command", lambda *_words: [sys.executable, "-c", script, stdout, stderr])
+    monkeypatch.setattr(containerd_events, "SETTLED", 600.0)
     lines: list[str] = []
     tally = Tally()
-    containerd.Watch(lines.append)._follow("")
-    return {life[0]: life[1:] for life in containerd.lives(lines, tally.add)["lives"]}, tally.rows()
+    containerd_events.Watch(lines.append)._follow("")
+    return {life[0]: life[1:] for life in containerd_events.lives(lines, tally.add)["lives"]}, tally.rows()
 
 
 def test_every_supported_series_is_recorded():
@@ -112,7 +118,7 @@ def test_an_unreadable_task_is_reported_and_is_no_death(ctr, old, new):
     ],
 )
 def test_an_unreadable_event(line):
-    assert containerd.event(line)[1:] == (containerd.UNREADABLE, "ctr events", line)
+    assert containerd_events.event(line)[1:] == (containerd_events.UNREADABLE, "ctr events", line)
 
 
 def test_events_that_ctr_drops_are_counted_and_its_other_messages_are_not(ctr, monkeypatch):
@@ -124,4 +130,4 @@ def test_events_that_ctr_drops_are_counted_and_its_other_messages_are_not(ctr, m
 
 def test_times_keep_their_zone():
     same = ("2026-12-18T04:53:41.5Z", "2026-12-18T05:53:41.5+01:00", "2026-12-17 23:23:41.5 -0530 XST")
-    assert {containerd.unix(text) for text in same} == {1797569621.5}
+    assert {containerd_events.unix(text) for text in same} == {1797569621.5}

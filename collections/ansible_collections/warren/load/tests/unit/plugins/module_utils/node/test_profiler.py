@@ -20,7 +20,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
-from ansible_collections.warren.load.plugins.module_utils.node.profiler import profiler, profiling
+from ansible_collections.warren.load.plugins.module_utils.node.profiler import download, profiler, profiling
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
 from ansible_collections.warren.load.plugins.module_utils.pprof import reading
 from ansible_collections.warren.load.tests.support.recorded_profiles import RECORDED, RecordedProfiles
@@ -95,7 +95,7 @@ def test_what_it_cost_is_what_it_used_above_its_own(monkeypatch, listener, folde
         time.sleep(0.2)
         return WHOLE
 
-    monkeypatch.setattr(profiling, "get", get)
+    monkeypatch.setattr(download, "get", get)
     (row,) = take(listener, folder, "during")["rows"]
     assert row["cpu"] == 3.0
     assert row["cost"] == pytest.approx(3.0 - 2.0 * row["seconds"], abs=0.01)
@@ -173,12 +173,12 @@ def test_what_is_no_whole_profile_is_one_sentence(listener, folder, answer, word
 
 
 def test_what_is_too_large_or_too_late_is_left(listener):
-    with pytest.raises(profiling.CaptureError, match="more than 0 MB"):
-        profiling.get(listener.page.replace("/metrics", path("heap")), 5.0, largest=1000)
+    with pytest.raises(download.CaptureError, match="more than 0 MB"):
+        download.get(listener.page.replace("/metrics", path("heap")), 5.0, largest=1000)
     listener.slow = 2.0
     began = time.monotonic()
-    with pytest.raises(profiling.CaptureError, match="no answer came within 0 s"):
-        profiling.get(listener.page.replace("/metrics", path("profile")), 0.2)
+    with pytest.raises(download.CaptureError, match="no answer came within 0 s"):
+        download.get(listener.page.replace("/metrics", path("profile")), 0.2)
     assert time.monotonic() - began < 1.5
 
 
@@ -187,9 +187,9 @@ def test_a_process_that_does_not_answer_is_asked_once(monkeypatch, listener, fol
 
     def get(url, _patience):
         asked.append(url)
-        raise profiling.Stuck("no answer came within 15 s")
+        raise download.Stuck("no answer came within 15 s")
 
-    monkeypatch.setattr(profiling, "get", get)
+    monkeypatch.setattr(download, "get", get)
     told = take(listener, folder)
     (sentence,) = told["unavailable"]
     assert "no answer came within 15 s; check whether the process hangs." in sentence
@@ -233,9 +233,9 @@ def test_a_process_that_ends_meanwhile(monkeypatch, listener, folder, again):
     def get(_url, _patience):
         gone.kill()
         gone.wait()
-        raise profiling.CaptureError("the profile was cut short: the connection ended without an answer")
+        raise download.CaptureError("the profile was cut short: the connection ended without an answer")
 
-    monkeypatch.setattr(profiling, "get", get)
+    monkeypatch.setattr(download, "get", get)
     told = take(listener, folder)
     instead = ", and process 77 runs in its place" if again else ""
     assert told["unavailable"] == [
@@ -252,8 +252,8 @@ def test_a_connection_that_ends_without_an_answer():
             server.accept()[0].close()
 
         threading.Thread(target=hang_up, daemon=True).start()
-        with pytest.raises(profiling.CaptureError, match="cut short: the connection ended without an answer"):
-            profiling.get(f"http://127.0.0.1:{server.getsockname()[1]}/debug/pprof/heap", 5.0)
+        with pytest.raises(download.CaptureError, match="cut short: the connection ended without an answer"):
+            download.get(f"http://127.0.0.1:{server.getsockname()[1]}/debug/pprof/heap", 5.0)
 
 
 def full(_taker, _stem, _content):

@@ -27,7 +27,18 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import containers, process_table, standalone, supervision
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters, metrics_page, sampler, sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
+    counters,
+    cpu_contention,
+    data_gaps,
+    figures,
+    growth_rates,
+    metrics_page,
+    process_rows,
+    sampler,
+    sampling,
+    series_files,
+)
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Sampler, Target
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 
@@ -72,7 +83,7 @@ def watch():
 
 
 def series(folder: Path):
-    return sampler.read_series(str(folder / "resources.csv"))
+    return series_files.read_series(str(folder / "resources.csv"))
 
 
 def test_a_sample(tmp_path, program, watch):
@@ -98,11 +109,11 @@ def test_a_crash_and_a_restart_are_noticed(tmp_path, program, watch):
     supervision.stop(pid_file, 0.0)
     watching.tick(2.0, pages=False)
     watching.tick(3.0, pages=False)
-    row = sampler.row_of(target, series(tmp_path / "s")["manager-1"], {}, NONE)
+    row = process_rows.row_of(target, series(tmp_path / "s")["manager-1"], {}, NONE)
     assert (row["restarts"], row["ended"]) == (0, True)
     program()
     watching.tick(4.0, pages=False)
-    row = sampler.row_of(target, series(tmp_path / "s")["manager-1"], {}, NONE)
+    row = process_rows.row_of(target, series(tmp_path / "s")["manager-1"], {}, NONE)
     assert (row["restarts"], row["ended"]) == (1, False)
 
 
@@ -114,7 +125,7 @@ def test_a_restart_between_two_samples_is_noticed(tmp_path, program, watch):
     supervision.stop(pid_file, 0.0)
     program()
     watching.tick(2.0, pages=False)
-    row = sampler.row_of(target, series(tmp_path / "s")["manager-1"], {}, NONE)
+    row = process_rows.row_of(target, series(tmp_path / "s")["manager-1"], {}, NONE)
     assert (row["restarts"], row["ended"]) == (1, False)
 
 
@@ -129,7 +140,7 @@ def test_the_engine_comes_and_goes(tmp_path, program, watch):
         watching.tick(now, pages=False)
         supervision.stop(str(tmp_path / f"engine-{now}/pid.json"), 0.0)
     watching.tick(4.0, pages=False)
-    row = sampler.row_of(target, series(tmp_path / "s")["engine"], {}, NONE)
+    row = process_rows.row_of(target, series(tmp_path / "s")["engine"], {}, NONE)
     assert (row["restarts"], row["ended"], row["growth"]) == (0, False, None)  # of kind other
 
 
@@ -187,7 +198,7 @@ def test_metrics_are_written_when_they_change(tmp_path, monkeypatch, watch):
         ["1.00", "m", 'warren_b{x="1",y="2"}', "5"],
         ["2.00", "m", "warren_a", "2"],
     ]
-    told = sampler.read_metrics(str(tmp_path / "s/metrics.csv"))
+    told = series_files.read_metrics(str(tmp_path / "s/metrics.csv"))
     assert told["m"]["warren_a"] == {"start": 1.0, "end": 2.0, "max": 2.0}
     assert told[sampling.OWN]["scrapes"]["end"] == 2
 
@@ -220,7 +231,7 @@ def test_a_page_that_falls_silent_is_marked_once(tmp_path, monkeypatch, watch):
     watching = watch(tmp_path / "s", Target("m", pid_file="/nowhere", metrics_url="http://127.0.0.1:1/metrics"))
     for now in range(5):
         watching.tick(float(now), pages=True)
-    changes = sampler.read_metric(str(tmp_path / "s/metrics.csv"), sampling.GOROUTINES)
+    changes = series_files.read_metric(str(tmp_path / "s/metrics.csv"), sampling.GOROUTINES)
     assert changes["m"] == {0.0: 9, 1.0: None, 3.0: 9, 4.0: None}
     assert watching.scrapes_failed == 3
 
@@ -258,7 +269,7 @@ def test_the_page_of_another_manager_is_not_taken_for_its_own(tmp_path, program)
         assert sampling.owns_page(target, supervision.read_record(pid_file).pid) is False
         assert sampling.owns_page(target, os.getpid()) is True
         row = {"source": "/proc", "log": {}, "goroutines": None, "pid": supervision.read_record(pid_file).pid}
-        assert "belongs to another process" in sampler._missing_data_notes(target, row)[0]
+        assert "belongs to another process" in data_gaps.missing_data_notes(target, row)[0]
 
 
 def test_a_dead_manager_does_not_inherit_the_page(tmp_path, program, watch, monkeypatch):
@@ -276,7 +287,7 @@ def test_a_dead_manager_does_not_inherit_the_page(tmp_path, program, watch, monk
         watching.tick(1.0, pages=True)
         supervision.stop(pid_file, 0.0)
         watching.tick(2.0, pages=True)
-    assert list(sampler.read_metric(str(tmp_path / "s/metrics.csv"), "warren_a")) == ["owner"]
+    assert list(series_files.read_metric(str(tmp_path / "s/metrics.csv"), "warren_a")) == ["owner"]
 
 
 def test_what_keeps_a_manager_from_a_cpu_is_written(tmp_path, watch):
@@ -295,9 +306,12 @@ def test_what_keeps_a_manager_from_a_cpu_is_written(tmp_path, watch):
             watching.tick(time.time(), pages=True)
             time.sleep(0.5)
     waited, busy = (
-        sampler.read_metric(str(tmp_path / "s/metrics.csv"), name) for name in (sampling.WAITED, sampling.BUSY)
+        series_files.read_metric(str(tmp_path / "s/metrics.csv"), name) for name in (sampling.WAITED, sampling.BUSY)
     )
-    assert sampler.disturbance(waited["manager-1"], busy[sampling.OWN], [series(tmp_path / "s")["manager-1"]], NONE) > 0
+    assert (
+        cpu_contention.disturbance(waited["manager-1"], busy[sampling.OWN], [series(tmp_path / "s")["manager-1"]], NONE)
+        > 0
+    )
 
 
 def test_sentences_name_everybody_at_once():
@@ -407,11 +421,11 @@ def test_nothing_was_started(folder):
 
 def made(sizes, *, step=1.0, life=(7, "a")):
     count = len(sizes)
-    return sampler.Series(
+    return series_files.Series(
         times=[1000 + step * index for index in range(count)],
         identities=[life] * count,
-        rss=[int(size * sampler.MEGABYTE) for size in sizes],
-        private=[int(size * sampler.MEGABYTE) for size in sizes],
+        rss=[int(size * figures.MEGABYTE) for size in sizes],
+        private=[int(size * figures.MEGABYTE) for size in sizes],
         cpu=[0.5 * index for index in range(count)],
         open_files=[5] * count,
         threads=[2] * count,
@@ -421,7 +435,7 @@ def made(sizes, *, step=1.0, life=(7, "a")):
 def test_peak_and_end():
     known = made([10, 30, 20])
     known.cpu = [1.0, 1.1, 1.9]
-    row = sampler.row_of(Target("m"), known, {"go_goroutines": {"start": 5, "end": 7, "max": 9}}, NONE)
+    row = process_rows.row_of(Target("m"), known, {"go_goroutines": {"start": 5, "end": 7, "max": 9}}, NONE)
     assert (row["rss"]["value"], row["rss_peak"]["value"]) == (20, 30)
     assert (row["cpu"]["value"], row["cpu_share"]["value"], row["cpu_share_peak"]["value"]) == (0.9, 45, 80)
     assert (row["goroutines"], row["goroutines_peak"]) == (7, 9)
@@ -431,9 +445,9 @@ def test_cpu_of_every_life_counts():
     known = made([1, 1, 1, 1])
     known.identities = [(1, "a"), (1, "a"), (2, "b"), (2, "b")]
     known.cpu = [10.0, 11.0, 0.25, 0.5]
-    assert sampler.cpu_use(known)[0] == pytest.approx(1.5)
+    assert process_rows.cpu_use(known)[0] == pytest.approx(1.5)
     known.began_absent = True  # what the first life used before its first sample, it used meanwhile
-    assert sampler.cpu_use(known)[0] == pytest.approx(11.5)
+    assert process_rows.cpu_use(known)[0] == pytest.approx(11.5)
 
 
 @pytest.mark.parametrize(
@@ -451,11 +465,11 @@ def test_waiting_for_a_cpu_that_others_use(own, busy, window, expected):
     times = manager.times[::5]
     waited = {now: 0.8 * (now - 1000) for now in times}
     used = {now: 7.0 + busy * (now - 1000) for now in times}
-    assert sampler.disturbance(waited, used, [manager], window) == pytest.approx(expected)
+    assert cpu_contention.disturbance(waited, used, [manager], window) == pytest.approx(expected)
 
 
 def grown(sizes, **options):
-    return sampler.growth(made(sizes, **options), (1000.0, None), 90.0)
+    return growth_rates.growth(made(sizes, **options), (1000.0, None), 90.0)
 
 
 def noise(seed, count, spread=0.3):
@@ -480,8 +494,10 @@ def test_a_window_too_short_says_how_long_it_takes():
     assert told["rate"] is None
     assert told["needs"] == 90
     assert told["why"] == "the load was steady for only 19 s, and a trend needs 90 s"
-    assert sampler.growth(made([1] * 200), NONE)["why"] == "the load was never steady, because not all containers ran"
-    assert sampler.growth(made([1] * 200), (1000.0, 1050.0))["rate"] is None
+    assert (
+        growth_rates.growth(made([1] * 200), NONE)["why"] == "the load was never steady, because not all containers ran"
+    )
+    assert growth_rates.growth(made([1] * 200), (1000.0, 1050.0))["rate"] is None
 
 
 @pytest.mark.parametrize(("cycle", "size"), [(120, 12.0), (60, 24.0), (120, 24.0)])
@@ -490,12 +506,12 @@ def test_the_saw_tooth_of_a_collector_is_no_growth(cycle, size):
     source = random.Random(cycle)
     alarms = 0
     for _run in range(40):
-        begin, steady = source.randrange(cycle), int(sampler.SHORTEST) + 2
+        begin, steady = source.randrange(cycle), int(growth_rates.SHORTEST) + 2
         heap = [60 + size * ((begin + at) % cycle) / cycle + part for at, part in enumerate(noise(begin, steady))]
-        rate = sampler.growth(made(heap), (1000.0, None))["rate"]
+        rate = growth_rates.growth(made(heap), (1000.0, None))["rate"]
         alarms += rate is not None and rate["low"] > 4
     assert alarms == 0
-    assert sampler.growth(made(heap[:200]), (1000.0, None))["rate"] is None
+    assert growth_rates.growth(made(heap[:200]), (1000.0, None))["rate"] is None
 
 
 def test_a_wild_one_takes_longer():
@@ -517,52 +533,52 @@ def test_how_long_it_takes_is_told_for_each_limit():
 def test_numbers_that_keep_growing():
     known = made([30] * 300)
     known.open_files = [15 + index // 20 for index in range(300)]
-    told = sampler.count_growth(known, known.open_files, (1000.0, None))
+    told = growth_rates.count_growth(known, known.open_files, (1000.0, None))
     assert told["unit"] == "1/min"
     assert 1 < told["low"] <= told["value"] <= told["high"] < 6
     known.open_files = [15 + index % 2 for index in range(300)]
-    assert sampler.count_growth(known, known.open_files, (1000.0, None))["high"] <= 0.2
+    assert growth_rates.count_growth(known, known.open_files, (1000.0, None))["high"] <= 0.2
     known.open_files = [15] * 300
-    still = sampler.count_growth(known, known.open_files, (1000.0, None))
+    still = growth_rates.count_growth(known, known.open_files, (1000.0, None))
     assert (still["value"], still["low"], still["high"]) == (0, 0, 0)
     # Too short, never steady, and a system that does not tell.
-    assert sampler.count_growth(known, known.open_files, (1250.0, None)) is None
-    assert sampler.count_growth(known, known.open_files, (1250.0, None), 40.0) is not None
-    assert sampler.count_growth(known, known.open_files, NONE) is None
-    assert sampler.count_growth(known, [None] * 300, (1000.0, None)) is None
+    assert growth_rates.count_growth(known, known.open_files, (1250.0, None)) is None
+    assert growth_rates.count_growth(known, known.open_files, (1250.0, None), 40.0) is not None
+    assert growth_rates.count_growth(known, known.open_files, NONE) is None
+    assert growth_rates.count_growth(known, [None] * 300, (1000.0, None)) is None
 
 
 def test_goroutines_are_told_when_their_number_changes(tmp_path):
     path = tmp_path / "metrics.csv"
     path.write_text(f"{sampling.METRIC_COLUMNS}\n1.0,m,go_goroutines,29\n2.0,m,other,1\n4.0,m,go_goroutines,31\nx")
-    changes = sampler.read_metric(str(path), "go_goroutines")
+    changes = series_files.read_metric(str(path), "go_goroutines")
     assert changes == {"m": {1.0: 29, 4.0: 31}}
-    assert sampler._values_at([0.5, 1.5, 3.5, 4.5, 9.5], changes["m"]) == [None, 29, 29, 31, 31]
+    assert growth_rates.values_at([0.5, 1.5, 3.5, 4.5, 9.5], changes["m"]) == [None, 29, 29, 31, 31]
     # Until its page was silent.
     path.write_text(f"{path.read_text()[:-1]}6.0,m,go_goroutines,\n8.0,m,go_goroutines,31\n9.0,m,go_goroutines")
-    changes = sampler.read_metric(str(path), "go_goroutines")
-    assert sampler._values_at([4.5, 5.5, 6.5, 8.5, 9.5], changes["m"]) == [31, 31, None, 31, 31]
-    assert sampler.read_metrics(str(path))["m"]["go_goroutines"] == {"start": 29, "end": 31, "max": 31}
+    changes = series_files.read_metric(str(path), "go_goroutines")
+    assert growth_rates.values_at([4.5, 5.5, 6.5, 8.5, 9.5], changes["m"]) == [31, 31, None, 31, 31]
+    assert series_files.read_metrics(str(path))["m"]["go_goroutines"] == {"start": 29, "end": 31, "max": 31}
 
 
 def test_goroutines_that_leak_until_their_page_is_silent_are_no_plateau():
     known = made([30] * 600)
     changes = {1000.0 + second: 20.0 + second for second in range(0, 240, 5)}
     silent = {**changes, 1240.0: None}
-    told = sampler.count_growth(known, sampler._values_at(known.times, silent), (1000.0, None))
+    told = growth_rates.count_growth(known, growth_rates.values_at(known.times, silent), (1000.0, None))
     assert told["low"] > 30  # a minute
     # A number that is not known for most of the time is no plateau either, and one that is is.
     flat = {1000.0: 20.0, 1240.0: None}
-    assert sampler.count_growth(known, sampler._values_at(known.times, flat), (1000.0, None)) is None
+    assert growth_rates.count_growth(known, growth_rates.values_at(known.times, flat), (1000.0, None)) is None
     flat = {1000.0: 20.0, 1240.0: None, 1300.0: 20.0}
-    assert sampler.count_growth(known, sampler._values_at(known.times, flat), (1000.0, None))["high"] == 0
+    assert growth_rates.count_growth(known, growth_rates.values_at(known.times, flat), (1000.0, None))["high"] == 0
 
 
 def test_what_was_not_sampled_is_not_told():
     """A laptop that slept: a minute of samples, and one a quarter of an hour later."""
     known = made([30] * 61)
     known.times[-1] = 2000.0
-    row = sampler.row_of(Target("m"), known, {}, (1000.0, None))
+    row = process_rows.row_of(Target("m"), known, {}, (1000.0, None))
     assert row["growth"]["rate"] is None
     assert row["growth"]["why"] == "nothing was sampled for 941 of the 1000 s of steady load"
     assert (row["open_files_growth"], row["rss"]["value"]) == (None, 30)
@@ -571,14 +587,14 @@ def test_what_was_not_sampled_is_not_told():
 def test_growth_is_that_of_the_last_life():
     known = made([10 + index for index in range(200)])
     known.identities = [(1, "a")] * 150 + [(2, "b")] * 50
-    assert sampler.growth(known, (1000.0, None))["why"].startswith("the load was steady for only 49 s")
+    assert growth_rates.growth(known, (1000.0, None))["why"].startswith("the load was steady for only 49 s")
 
 
 def test_the_result_does_not_grow_with_time(tmp_path):
     sizes = []
     for hours in (1, 2):
         known = made([30 + (index % 7) for index in range(hours * 3600)])
-        row = sampler.row_of(Target("m"), known, {}, (1000.0, None))
+        row = process_rows.row_of(Target("m"), known, {}, (1000.0, None))
         sizes.append(len(json.dumps(row)))
     assert abs(sizes[1] - sizes[0]) < 40
 
@@ -588,8 +604,8 @@ def test_a_line_that_was_cut_off_is_left_out(tmp_path, cut):
     """Also if it looks whole: its last number may have been longer."""
     path = tmp_path / "resources.csv"
     path.write_text(f"{sampling.COLUMNS}\n1.00,m,7,a,1048576,524288,0.10,3,1\n{cut}")
-    assert sampler.read_series(str(path))["m"].times == [1.0]
-    assert sampler.read_series(str(tmp_path / "nothing")) == {}
+    assert series_files.read_series(str(path))["m"].times == [1.0]
+    assert series_files.read_series(str(tmp_path / "nothing")) == {}
 
 
 def test_from_a_page_alone():
@@ -603,11 +619,11 @@ def test_from_a_page_alone():
         "process_start_time_seconds": page(100.0, 200.0, 200.0),
     }
     target = Target("10.0.0.1:8080", metrics_url="http://10.0.0.1:9090/metrics")
-    row = sampler.row_of_page(target, pages)
+    row = process_rows.row_of_page(target, pages)
     assert (row["rss"]["value"], row["rss_peak"]["value"], row["cpu"]["value"]) == (3, 5, 2.5)
     assert (row["source"], row["restarts"], row["open_files_peak"]) == ("metrics", 1, 6)
-    assert "Only the metrics page" in sampler._missing_data_notes(target, {**row, "log": None})[0]
-    assert sampler.row_of_page(target, {}) is None
+    assert "Only the metrics page" in data_gaps.missing_data_notes(target, {**row, "log": None})[0]
+    assert process_rows.row_of_page(target, {}) is None
 
 
 def test_the_program_stands_alone(tmp_path):
@@ -665,7 +681,7 @@ def test_a_manager_has_its_counters_for_every_page(tmp_path, program, watch, mon
     for now in (100.0, 105.0, 110.0):
         watching.tick(now, pages=True)
     rows = [{"name": "m", "kind": "manager"}]
-    sampler._add_counters(rows, series(tmp_path / "s"), str(tmp_path / "s/metrics.csv"))
+    process_rows.add_counters(rows, series(tmp_path / "s"), str(tmp_path / "s/metrics.csv"))
     (allocated,), (cpu,) = (counters.decode(rows[0]["counters"][name]) for name in ("allocated", "cpu"))
     assert [size for _when, size in allocated] == [1e9, 1e9, 1e9 + 1]
     assert cpu[-1][1] == pytest.approx(process_table.cpu_clock(watching.watches[0].pid), abs=0.005)

@@ -1,0 +1,146 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Downloads one pprof profile from a Go program, and checks that it is complete.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+import http.client
+import socket
+import time
+import zlib
+from urllib.parse import urlsplit
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+
+FIELDS = 15  # highest field number in the top-level message of profile.proto
+LARGEST = untrusted.PROFILE  # maximum bytes of a compressed profile; a large program's is about 1 MB
+PATIENCE = 15.0  # timeout in seconds for fetching a profile, in addition to the profile's own duration
+GZIP = b"\x1f\x8b"
+
+
+class CaptureError(Exception):
+    """A profile could not be captured. The message is a clause to embed in a sentence."""
+
+
+class NotServed(CaptureError):
+    """The server responded, but does not serve the requested profile."""
+
+
+class Silent(CaptureError):
+    """The server is unreachable, so requesting its other profiles is pointless."""
+
+
+class Stuck(Silent):
+    """The server did not respond before the timeout."""
+
+
+class NoWay(Silent):
+    """Connecting failed for a reason other than a refusal or timeout, such as an invalid address."""
+
+
+def get(url: str, patience: float, largest: int = LARGEST) -> bytes:
+    """Download and validate a gzipped profile, with a total timeout of ``patience`` seconds. Raises CaptureError."""
+    parts = urlsplit(url)
+    deadline = time.monotonic() + patience
+    # The server is local, so use http.client, which ignores proxy variables and does not follow redirects.
+    connection = http.client.HTTPConnection(parts.hostname or "", parts.port or 80, timeout=min(patience, PATIENCE))
+    try:
+        _connect(connection)
+        connection.sock.settimeout(patience)
+        connection.request("GET", f"{parts.path}?{parts.query}" if parts.query else parts.path)
+        response = connection.getresponse()
+        content = _read_body(response, deadline, largest)
+    except http.client.IncompleteRead as error:
+        raise CaptureError(
+            "the profile was cut short: the connection closed before the profile was complete"
+        ) from error
+    except (socket.timeout, TimeoutError) as error:  # these are the same class from Python 3.10 on
+        raise Stuck(f"no answer came within {patience:.0f} s") from error
+    except ConnectionResetError as error:
+        raise CaptureError("the profile was cut short: the connection ended without an answer") from error
+    except http.client.HTTPException as error:
+        raise CaptureError(f"the server does not speak HTTP ({type(error).__name__})") from error
+    except OSError as error:
+        raise CaptureError(f"the profile was cut short: {error.strerror or error}") from error
+    finally:
+        connection.close()
+    if response.status == 404:
+        raise NotServed("the server has no such profile")
+    if response.status != 200:
+        raise CaptureError(f"the server answers {response.status}: {_first_line(content)}")
+    check(content)
+    return content
+
+
+def _connect(connection: http.client.HTTPConnection) -> None:
+    try:
+        connection.connect()
+    except ConnectionRefusedError as error:
+        raise Silent("nothing listens there") from error
+    except (socket.timeout, TimeoutError):
+        raise
+    except OSError as error:
+        raise NoWay(f"the connection failed: {error.strerror or error}") from error
+
+
+def _read_body(response: http.client.HTTPResponse, deadline: float, largest: int) -> bytes:
+    content = bytearray()
+    while True:
+        if time.monotonic() > deadline:
+            raise TimeoutError
+        part = response.read1(65536)
+        if not part:
+            # read1() does not raise an error if the body is shorter than its Content-Length.
+            if response.length:
+                raise http.client.IncompleteRead(bytes(content), response.length)
+            return bytes(content)
+        content += part
+        if len(content) > largest:
+            raise CaptureError(f"it has more than {largest >> 20} MB")
+
+
+def _first_line(content: bytes) -> str:
+    lines = content.decode("utf-8", "replace").split("\n")
+    return next((untrusted.line(line.strip()[:120]) for line in lines if line.strip()), "nothing")
+
+
+def check(content: bytes) -> None:
+    """Raise CaptureError unless ``content`` is a complete gzip stream that contains a pprof profile."""
+    if not content:
+        raise CaptureError("the profile is empty")
+    if content[:2] != GZIP:
+        raise CaptureError(f"the response is not a profile: {_first_line(content)!r}")
+    limit = untrusted.profile_limit(len(content))
+    try:
+        unpacked = untrusted.unpack(content, "it", limit)
+    except zlib.error as error:
+        raise CaptureError(f"the profile is corrupt ({error})") from error
+    except untrusted.TooLarge as error:
+        raise CaptureError(f"it unpacks to more than {untrusted.megabytes(limit)}") from error
+    except EOFError as error:
+        raise CaptureError("the profile was cut short") from error
+    if not _is_profile_message(unpacked):
+        raise CaptureError("the response is not a profile")
+
+
+def _is_profile_message(content: bytes) -> bool:
+    """Return whether the top-level fields of ``content`` match profile.proto. The controller parses the rest."""
+    offset, types, fields = 0, 0, 0
+    try:
+        while offset < len(content):
+            fields += 1
+            if fields > untrusted.PROFILE_FIELDS:
+                return False
+            tag, offset = untrusted.varint(content, offset)
+            size, offset = untrusted.varint(content, offset)
+            if not 1 <= tag >> 3 <= FIELDS or tag & 7 not in (0, 2):
+                return False
+            offset += size if tag & 7 else 0
+            types += tag == 0x0A  # 0x0A is the tag of the sample_type field
+    except (IndexError, OverflowError):
+        return False
+    return offset == len(content) and types > 0

@@ -1,0 +1,136 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Estimates how long a manager waited for a CPU because of other programs or the hypervisor.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+import math
+from typing import Any
+
+from . import sampling
+from .figures import measurement
+from .series_files import Series, read_metric
+
+MAX_WAIT_POINTS = 7200  # a manager's cpu_wait series is downsampled to at most this many points
+
+
+def add_disturbance(
+    rows: list[dict[str, Any]], series: dict[str, Series], path: str, window: tuple[float | None, float | None]
+) -> None:
+    """Add to each manager's row how long the manager waited for a CPU because of contention, or None if unknown.
+
+    ``disturbed`` is the wait caused by other programs on the host, and ``stolen`` the wait caused by the hypervisor.
+    ``cpu_wait`` is their sum over time: space-separated ``Unix time:cumulative ms`` pairs, then ``@Unix time`` for each
+    sample at which the manager was idle. It is one string, which Ansible handles much faster than a list of numbers.
+    The row of hollow workers gets only ``cpu_wait``.
+    """
+    stolen = read_metric(path, sampling.STOLEN).get(sampling.OWN, {})
+    waited, busy = read_metric(path, sampling.WAITED), read_metric(path, sampling.BUSY).get(sampling.OWN, {})
+    asleep = read_metric(path, sampling.ASLEEP)
+    kinds = {row["name"]: row["kind"] for row in rows}
+    own = [each for name, each in series.items() if kinds.get(name) in ("manager", "worker")]
+    for row in rows:
+        if row["kind"] == "manager":
+            share = disturbance(waited.get(row["name"], {}), busy, own, window)
+            row["disturbed"] = measurement(share, "ms/s", None, 1)
+            share = steal(stolen, busy, series.get(row["name"], Series()), window)
+            row["stolen"] = measurement(share, "ms/s", None, 1)
+        if row["kind"] == "manager" or row["name"] in waited:
+            points = cpu_wait(waited.get(row["name"], {}), stolen, busy, own)
+            kept = points[:: -max(1, math.ceil(len(points) / MAX_WAIT_POINTS))][::-1]
+            sleeping = sorted(asleep.get(row["name"], {}))[-MAX_WAIT_POINTS:]
+            words = [f"{now:.2f}:{1e3 * total:.0f}" for now, total in kept] + [f"@{now:.2f}" for now in sleeping]
+            row["cpu_wait"] = " ".join(words)
+
+
+def cpu_wait(
+    waited: dict[float, float | None],
+    stolen: dict[float, float | None],
+    busy: dict[float, float | None],
+    own: list[Series],
+) -> list[tuple[float, float]]:
+    """Estimate how long other programs and the hypervisor delayed a manager, as ``(Unix time, cumulative seconds)``.
+
+    The arguments are as for disturbance() and steal(). A stolen CPU stalls whatever runs on it, so between two samples
+    the manager may have lost all of the steal time, capped at the stolen fraction of the demanded CPU time.
+    """
+    used_by_warren = [dict(zip(each.times, each.cpu)) for each in own]
+    times = sorted(busy)
+    points = [(now, 0.0) for now in times[:1]]
+    for before, now in zip(times, times[1:]):
+        used, lost = _increase(busy, before, now), _increase(stolen, before, now)
+        warren = sum(_increase(each, before, now) for each in used_by_warren)
+        delay = _increase(waited, before, now) * (max(0.0, 1 - warren / used) if used else 0.0)
+        if lost:
+            delay += min(lost, (now - before) * lost / (lost + used))
+        points.append((now, points[-1][1] + delay))
+    return points
+
+
+def _increase(counter: dict[float, float | None], before: float, now: float) -> float:
+    """Return how much a counter grew between two samples; 0 if either sample is missing or the counter was reset."""
+    first, last = counter.get(before), counter.get(now)
+    return 0.0 if first is None or last is None else max(0.0, last - first)
+
+
+def disturbance(
+    waited: dict[float, float | None],
+    busy: dict[float, float | None],
+    own: list[Series],
+    window: tuple[float | None, float | None],
+) -> float | None:
+    """Return the ms per second that a manager's threads waited for a CPU because of other programs; None if unknown.
+
+    ``waited`` is the manager's cumulative wait and ``busy`` the machine's cumulative CPU time, in seconds by Unix time.
+    Warren's processes (``own``) also wait for each other, so the wait is scaled by the other programs' share of the CPU
+    time.
+    """
+    times = _shared_times(waited, busy, window)
+    if len(times) < 2:
+        return None
+    first, last = min(times), max(times)
+    used = _increase_between(busy, first, last)
+    warren = sum(_increase_between(dict(zip(each.times, each.cpu)), first, last) for each in own)
+    others = min(1.0, max(0.0, 1 - warren / used)) if used > 0 else 0.0
+    return 1e3 * _increase_between(waited, first, last) * others / (last - first)
+
+
+def steal(
+    stolen: dict[float, float | None],
+    busy: dict[float, float | None],
+    manager: Series,
+    window: tuple[float | None, float | None],
+) -> float | None:
+    """Return the ms per second that a manager waited because the hypervisor withheld the CPU; None if unknown.
+
+    The kernel counts steal time only for the whole machine, and only while something is runnable. So the manager is
+    charged in proportion to its share of the CPU time. However many cores it uses, the result is capped at the stolen
+    fraction of the demanded CPU time.
+    """
+    times = _shared_times(stolen, busy, window)
+    if len(times) < 2 or not manager.times:
+        return None
+    first, last = min(times), max(times)
+    lost, used = _increase_between(stolen, first, last), _increase_between(busy, first, last)
+    if not used:
+        return 0.0
+    share = min(1.0, _increase_between(dict(zip(manager.times, manager.cpu)), first, last) / used)
+    return 1e3 * min(lost * share / (last - first), lost / (lost + used))
+
+
+def _shared_times(
+    one: dict[float, float | None], other: dict[float, float | None], window: tuple[float | None, float | None]
+) -> list[float]:
+    """Return the times within the window at which both counters were read."""
+    begin, end = window
+    return [now for now in one if now in other and (begin is None or now >= begin) and (end is None or now <= end)]
+
+
+def _increase_between(values: dict[float, float | None], first: float, last: float) -> float:
+    """Return how much a counter grew from time ``first`` to ``last``, ignoring drops caused by a process restart."""
+    known = [value for now, value in sorted(values.items()) if first <= now <= last and value is not None]
+    return sum(max(0.0, later - before) for before, later in zip(known, known[1:]))

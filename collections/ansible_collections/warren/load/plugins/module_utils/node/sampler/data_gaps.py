@@ -1,0 +1,74 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Explains to the user why data about a process is missing.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.warren.load.plugins.module_utils.node import (
+    host,
+    process_table,
+    programs,
+)
+
+from . import metrics_page, sampling
+
+LOST = (
+    "Errors and warnings in the log of {} were counted only in part: the log was rotated, and some files are gone or "
+    "not compressed with gzip. To get a full count, keep more rotated files."
+)
+
+
+def no_data_message(target: sampling.Target) -> str:
+    """Return a message that explains why a process has no memory and CPU data."""
+    _pid, why = sampling.find(target)
+    sentence = f"Memory and CPU of {target.name} are not known: {why}"
+    url = target.metrics_url
+    if url:
+        try:
+            metrics_page.values(metrics_page.get(url, sampling.PAGE_TIMEOUT))
+        except (OSError, ValueError) as error:
+            sentence += f", and {url} does not help ({getattr(error, 'strerror', None) or error})"
+    return sentence + "."
+
+
+def is_hybrid(target: sampling.Target) -> bool:
+    """Return whether a manager also acts as a worker: its binary supports --manager-only, but runs without the flag."""
+    pid = sampling.find(target)[0] if target.kind == "manager" else None
+    if pid is None or "--manager-only" in process_table.command_line(pid):
+        return False
+    program, _why = host.program(pid)
+    try:
+        return program is not None and "--manager-only" in programs.features(program["path"])["flags"]
+    except (programs.ProgramError, OSError):
+        return False
+
+
+def missing_data_notes(target: sampling.Target, row: dict[str, Any]) -> list[str]:
+    """Return messages about the data that is missing from a process's row, with {} in place of the process name."""
+    notes = []
+    if row["source"] == "metrics":
+        notes.append(
+            f"Only the metrics page {target.metrics_url} is available for {{}}: the process's CPU share, threads, "
+            "crashes and log are unknown. To measure them, list the process's host in the inventory."
+        )
+    elif row["log"] is None and target.kind != "other":
+        notes.append(
+            "Errors and warnings in the log of {} were not counted: the login user cannot read the log file or "
+            "journal, or journalctl failed or timed out. To name the log file, set the host variable "
+            "warren_load_log_file."
+        )
+    if target.metrics_url and row["goroutines"] is None:
+        if row["pid"] and not sampling.owns_page(target, row["pid"]):
+            notes.append(
+                f"Goroutines and metrics of {{}} are not known: {target.metrics_url} belongs to another process "
+                "(Warren's HTTP address is fixed, and only one manager per host can listen on it)."
+            )
+        else:
+            notes.append(f"Goroutines and metrics of {{}} are not known: {target.metrics_url} does not answer.")
+    return notes

@@ -1,0 +1,23 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Formats the numbers in the sampler's result rows.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+MEGABYTE = 1 << 20  # MB as in Warren's load testing guide, whose script divides ps's KiB by 1024
+
+
+def megabytes(size: float, count: int) -> dict[str, Any]:
+    return {"value": round(size / MEGABYTE, 2), "unit": "MB", "low": None, "high": None, "n": count}
+
+
+def measurement(value: float | None, unit: str, count: int | None, digits: int) -> dict[str, Any] | None:
+    if value is None:
+        return None
+    return {"value": round(value, digits), "unit": unit, "low": None, "high": None, "n": count}

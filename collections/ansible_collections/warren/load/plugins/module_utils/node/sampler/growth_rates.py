@@ -1,0 +1,97 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Estimates how fast a process's memory, open files and goroutines grow under steady load.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible_collections.warren.load.plugins.module_utils.stats import trends
+
+from .figures import MEGABYTE, measurement
+from .series_files import Series
+
+SHORTEST = 300.0  # minimum seconds for a memory trend: 2.5 times Go's longest gap between garbage collections
+SHORTEST_COUNT = 90.0  # minimum seconds for a trend in open files or goroutines, which GC does not affect
+CONFIDENCE = 0.99  # confidence level of each process's trend; high, because the worst of several processes counts
+# Memory growth limits in MB/min for short and for sustained loads (roles/load/files/objectives.yml).
+LIMITS = (4.0, 1.0)
+RESOLUTION = LIMITS[0]  # MB/min; a confidence interval that includes both 0 and this rate is too wide to report
+
+
+def growth(series: Series, window: tuple[float | None, float | None], shortest: float = SHORTEST) -> dict[str, Any]:
+    """Return the growth rate of a process's anonymous memory under steady load, or ``why`` the rate is unknown.
+
+    ``rate`` is in MB/min, and comes from the half of the window with the slower growth (see stats/trends.py). If the
+    window was too short, ``needs`` is the number of seconds that would be enough to judge every limit.
+    """
+    result: dict[str, Any] = {"rate": None, "window": None, "needs": None, "why": ""}
+    begin, end = window
+    if begin is None:
+        return {**result, "why": "the load was never steady, because not all containers ran"}
+    kept = [
+        (now, size / MEGABYTE)
+        for now, size, process in zip(series.times, series.private, series.identities)
+        if now >= begin and (end is None or now <= end) and process == series.identities[-1]
+    ]
+    span = kept[-1][0] - kept[0][0] if kept else 0.0
+    result["window"] = measurement(span, "s", len(kept), 1)
+    short = f"the load was steady for only {span:.0f} s"
+    if span < shortest or len(kept) < 4:
+        return {**result, "needs": shortest, "why": f"{short}, and a trend needs {shortest:.0f} s"}
+    found = trends.sustained([now / 60 for now, _size in kept], [size for _now, size in kept], CONFIDENCE)
+    rate = (found.slope, found.low, found.high)
+    gap = max(later[0] - before[0] for before, later in zip(kept, kept[1:]))
+    if found.high is None and gap > span / trends.BLOCKS:
+        return {**result, "why": f"nothing was sampled for {gap:.0f} of the {span:.0f} s of steady load"}
+    if found.high is None or (found.high >= RESOLUTION and (found.low is None or found.low <= 0)):
+        # The width of a slope's confidence interval is proportional to the observation time to the power of -3/2.
+        reach = found.high - found.slope if found.high is not None else 0.0
+        first, result["needs"] = (-(-span * max(1.5, (reach / limit) ** (2 / 3)) // 30) * 30 for limit in LIMITS)
+        needs = f"about {first:.0f} s to detect"
+        if result["needs"] > first:
+            needs += f" growth of {LIMITS[0]:g} MB a minute, and {result['needs']:.0f} s to detect {LIMITS[1]:g}"
+        return {**result, "why": f"{short}, and its memory changes so unevenly that a trend needs {needs}"}
+    value, low, high = (None if part is None else round(part, 3) for part in rate)
+    result["rate"] = {"value": value, "unit": "MB/min", "low": low, "high": high, "n": int(found.effective)}
+    return result
+
+
+def count_growth(
+    series: Series, values: list[Any], window: tuple[float | None, float | None], shortest: float = SHORTEST_COUNT
+) -> dict[str, Any] | None:
+    """Return the growth per minute of a count, such as open files, under steady load; None if data is insufficient."""
+    begin, end = window
+    steady = [
+        (now / 60, value)
+        for now, value, process in zip(series.times, values, series.identities)
+        if begin is not None and now >= begin and (end is None or now <= end) and process == series.identities[-1]
+    ]
+    kept = [(now, float(value)) for now, value in steady if value is not None]
+    if len(kept) < 4 or 60 * (kept[-1][0] - kept[0][0]) < shortest:
+        return None
+    found = trends.sustained([now for now, _value in kept], [value for _now, value in kept], CONFIDENCE)
+    if found.low is None or found.high is None:
+        return None
+    if 2 * len(kept) < len(steady) and found.low <= 0:
+        return None  # most values are missing, which is too little evidence to rule out growth
+    value, low, high = (round(part, 3) for part in (found.slope, found.low, found.high))
+    return {"value": value, "unit": "1/min", "low": low, "high": high, "n": int(found.effective)}
+
+
+def values_at(times: list[float], changes: dict[float, float | None]) -> list[float | None]:
+    """Return the value in effect at each of ``times``, given ``{time of change: new value}``; None where unknown."""
+    found: list[float | None] = []
+    ordered = sorted(changes.items(), key=lambda change: change[0])
+    index = 0
+    last: float | None = None
+    for now in times:
+        while index < len(ordered) and ordered[index][0] <= now:
+            last = ordered[index][1]
+            index += 1
+        found.append(last)
+    return found

@@ -1,0 +1,198 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Summarises the samples of each process as a result row.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+import platform
+from typing import Any
+
+from ansible_collections.warren.load.plugins.module_utils.node import (
+    process_table,
+)
+
+from . import counters, sampling
+from .figures import measurement, megabytes
+from .growth_rates import SHORTEST, SHORTEST_COUNT, count_growth, growth, values_at
+from .series_files import Series, read_metric
+
+# CPU seconds that a typical host needs for the benchmark sampling.WORK; an emulated host needs ten times as long.
+ORDINARY = 0.005
+
+
+def row_of(
+    target: sampling.Target,
+    series: Series,
+    pages: dict[str, dict[str, float]],
+    window: tuple[float | None, float | None],
+    alive: dict[float, float | None] | None = None,
+    shortest: float = SHORTEST,
+) -> dict[str, Any]:
+    """Summarise a process's samples as a result row. ``alive`` maps the time of each change to its goroutine count."""
+    cpu, peak, peak_at = cpu_use(series)
+    span = series.times[-1] - series.times[0]
+    count = len(series.times)
+    instances = len(dict.fromkeys(series.identities))
+    goroutines = pages.get(sampling.GOROUTINES)
+    row = {
+        "name": target.name,
+        "kind": target.kind,
+        "pid": series.identities[-1][0],
+        "source": "/proc" if process_table.has_proc() else "ps",
+        "rss": megabytes(series.rss[-1], 1),
+        "rss_peak": megabytes(max(series.rss), count),
+        "rss_peak_at": series.times[series.rss.index(max(series.rss))],
+        "cpu": measurement(cpu, "s", count, 2),
+        "cpu_share": measurement(100 * cpu / span if cpu is not None and span else None, "%", count, 2),
+        "cpu_share_peak": measurement(peak, "%", count, 1),
+        "cpu_share_peak_at": peak_at,
+        **_last_and_peak("open_files", series.open_files),
+        **_last_and_peak("threads", series.threads),
+        "goroutines": int(goroutines["end"]) if goroutines else None,
+        "goroutines_peak": int(goroutines["max"]) if goroutines else None,
+        "goroutines_peak_at": max(alive.items(), key=lambda seen: seen[1] or 0)[0] if alive and goroutines else None,
+        "restarts": 0 if target.transient else instances - 1,
+        "ended": series.absent and not target.transient,
+        "growth": None if target.kind == "other" else growth(series, window, shortest),
+        "open_files_growth": None,
+        "goroutines_growth": None,
+    }
+    if target.kind != "other":
+        row["open_files_growth"] = count_growth(series, series.open_files, window, min(shortest, SHORTEST_COUNT))
+        row["goroutines_growth"] = count_growth(
+            series, values_at(series.times, alive or {}), window, min(shortest, SHORTEST_COUNT)
+        )
+    if target.kind == "manager":
+        row["metrics"] = {
+            name: values
+            for name, values in pages.items()
+            if name not in (sampling.WAITED, sampling.ASLEEP, sampling.USED)
+        }
+    if target.kind == "worker":
+        row["containers"] = containers_of(pages)
+    return row
+
+
+def containers_of(pages: dict[str, dict[str, float]]) -> dict[str, Any] | None:
+    """Return the number and peak memory of a worker's containers, or None if no containers were seen."""
+    count, memory, shims = (pages.get(name) for name in sampling.CONTAINERS)
+    if count is None or memory is None or shims is None:
+        return None
+    return {
+        "count": int(count["end"]),
+        "count_peak": int(count["max"]),
+        "memory_peak": megabytes(memory["max"], int(count["max"])),
+        "shims_peak": megabytes(shims["max"], int(count["max"])),
+    }
+
+
+def row_of_page(target: sampling.Target, pages: dict[str, dict[str, float]]) -> dict[str, Any] | None:
+    """Build a result row from a process's metrics page alone, as when only its address is known; None without data."""
+    rss, cpu = pages.get("process_resident_memory_bytes"), pages.get("process_cpu_seconds_total")
+    if rss is None:
+        return None
+    files, goroutines = pages.get("process_open_fds"), pages.get(sampling.GOROUTINES)
+    began = pages.get("process_start_time_seconds", {"start": 0, "end": 0, "max": 0})
+    return {
+        "name": target.name,
+        "kind": target.kind,
+        "pid": None,
+        "source": "metrics",
+        "rss": megabytes(rss["end"], 1),
+        "rss_peak": megabytes(rss["max"], 1),
+        "rss_peak_at": None,
+        "cpu": measurement(cpu["end"] - cpu["start"] if cpu else None, "s", 1, 2),
+        "cpu_share": None,
+        "cpu_share_peak": None,
+        "open_files": int(files["end"]) if files else None,
+        "open_files_peak": int(files["max"]) if files else None,
+        "threads": None,
+        "threads_peak": None,
+        "goroutines": int(goroutines["end"]) if goroutines else None,
+        "goroutines_peak": int(goroutines["max"]) if goroutines else None,
+        "restarts": int(began["end"] != began["start"]),
+        "ended": False,
+        "growth": None,
+        "open_files_growth": None,
+        "goroutines_growth": None,
+        "metrics": pages,
+    }
+
+
+def cpu_use(series: Series) -> tuple[float | None, float | None, float | None]:
+    """Return a process's total CPU seconds across restarts, its peak use in % of a core, and the peak's Unix time."""
+    total = 0.0
+    shares: list[tuple[float, float]] = []
+    before: tuple[float, float] | None = None
+    if series.began_absent and series.cpu:
+        total = series.cpu[0] or 0.0
+    for index, spent in enumerate(series.cpu):
+        if spent is None:
+            return None, None, None
+        now = series.times[index]
+        if index and series.identities[index] != series.identities[index - 1]:
+            # The process restarted since the previous sample, so all of its CPU time is new.
+            total, before = total + spent, (now, spent)
+            continue
+        if before is not None:
+            total += spent - before[1]
+            if now > before[0]:
+                shares.append((100 * (spent - before[1]) / (now - before[0]), now))
+        before = (now, spent)
+    return (total, *max(shares)) if shares else (total, None, None)
+
+
+def add_counters(rows: list[dict[str, Any]], series: dict[str, Series], path: str) -> None:
+    """Add ``counters`` to each manager's row: ``cpu`` (s), ``allocated`` and ``rss`` (bytes); see counters.py."""
+    managers = [row for row in rows if row["kind"] == "manager"]
+    if not managers:
+        return
+    used, page_cpu, allocated = (
+        read_metric(path, name) for name in (sampling.USED, sampling.PAGE_CPU, sampling.ALLOCATED)
+    )
+    for row in managers:
+        name = row["name"]
+        own = series.get(name, Series())
+        restarts = sorted(
+            now for now, one, last in zip(own.times[1:], own.identities[1:], own.identities) if one != last
+        )
+        cpu = used.get(name) or dict(zip(own.times, own.cpu)) or page_cpu.get(name, {})
+        row["counters"] = {
+            "cpu": counters.encode(cpu, restarts),
+            "allocated": counters.encode(allocated.get(name, {}), restarts),
+            "rss": counters.encode(dict(zip(own.times, own.rss)), restarts),
+        }
+
+
+def sampler_row(own: Series, pages: dict[str, dict[str, float]], interval: float) -> dict[str, Any] | None:
+    """Return a result row with the sampler's own overhead, or None if it recorded no samples."""
+    if not own.times:
+        return None
+    cpu = cpu_use(own)[0]
+    span = own.times[-1] - own.times[0]
+    scrapes, spent, failed, work = (
+        pages.get(name, {}).get("end", 0.0) for name in ("scrapes", "scrape_s", "scrapes_failed", "work_s")
+    )
+    return {
+        "host": platform.node(),
+        "samples": len(own.times),
+        "began": own.times[0],
+        "ended": own.times[-1],
+        "interval": measurement(interval, "s", None, 2),
+        "duration": measurement(span, "s", None, 1),
+        "cpu_share": measurement(100 * cpu / span if cpu is not None and span else None, "%", len(own.times), 2),
+        "rss": megabytes(max(own.rss), len(own.times)),
+        "scrapes": int(scrapes),
+        "scrape_time": measurement(1000 * spent / scrapes if scrapes else None, "ms", int(scrapes), 2),
+        "scrapes_failed": int(failed),
+        "slowness": measurement(work / ORDINARY if work else None, "1", 1, 1),
+    }
+
+
+def _last_and_peak(name: str, values: list[int | None]) -> dict[str, int | None]:
+    known = [value for value in values if value is not None]
+    return {name: known[-1] if known else None, f"{name}_peak": max(known) if known else None}

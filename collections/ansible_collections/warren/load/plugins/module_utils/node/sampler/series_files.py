@@ -1,0 +1,152 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads the CSV files that the sampler recorded.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+import csv
+import math
+import re
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field
+
+from ansible_collections.warren.load.plugins.module_utils.node.csv_cells import parsed, unguarded
+from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
+
+from . import sampling
+
+GLUED = re.compile(r"\d{10}\.\d\d,")  # matches a second timestamp in a line, which means that two lines were joined
+
+
+@dataclass
+class Series:
+    """The samples of one process. All lists have the same length, with None where the OS gave no value."""
+
+    times: list[float] = field(default_factory=list)
+    identities: list[tuple[int, str]] = field(default_factory=list)
+    rss: list[int] = field(default_factory=list)
+    private: list[int] = field(default_factory=list)
+    cpu: list[float | None] = field(default_factory=list)
+    open_files: list[int | None] = field(default_factory=list)
+    threads: list[int | None] = field(default_factory=list)
+    absent: bool = False  # the process was not running at the last sample
+    began_absent: bool = False  # the process was not running at the first sample
+
+
+def _ignore(_record: str) -> None:
+    """Discard an unparsable line. Used on a second pass over a file, when such lines have already been counted."""
+
+
+def read_unreadable(path: str) -> Tally:
+    """Read the sampler's file of records that it could not parse, and return them as a tally."""
+    tally = Tally()
+    damaged = tally.of(sampling.UNREADABLE_FILE)
+    for line in data_lines(path, damaged):
+        try:
+            source, name, count, example = map(unguarded, next(csv.reader([line]), []))
+            tally.add(source, example, name, int(count))
+        except (ValueError, csv.Error):
+            damaged(line)
+    return tally
+
+
+def read_series(path: str, unreadable: Callable[[str], None] = _ignore) -> dict[str, Series]:
+    """Read resources.csv into a Series for each process name. ``unreadable`` is called with each corrupt line."""
+    found: dict[str, Series] = {}
+    for line in data_lines(path, unreadable):
+        words = line.rstrip("\n").split(",")
+        # A full disk can truncate a line, and the next line is then joined to it.
+        if len(words) < 9 or GLUED.search(",".join(words[1:-7])):
+            unreadable(line)
+            continue
+        # The process name comes from the inventory, and is the only field that may contain commas.
+        name = parsed(",".join(words[1:-7]))
+        pid, start_time, rss, private, cpu, files, threads = words[-7:]
+        series = found.setdefault(name, Series())
+        try:
+            if not any(words[-7:]):
+                series.absent = True
+                series.began_absent = series.began_absent or not series.times
+                continue
+            values = (_finite(words[0]), (int(pid), start_time), int(rss), int(private or rss))
+            rest = (_finite(cpu) if cpu else None, int(files) if files else None, int(threads) if threads else None)
+        except ValueError:
+            unreadable(line)
+            continue
+        series.absent = False
+        series.times.append(values[0])
+        series.identities.append(values[1])
+        series.rss.append(values[2])
+        series.private.append(values[3])
+        series.cpu.append(rest[0])
+        series.open_files.append(rest[1])
+        series.threads.append(rest[2])
+    return found
+
+
+def read_metrics(path: str, unreadable: Callable[[str], None] = _ignore) -> dict[str, dict[str, dict[str, float]]]:
+    """Read metrics.csv into ``{process: {metric: {start, end, max}}}``. An unchanged metric has only one line."""
+    found: dict[str, dict[str, dict[str, float]]] = {}
+    for _time, name, metric, value in _metric_lines(path, unreadable):
+        if value is not None:
+            known = found.setdefault(name, {}).setdefault(metric, {"start": value, "end": value, "max": value})
+            known["end"] = value
+            known["max"] = max(known["max"], value)
+    return found
+
+
+def read_metric(path: str, metric: str) -> dict[str, dict[float, float | None]]:
+    """Return one metric's recorded values as ``{process: {Unix time: value}}``.
+
+    Most metrics are recorded only when they change. None marks the time at which a page stopped giving the metric.
+    """
+    found: dict[str, dict[float, float | None]] = {}
+    for when, name, each, value in _metric_lines(path, _ignore, metric):
+        if each == metric:
+            found.setdefault(name, {})[when] = value
+    return found
+
+
+def _metric_lines(
+    path: str, unreadable: Callable[[str], None], containing: str = ""
+) -> Iterator[tuple[float, str, str, float | None]]:
+    """Yield ``(Unix time, process, metric, value)`` for each line of metrics.csv."""
+    for line in data_lines(path, unreadable):
+        if containing.partition("{")[0] not in line:
+            continue
+        try:
+            # Parse each line separately, so that an unclosed quote cannot swallow the following lines.
+            when, name, metric, value = map(unguarded, next(csv.reader([line]), []))
+            yield _finite(when), name, metric, None if (metric, value) == (sampling.GOROUTINES, "") else _finite(value)
+        except (ValueError, csv.Error):
+            unreadable(line)
+
+
+def _finite(text: str) -> float:
+    number = float(text)
+    if not math.isfinite(number):
+        raise ValueError(f"{text} is not a finite number")
+    return number
+
+
+def data_lines(path: str, unreadable: Callable[[str], None] = _ignore) -> Iterator[str]:
+    """Yield the lines of a CSV file after its header.
+
+    A last line without a newline may be truncated in the middle of a number, so it goes to ``unreadable`` instead.
+    """
+    try:
+        with open(path, encoding="utf-8", errors="replace", newline="") as stream:
+            next(stream, None)
+            for line in stream:
+                if line.endswith("\n"):
+                    yield line
+                else:
+                    unreadable(line)
+    except FileNotFoundError:
+        return  # nothing was sampled, which the callers report
+    except OSError as error:
+        unreadable(f"{error.strerror}")
