@@ -14,6 +14,7 @@ from ansible import context
 
 from ansible_collections.warren.load.plugins.action import _fail
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, USER_TASKS
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.settings import mistyped, unused
@@ -127,7 +128,8 @@ class _Check:
             own = self.hosts[self.reader].items()
             cluster = cluster_lookup.derive(*self.context, {name: value for name, value in own if name not in typed})
             steps = cluster_lookup.scenario(*self.context).each_step() if self.playbook == "run" else ()
-            churns = [step.given.get("churn", cluster["churn"]) for step in steps if step.phase == "hold"]
+            holds = (step for step in steps if "churn" in PHASES.get(step.phase, USER_TASKS).settings)
+            churns = [step.given.get("churn", cluster["churn"]) for step in holds]
             reasons += unused.by_cluster(cluster, self.playbook, bool(churns) and not any(churns))
             if self.playbook == "cluster-up":  # a run has these in its plan
                 yield from cluster["_notes"]

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import lzma
 import os
@@ -25,6 +26,7 @@ ARCHITECTURES = ("amd64", "arm64")
 PLACE = "{arch}"
 LARGEST = 1024 * untrusted.MEGABYTE  # maximum bytes of a release; Warren's is about 100 MB
 FILES = 1000  # maximum number of files in a release archive
+RELEASE_URL = re.compile(r"/releases/download/v(\d+)\.(\d+)\.")
 DIGEST = re.compile(r"[0-9a-f]{64}")
 
 Opener = t.Callable[[str], t.Any]  # opens a URL and returns a readable stream
@@ -64,16 +66,24 @@ def find(source: str, digests: t.Any, folder: Path, opener: Opener, only_look: b
     return found
 
 
-def dialect_of(source: str, digests: object, folder: Path) -> str:
-    """Return the dialect of the program that ``source`` names, or "" if it is unknown. Downloads and runs nothing."""
-    try:
-        if is_url(source):
+def dialect_of(source: str, digests: object = None, folder: Path | None = None) -> str:
+    """Return the dialect of the program that ``source`` names, or "" if it is unknown. Downloads and runs nothing.
+
+    For a URL, the copy in the downloads ``folder`` decides. Without a copy, the version in a release URL does.
+    """
+    with contextlib.suppress(SourceError, OSError):  # find() reports these
+        if not is_url(source):
+            paths = [_local_path(source, name) for name in ARCHITECTURES]
+        elif folder:
             paths = [_download_path(folder, digest) for digest in _parse_digests(source, digests).values()]
         else:
-            paths = [_local_path(source, name) for name in ARCHITECTURES]
-        return next((_cached_dialect(path, path.stat().st_mtime_ns) for path in paths if path.is_file()), "")
-    except (SourceError, OSError):  # find() reports these
-        return ""
+            paths = []
+        for path in paths:
+            if path.is_file() and (dialect := _cached_dialect(path, path.stat().st_mtime_ns)):
+                return dialect
+    if is_url(source) and (release := RELEASE_URL.search(source)):
+        return "containers" if (int(release[1]), int(release[2])) >= (1, 1) else "tasks"
+    return ""
 
 
 @functools.cache

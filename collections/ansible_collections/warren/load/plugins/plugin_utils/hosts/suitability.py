@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import os
-import re
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
@@ -18,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.programs import (
     dialect_in,
 )
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload
-from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import PLACE, is_url
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import PLACE, dialect_of, is_url
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import HEAVY_NODE
 from ansible_collections.warren.load.plugins.plugin_utils.settings import services_file
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES, SIMULATOR
@@ -29,7 +28,6 @@ from .provider import ROLES, Facts, Findings, MachineType, Provider, Row
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
-RELEASE_URL = re.compile(r"/releases/download/v(\d+)\.(\d+)\.")
 # Estimate of what containers can use: the kernel keeps a share, and the system, containerd and Warren need some MB.
 USABLE_SHARE, SYSTEM_MB = 0.9, 300
 CONTAINERS = {name: scale["services"] * scale["replicas"] for name, scale in SCALES.items() if name != "custom"}
@@ -43,7 +41,7 @@ def intended_use(public: Public, read_services: t.Callable[[str], str]) -> dict[
     default_managers = public.given("manager_hosts") is None and public.given("managers") is None
     return {
         "binary": binary,
-        "one_manager": default_managers and (_any_dialect(binary) or public.get("dialect")) == "containers",
+        "one_manager": default_managers and (dialect_of(binary) or public.get("dialect")) == "containers",
         "dialect": public.get("dialect"),
         "managers": public.get("managers", 0),
         "real_workers": kind == "real",
@@ -51,12 +49,6 @@ def intended_use(public: Public, read_services: t.Callable[[str], str]) -> dict[
         "container_memory": public.get("container_memory"),
         "seconds": max(public.get("hold", 0), public.get("settle", 0)),
     }
-
-
-def _any_dialect(source: str) -> str:
-    """Return the dialect of the binary for any architecture, or an empty string if it is unknown."""
-    dialects = (_inspect_binary(source, [architecture], Findings()) for architecture in ("amd64", "arm64"))
-    return next(filter(None, dialects), "")
 
 
 def _containers(public: Public, read_services: t.Callable[[str], str]) -> int:
@@ -103,8 +95,7 @@ def check(provider: Provider, facts: Facts, mine: t.Sequence[Row], missing: t.Ma
 def _inspect_binary(source: str, architectures: t.Collection[str], found: Findings) -> str:
     """Check that the binary can run on these architectures, and return its dialect if that is known."""
     if not source or is_url(source):
-        release = RELEASE_URL.search(source)
-        return "" if not release else "containers" if (int(release[1]), int(release[2])) >= (1, 1) else "tasks"
+        return dialect_of(source)
     dialect = ""
     for architecture in sorted(architectures) or [ANY]:
         path = os.path.expanduser(source.replace(PLACE, "amd64" if architecture == ANY else architecture))

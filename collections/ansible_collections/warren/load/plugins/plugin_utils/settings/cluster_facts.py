@@ -101,7 +101,7 @@ def _folders(cluster: Cluster) -> Facts:
     return paths | {
         "results_dir": path_setting(public, around, "results_dir") or around.results_home,
         "controller_dir": controller_dir,
-        "programs_dir": f"{controller_state}/programs",
+        "programs_dir": folders.downloads_dir(public, around),
         "packed_dir": f"{controller_state}/packed",
         "state_dir": state_dir,
         "libraries_dir": libraries_dir,

@@ -28,6 +28,11 @@ def controller_state_dir(public: Public, environment: t.Mapping[str, str]) -> st
     return state_dir(public, around)
 
 
+def downloads_dir(public: Public, around: Surroundings) -> str:
+    """Return the controller's folder for downloaded Warren programs."""
+    return f"{state_dir(public, replace(around, local=True))}/programs"
+
+
 def cluster_dir_on(public: Public, around: Surroundings, cluster: str, host: str) -> str:
     """The cluster's folder on another host: state folders differ between hosts."""
     return cluster_dir(public, replace(around, host=host, local=is_here(around, host)), cluster)

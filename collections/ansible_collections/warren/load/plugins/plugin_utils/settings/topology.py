@@ -8,7 +8,6 @@ from __future__ import annotations
 import os
 import re
 import typing as t
-from dataclasses import replace
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
@@ -132,7 +131,7 @@ class Cluster:
             return False
         dialect = self.public.get("dialect")
         if dialect == "auto" and self.binary:
-            downloads = Path(folders.state_dir(self.public, replace(self.around, local=True)), "programs")
+            downloads = Path(folders.downloads_dir(self.public, self.around))
             dialect = self._detected_dialect() or dialect_of(self.binary, self.public.get("binary_sha256"), downloads)
         return bool(dialect == "containers")
 

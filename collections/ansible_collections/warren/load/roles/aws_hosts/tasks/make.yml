@@ -104,7 +104,7 @@
     tasks_from: first_login
     rolespec_validate: false
   vars:
-    cluster_login:
+    cluster_first_login:
       ssh_from: "{{ aws_hosts_ssh_from }}"
       pending: "{{ aws_hosts_plan.total - aws_hosts_plan.before_login }}"
   when: aws_hosts_plan.total > 0

@@ -1,6 +1,6 @@
 ---
 # Logs in to a cloud's first manager, so that a wrong key or firewall rule is found while only that host is billed.
-# cluster_login has ssh_from, the networks that the firewall admits, and pending, the number of hosts still to create.
+# cluster_first_login has ssh_from, the networks that the firewall admits, and pending, the number of hosts still to create.
 - name: Add the first manager to the inventory
   ansible.builtin.meta: refresh_inventory
 
@@ -24,16 +24,16 @@
       connection: ssh
       vars:
         ansible_python_interpreter: "{{ hostvars[cluster_first_host].ansible_python_interpreter | default('auto_silent') }}"
-      register: cluster_login_result
+      register: cluster_first_login_result
       failed_when: false
 
     - name: Check that the login worked
       ansible.builtin.fail:
-        msg: "{{ lookup('warren.load.cloud_hosts', _login=cluster_login | combine(cluster_login_attempt)).sentence }}"
+        msg: "{{ lookup('warren.load.cloud_hosts', _login=cluster_first_login | combine(cluster_first_login_attempt)).sentence }}"
       vars:
-        cluster_login_attempt:
+        cluster_first_login_attempt:
           host: "{{ cluster_first_host }}"
           user: "{{ hostvars[cluster_first_host].ansible_user | default('') }}"
-          error: "{{ cluster_login_result.msg }}"
+          error: "{{ cluster_first_login_result.msg }}"
           running: "{{ ['managers', 'workers', 'generators'] | select('in', groups) | map('extract', groups) | flatten | unique | length }}"
-      when: cluster_login_result.msg | default('', true) | length > 0
+      when: cluster_first_login_result.msg | default('', true) | length > 0

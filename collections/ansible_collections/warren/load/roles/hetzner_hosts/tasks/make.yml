@@ -80,7 +80,7 @@
     tasks_from: first_login
     rolespec_validate: false
   vars:
-    cluster_login:
+    cluster_first_login:
       ssh_from: "{{ hetzner_hosts_ssh_from }}"
       pending: "{{ hetzner_hosts_plan.total - hetzner_hosts_plan.before_login }}"
   when: hetzner_hosts_plan.total > 0

@@ -117,6 +117,15 @@ def test_the_dialect_of_a_path_with_an_architecture_and_of_a_download(tmp_path):
     assert program_sources.dialect_of(url, DIGEST, tmp_path) == "tasks"
 
 
+@pytest.mark.parametrize(("version", "dialect"), [("v1.6.0", "containers"), ("v1.0.2", "tasks"), ("nightly", "")])
+def test_a_release_url_gives_the_dialect_until_the_program_is_downloaded(tmp_path, version, dialect):
+    url = f"https://example.com/releases/download/{version}/warren"
+    assert program_sources.dialect_of(url) == program_sources.dialect_of(url, DIGEST, tmp_path) == dialect
+    (tmp_path / DIGEST[:16]).mkdir()
+    (tmp_path / DIGEST[:16] / "warren").write_bytes(CONTENT["tasks"])
+    assert program_sources.dialect_of(url, DIGEST, tmp_path) == "tasks"
+
+
 def test_a_lost_worker_needs_one_manager_and_a_lost_leader_an_older_warren(derive, programs):
     assert derive(fault_target="worker", binary=programs["containers"])["errors"] == []
     (error,) = derive(fault_target="leader", binary=programs["containers"])["errors"]
