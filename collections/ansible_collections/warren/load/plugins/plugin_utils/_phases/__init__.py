@@ -8,7 +8,9 @@ base.py describes what a phase can declare. The code that runs on the generator 
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
+from collections.abc import Mapping
+
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
 
 from .audit_writes import AuditWrites
 from .await_containers import Await
@@ -57,7 +59,7 @@ def phase_of(step: StepOutline) -> Phase:
     return PHASES.get(step["phase"], USER_TASKS)
 
 
-def standalone_phase(document: Results) -> Phase | None:
+def standalone_phase(document: Mapping[str, object]) -> Phase | None:
     """Return the phase of a run that created its own load, if it measured anything."""
-    measured = document.get("measurements") or {}
+    measured = tree_at(document, "measurements")
     return next((phase for name, phase in PHASES.items() if phase.standalone and measured.get(name)), None)

@@ -13,11 +13,17 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import only_scheduler
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
-    count_at,
     fact,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    count_at,
+    counts_at,
+    read,
+    require,
+    rows_at,
+    tree_at,
     value_at,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
@@ -30,9 +36,9 @@ MOST_TICKS = 20  # of the scheduler that a table shows
 
 
 def _scheduler_section(document: Results) -> Iterator[Entry]:
-    """The guide's Test Scheduler Performance: what the scheduler made of the burst, tick by tick."""
+    """Yield the section for the guide's Test Scheduler Performance: how each scheduler tick handled the burst."""
     measured = document["measurements"]
-    found = lookup(measured, "await.scheduler")
+    found = tree_at(measured, "await.scheduler")
     if not only_scheduler(document["run"].get("phases") or []) or not found:
         return
     yield "Scheduler Burst"
@@ -41,35 +47,34 @@ def _scheduler_section(document: Results) -> Iterator[Entry]:
     if services and concurrency:
         took = f", took {number(spent)}s" if spent else ""
         yield fact("Burst", f"{many(services, 'create')}, {concurrency} at a time{took}")
-    expected, missing = count_at(measured, "await.expected") or 0, count_at(measured, "await.unscheduled") or 0
-    after = value_at(found, "duration")
-    if after is not None:
-        text = f"{expected - missing} of {expected} containers after {number(after)}s"
-        yield fact("Scheduled", f"{text}, in {many(int(found['ticks']), 'scheduler tick')}")
-    rate = value_at(found, "rate")
-    if rate is not None:
-        yield fact("Scheduling Rate", f"{number(rate)} containers/min")
-    placed = lookup(measured, "await.placement") or {}
-    if placed:
+    expected, unscheduled = read(measured, "await.expected"), read(measured, "await.unscheduled")
+    ticks = int(require(found, "ticks"))
+    if after := read(found, "duration"):
+        scheduled = number(expected.value - unscheduled.value) if expected and unscheduled else "?"
+        text = f"{scheduled} of {expected} containers after {after}s"
+        yield fact("Scheduled", f"{text}, in {many(ticks, 'scheduler tick')}")
+    if rate := read(found, "rate"):
+        yield fact("Scheduling Rate", f"{rate} containers/min")
+    if placed := counts_at(measured, "await.placement"):
         ready = count_at(measured, "await.nodes_ready")
         of = f" (of {many(ready, 'ready node')})" if ready else ""
         yield fact("Placement", ("all on " if len(placed) == 1 else "") + _nodes(placed) + of)
-    rows = found["rows"]
+    rows = rows_at(found, "rows")
     if not rows:
         return
     cells = tuple(
         (
             str(place),
-            f"{row['t']:.1f}s",
-            f"{number(row['duration'])}s",
+            f"{read(row, 't'):.1f}s",
+            f"{read(row, 'duration')}s",
             *(str(row[name]) for name in ("services", "containers", "running")),
-            _nodes(row["nodes"], most=1),
+            _nodes(counts_at(row, "nodes"), most=1),
         )
         for place, row in enumerate(rows[:MOST_TICKS], 1)
     )
     yield Table(("Tick", "Began", "Took", "Services", "Containers", "Running", "On"), cells, (4, 8, 8, 9, 11, 8, 0))
-    if found["ticks"] > MOST_TICKS:
-        yield Note(f"  and {int(found['ticks']) - MOST_TICKS} more ticks, see results.json", "dim")
+    if ticks > MOST_TICKS:
+        yield Note(f"  and {ticks - MOST_TICKS} more ticks, see results.json", "dim")
 
 
 def _nodes(placed: dict[str, int], most: int = 3) -> str:
@@ -112,7 +117,7 @@ class Await(Phase):
         load.awaited = len(load.batches)
 
     def steady_since(self, measurements: Measurements) -> float | None:
-        return measurements.get("last_running") if measurements.get("settled") else None
+        return value_at(measurements, "last_running") if measurements.get("settled") else None
 
     def estimate(self, options: Options) -> Span:
         earlier = timing.from_earlier_runs(options, self.name, timing.START / timing.speed_up(options))

@@ -30,6 +30,16 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.entries import
     Entry,
     fact,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    lookup,
+    read,
+    require,
+    rows_at,
+    text_at,
+    texts_at,
+    tree_at,
+    value_at,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 from ansible_collections.warren.load.plugins.plugin_utils.results.shortages import STARVED
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
@@ -59,31 +69,31 @@ COLUMNS = {
 
 
 def _section(document: Results) -> Iterator[Entry]:
-    """The answer, how the measurements grow, and a row for each size."""
-    search = document["measurements"].get("capacity") or {}
+    """Yield the search's result, how the measurements grow with the size, and a row for each size."""
+    search = tree_at(document["measurements"], "capacity")
     if "sizes" not in search:
         return
+    dimension = text_at(search, "dimension")
     yield "Capacity"
     yield fact("Result", search["summary"])
-    for text in search["evidence"][1:]:
+    for text in texts_at(search, "evidence")[1:]:
         yield fact("Also at that size", text)
-    if search["ended"]:
-        yield Fact("Search ended early", search["ended"], "warning")
-    yield fact("Faster than linear", _growth(search["growth"]))
-    if predicted := search["prediction"]:
+    if ended := text_at(search, "ended"):
+        yield Fact("Search ended early", ended, "warning")
+    yield fact("Faster than linear", _growth(tree_at(search, "growth")))
+    if predicted := tree_at(search, "prediction"):
         kind = "extrapolated" if predicted["extrapolated"] else "interpolated"
         estimates = "; ".join(_estimate(name, predicted[name]) for name in PREDICTED if predicted[name])
         estimates = (
             estimates
             or f"unknown, because these figures were measured at fewer than {FEWEST_SIZES} of the sizes that held"
         )
-        yield fact(f"At {size_text(predicted['size'], search['dimension'])} ({kind})", estimates)
+        yield fact(f"At {size_text(int(require(predicted, 'size')), dimension)} ({kind})", estimates)
     rows = tuple(
-        (str(row["size"]), *("–" if row[name] is None else number(row[name]) for name in COLUMNS), outcome(row))
-        for row in search["sizes"]
+        (str(row["size"]), *(f"{read(row, name) or '–'}" for name in COLUMNS), outcome(row))
+        for row in rows_at(search, "sizes")
     )
-    columns = (DIMENSIONS[search["dimension"]].capitalize(), *COLUMNS.values(), "Outcome")
-    yield Table(columns, rows, (9, 8, 8, 9, 6, 7, 0))
+    yield Table((DIMENSIONS[dimension].capitalize(), *COLUMNS.values(), "Outcome"), rows, (9, 8, 8, 9, 6, 7, 0))
 
 
 class Capacity(Phase):
@@ -172,16 +182,16 @@ class Capacity(Phase):
 
 
 def with_samples(
-    measurements: Measurements, resources: Mapping[str, t.Any], clocks: Mapping[str, tuple[float, float]]
+    measurements: Measurements, resources: Measurements, clocks: Mapping[str, tuple[float, float]]
 ) -> Measurements:
     """Complete the sizes of a search with what the samplers saw on other hosts. Return the changed measurements."""
-    if "sizes" not in (search := measurements.get("capacity") or {}):
+    if "sizes" not in (search := tree_at(measurements, "capacity")):
         return {}
     waits = of_managers(resources, clocks).values()
-    hollow = of_rows(resources.get("others") or [], clocks).values()
+    hollow = of_rows(rows_at(resources, "others"), clocks).values()
     sizes = []
-    for row in search["sizes"]:
-        window = row["started"], row["ended"]
+    for row in rows_at(search, "sizes"):
+        window = require(row, "started"), require(row, "ended")
         seen = {
             "memory": [
                 max(value for _at, value in one) / MEGABYTE for one in _within(resources, "rss", window, clocks)
@@ -194,18 +204,18 @@ def with_samples(
             "cpu_wait": [min(100.0, 100 * share) for one in waits if (share := one.mean(window)) is not None],
         }
         added = {name: round(max(values), 2) for name, values in seen.items() if values and row[name] is None}
-        limit, memory = search["memory_limit"], added.get("memory")
+        limit, memory = value_at(search, "memory_limit"), added.get("memory")
         beyond = []
         if limit and memory and memory >= limit:
             text = f"Manager memory was {quantity(memory, 'MB')} (limit < {quantity(limit, 'MB')})"
             beyond = [Failure(cause="memory", of=WARREN, evidence=text)]
         starved = max((one.mean(window) or 0.0 for one in hollow), default=0.0)
-        failures = [_excused(one, starved) for one in row["failures"]]
+        failures = [_excused(one, starved) for one in t.cast("list[Failure]", row["failures"])]
         sizes.append(row | added | {"failures": failures + beyond})
-    found = {"capacity": concluded(search | {"sizes": sizes})}
-    if own := measurements.get("resources"):
+    found: Measurements = {"capacity": concluded(search | {"sizes": sizes})}
+    if own := tree_at(measurements, "resources"):
         note = {"unjudged": "the peak includes sizes that failed; the capacity search judges each size separately"}
-        found["resources"] = own | {name: own[name] | note for name in PEAKS if own.get(name)}
+        found["resources"] = own | {name: tree_at(own, name) | note for name in PEAKS if own.get(name)}
     return found
 
 
@@ -218,18 +228,18 @@ def _excused(failure: Failure, starved: float) -> Failure:
 
 
 def _within(
-    resources: Mapping[str, t.Any], name: str, window: tuple[float, float], clocks: Mapping[str, tuple[float, float]]
+    resources: Measurements, name: str, window: tuple[float, float], clocks: Mapping[str, tuple[float, float]]
 ) -> Iterator[list[tuple[float, float]]]:
     """The readings of a series within a window of the generator's clock, for each manager that has some."""
-    for manager in resources.get("managers") or []:
-        ahead, within = clocks.get(manager.get("host"), (0.0, 0.0))
+    for manager in rows_at(resources, "managers"):
+        ahead, within = clocks.get(text_at(manager, "host"), (0.0, 0.0))
         start, end = (moment + (ahead if abs(ahead) > within else 0.0) for moment in window)
-        for life in counters.decode((manager.get("counters") or {}).get(name) or ""):
+        for life in counters.decode(text_at(manager, f"counters.{name}")):
             if points := [point for point in life if start <= point[0] <= end]:
                 yield points
 
 
-def outcome(row: Mapping[str, t.Any]) -> str:
+def outcome(row: Measurements) -> str:
     """What became of a size, in a few words."""
     if not row["failures"]:
         return "recovered" if row["recovery"] else "holds"
@@ -237,20 +247,22 @@ def outcome(row: Mapping[str, t.Any]) -> str:
     return f"{'not recovered' if row['recovery'] else 'fails'}: {LIMITED_BY.get(root['of'], root['cause'])}"
 
 
-def exponent_text(exponent: Mapping[str, t.Any]) -> str:
-    """``size^1.9 (1.7 to 2.1)``."""
-    return f"size^{number(exponent['value'])} ({number(exponent['low'])} to {number(exponent['high'])})"
+def exponent_text(exponent: object) -> str:
+    """Format a growth exponent with its interval: ``size^1.9 (1.7 to 2.1)``."""
+    return f"size^{read(exponent)} ({read(exponent, 'low')} to {read(exponent, 'high')})"
 
 
-def _growth(growth: Mapping[str, t.Any]) -> str:
+def _growth(growth: Measurements) -> str:
     if not growth:
         return f"unknown, because fewer than {FEWEST_SIZES} sizes held"
     faster = [
-        f"{NAMES[name]}, as {exponent_text(one['exponent'])}" for name, one in growth.items() if one["superlinear"]
+        f"{NAMES[name]}, as {exponent_text(lookup(fit, 'exponent'))}"
+        for name, fit in growth.items()
+        if lookup(fit, "superlinear")
     ]
     return "; ".join(faster) or "nothing that the data shows"
 
 
-def _estimate(name: str, estimate: Mapping[str, t.Any]) -> str:
-    interval = f"{number(estimate['low'])} to {number(estimate['high'])}"
-    return f"{NAMES[name]} {quantity(estimate['value'], FITTED[name])} ({interval})"
+def _estimate(name: str, estimate: object) -> str:
+    interval = f"{read(estimate, 'low')} to {read(estimate, 'high')}"
+    return f"{NAMES[name]} {quantity(require(estimate), FITTED[name])} ({interval})"

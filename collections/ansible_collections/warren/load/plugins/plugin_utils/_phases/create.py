@@ -8,6 +8,9 @@ from __future__ import annotations
 import collections
 
 from ansible_collections.warren.load.plugins.module_utils.units import number
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    require,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
@@ -83,8 +86,8 @@ class Create(Phase):
 
     def salvage(self, step: Interrupted) -> Measurements:
         counts = collections.Counter(str(event.get("event")) for event in step.events)
-        sent = [event["t"] for event in step.events if event.get("event") == "create"]
-        acknowledged = [event["t"] for event in step.events if event.get("event") in ("created", "found")]
+        sent = [require(event, "t") for event in step.events if event.get("event") == "create"]
+        acknowledged = [require(event, "t") for event in step.events if event.get("event") in ("created", "found")]
         return {
             "services": step.options.get("services"),
             "replicas": step.options.get("replicas"),

@@ -13,9 +13,15 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import timelin
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
     fact,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    Measurement,
+    read,
+    require,
+    rows_at,
+    tree_at,
     value_at,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 from ansible_collections.warren.load.plugins.plugin_utils.settings import fault_plans
 
@@ -26,61 +32,66 @@ _SETTINGS = ("after", "seconds", "count", "loss", "offset", "memory", "disk_rate
 
 
 def _section(document: Results) -> Iterator[Entry]:
-    """What was done to the cluster, and what it did."""
+    """Yield the injected faults and the cluster's reaction."""
     measured = document["measurements"]
-    faults = lookup(measured, "faults.faults") or []
+    faults = rows_at(measured, "faults.faults")
     if not faults:
         return
     yield "Faults"
     first = value_at(measured, "create.first_sent")
     for one in faults:
-        when = f"{one['start'] - first:.1f}s after the first create" if first is not None else "under load"
-        if one["end"] is not None:
-            lasted = f"for {one['end'] - one['start']:.1f}s"
+        start, end = require(one, "start"), value_at(one, "end")
+        when = f"{start - first:.1f}s after the first create" if first is not None else "under load"
+        if end is not None:
+            lasted = f"for {end - start:.1f}s ({one['outcome']})"
         else:
             lasted = "for good" if one["kind"] in FATAL else "duration unknown"
-        text = f"{one['kind']}, {when}, {lasted}" + (f" ({one['outcome']})" if one["end"] is not None else "")
-        yield fact(f"{one['target']}", text)
+        yield fact(f"{one['target']}", f"{one['kind']}, {when}, {lasted}")
     yield from _failover(measured)
     yield from _loss(measured)
-    audit = measured.get("audit_writes")
-    if audit:
+    if audit := tree_at(measured, "audit_writes"):
         counts = f"{audit['acknowledged']} acknowledged, {audit['refused']} refused, {audit['ambiguous']} ambiguous"
-        found = (
-            f"{audit['lost']} lost, {audit['doubled']} duplicated, {audit['resurrected'] + audit['unasked']} unexpected"
-        )
+        unexpected = require(audit, "resurrected") + require(audit, "unasked")
+        found = f"{audit['lost']} lost, {audit['doubled']} duplicated, {number(unexpected)} unexpected"
         if audit.get("resent_doubled"):
             found += f", {audit['resent_doubled']} duplicated by a retry"
         yield fact("Creates", f"{counts}: {found}")
 
 
 def _failover(measured: Measurements) -> Iterator[Entry]:
-    """Election, and what could be written and read."""
-    found = measured.get("failover")
+    """Yield the election time and the outages of writes and reads."""
+    found = tree_at(measured, "failover")
     if not found:
         return
-    election, first = value_at(found, "election"), value_at(found, "first_write")
-    if election is not None:
-        text = f"{found['leader']} after {election:.2f}s"
-        yield fact("New Leader", text + (f", its first write after {first:.2f}s" if first is not None else ""))
-    outage = value_at(found, "write_outage")
-    low = lookup(found, "write_outage.low")
-    finest = f" (resolution {1e3 * (outage - low) / 2:.0f}ms)" if outage and low is not None else ""
-    ended = "" if found["recovered"] else ", which did not end"
-    yield fact("Write Outage", (f"{outage:.2f}s{finest}{ended}" if outage else "none"))
-    reads = [f"{name} {value_at(found['reads'], name) or 0:.2f}s" for name in found["reads"]]
-    yield fact("Longest Read Outage", ", ".join(reads))
+    if election := read(found, "election"):
+        text, first = f"{found['leader']} after {election:.2f}s", read(found, "first_write")
+        yield fact("New Leader", text + (f", its first write after {first:.2f}s" if first else ""))
+    yield fact("Write Outage", _outage_text(read(found, "write_outage"), recovered=bool(found["recovered"])))
+    reads = {name: read(outage) for name, outage in tree_at(found, "reads").items()}
+    texts = (f"{name} {outage:.2f}s" if outage else f"{name} not measured" for name, outage in reads.items())
+    yield fact("Longest Read Outage", ", ".join(texts))
+
+
+def _outage_text(outage: Measurement, *, recovered: bool) -> str:
+    if not outage:
+        return "not measured"
+    if outage.value == 0:
+        return "none"
+    resolution = "" if outage.low is None else f" (resolution {1e3 * (outage.value - outage.low) / 2:.0f}ms)"
+    return f"{outage:.2f}s{resolution}" + ("" if recovered else ", which did not end")
 
 
 def _loss(measured: Measurements) -> Iterator[Entry]:
-    """What became of workers and containers."""
-    found = measured.get("loss")
+    """Yield how workers went down and how their containers were replaced."""
+    found = tree_at(measured, "loss")
     if not found:
         return
     detection, every = value_at(found, "detection"), value_at(found, "all_down")
     text = f"{found['down']} of {found['workers']} went down"
     if detection is not None:
-        text += f", after {detection:.1f}s" + (f" to {every:.1f}s" if every is not None and found["down"] > 1 else "")
+        text += f", after {detection:.1f}s" + (
+            f" to {every:.1f}s" if every is not None and require(found, "down") > 1 else ""
+        )
     yield fact("Workers", f"{text}; {found['ready_end']} ready in the end")
     replacement, restored = value_at(found, "replacement"), value_at(found, "restored")
     text = f"{found['replaced']} replaced" + (f" within {replacement:.1f}s" if replacement is not None else "")
@@ -121,6 +132,6 @@ class Faults(PartOfFault):
     def fold(self, run: Folding) -> Measurements:
         if not run.seen.fault_target:
             return {}
-        rows = [row for one in run.of_phase(self.name) for row in one.get("rows") or []]
-        probe, recovery, seen = run.measurements.get("probe"), run.measurements.get("recovery"), run.seen
+        rows = [row for one in run.of_phase(self.name) for row in rows_at(one, "rows")]
+        probe, recovery, seen = tree_at(run.measurements, "probe"), tree_at(run.measurements, "recovery"), run.seen
         return timeline.measured(rows, probe, seen.hosts, seen.generator, recovery, seen.fault_target)

@@ -6,29 +6,29 @@
 from __future__ import annotations
 
 import dataclasses
-import typing as t
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils.results import timeline
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    tree_at,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Record
 
 from .step import StepOutline
-
-Data = Mapping[str, t.Any]
 
 
 @dataclasses.dataclass(frozen=True)
 class Observations:
     """What was collected beside the steps. A killed run has none of it."""
 
-    resources: Data = dataclasses.field(default_factory=dict)  # see sampled.merged
-    hollow: Data = dataclasses.field(default_factory=dict)  # the statistics of the hollow workers
-    profiles: Data = dataclasses.field(default_factory=dict)  # the result of module profile_report
-    samplers: Sequence[Data] = ()  # the results of module sampler
-    removed: Sequence[Data] = ()  # the results of module containers
-    containers: Data = dataclasses.field(default_factory=dict)  # which containers the run had
-    hosts: Sequence[Data] = ()
+    resources: Measurements = dataclasses.field(default_factory=dict)  # see sampled.merged
+    hollow: Measurements = dataclasses.field(default_factory=dict)  # the statistics of the hollow workers
+    profiles: Measurements = dataclasses.field(default_factory=dict)  # the result of module profile_report
+    samplers: Sequence[Measurements] = ()  # the results of module sampler
+    removed: Sequence[Measurements] = ()  # the results of module containers
+    containers: Measurements = dataclasses.field(default_factory=dict)  # which containers the run had
+    hosts: Sequence[Measurements] = ()
     generator: str = ""
     workers: Sequence[str] = ()  # the hosts with containers
     has_hollow_workers: bool = False
@@ -61,10 +61,10 @@ class Interrupted:
     """A step that was running when its run was killed."""
 
     key: str
-    events: Sequence[Data]  # the journal, from the event with which the step began
+    events: Sequence[Measurements]  # the journal, from the event with which the step began
     samples: Path  # the folder with the run's samples
 
     @property
-    def options(self) -> Data:
+    def options(self) -> Measurements:
         """The options with which its module was called."""
-        return self.events[0].get("options") or {}
+        return tree_at(self.events[0], "options")

@@ -7,15 +7,20 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.warren.load.plugins.module_utils.units import number
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean, pad
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
     fact,
-    value_at,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.leaks import leaks
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    read,
+    require,
+    rows_at,
+    text_at,
+    tree_at,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 
 from .base import Phase
@@ -37,38 +42,39 @@ _HELD_NAMES = {
 
 
 def _section(document: Results) -> Iterator[Entry]:
-    """What each deleted service left: a line for each thing, with before, after, and its interval."""
-    found = document["measurements"].get("leaks")
+    """Yield what each deleted service leaked: one line per resource, with its interval and its totals."""
+    found = tree_at(document["measurements"], "leaks")
     if not found:
         return
-    rounds = f"{found['rounds']} rounds" if found["rounds"] > 1 else "1 round"
+    rounds = f"{found['rounds']} rounds" if require(found, "rounds") > 1 else "1 round"
     yield f"Left by Each of {found['churned']} Deleted Services, in {rounds}"
-    records, still = value_at(found, "container_records") or 0.0, found["still_running"]
-    yield fact("Services", number(value_at(found, "service_records") or 0.0))
-    yield fact("Container Records", number(records) + (f"; {still} of them are still running" if still else ""))
-    name = max((len(clean(row["process"])) for row in found["held"]), default=0)
-    for row in found["held"]:
-        figure = row["per_service"]
-        text = f"{number(figure['value'])} {row['unit']}"
-        if figure["low"] is not None and figure["low"] != figure["high"]:
-            text += f" ({number(figure['low'])} to {number(figure['high'])})"
-        lead = f"{pad(clean(row['process']), name)}  {_HELD_NAMES[row['what']]:<24}"
-        change = f"{number(row['before'])} → {number(row['after'])}"
+    services, records, still = read(found, "service_records"), read(found, "container_records"), found["still_running"]
+    yield fact("Services", f"{services}" if services else "not measured")
+    text = f"{records}" if records else "not measured"
+    yield fact("Container Records", text + (f"; {still} of them are still running" if still else ""))
+    width = max((len(clean(text_at(row, "process"))) for row in rows_at(found, "held")), default=0)
+
+    def process(row: Measurements) -> str:
+        return pad(clean(text_at(row, "process")), width)
+
+    for row in rows_at(found, "held"):
+        text = f"{read(row, 'per_service')} {row['unit']}{_interval(row)}"
+        lead = f"{process(row)}  {_HELD_NAMES[text_at(row, 'what')]:<24}"
+        change = f"{read(row, 'before')} → {read(row, 'after')}"
         yield Fact(lead, f"{text}; {change}", "warning" if row["grew"] else "", aligned=True)
-    profiles = document["measurements"].get("profiles") or {}
-    for row in profiles.get("growth") or []:
-        figure = row["per_service"]
-        text = f"{number(figure['value'])} KB ({number(figure['low'])} to {number(figure['high'])})"
-        lead = pad(clean(row["process"]), name)
-        yield Fact(lead, f"heap of {clean(row['function'])}  {text}", "warning", aligned=True)
-    for row in found.get("goroutine_stacks") or []:
+    for row in rows_at(document["measurements"], "profiles.growth"):
+        text = f"{read(row, 'per_service')} KB ({read(row, 'per_service.low')} to {read(row, 'per_service.high')})"
+        yield Fact(process(row), f"heap of {clean(text_at(row, 'function'))}  {text}", "warning", aligned=True)
+    for row in rows_at(found, "goroutine_stacks"):
         if row["grew"]:
-            figure = row["per_service"]
-            text = number(figure["value"])
-            if figure["low"] is not None and figure["low"] != figure["high"]:
-                text += f" ({number(figure['low'])} to {number(figure['high'])})"
-            lead = pad(clean(row["process"]), name)
-            yield Fact(lead, f"goroutines in {clean(row['function'])} {text}", "warning", aligned=True)
+            text = f"goroutines in {clean(text_at(row, 'function'))} {read(row, 'per_service')}{_interval(row)}"
+            yield Fact(process(row), text, "warning", aligned=True)
+
+
+def _interval(row: Measurements) -> str:
+    """Format the interval of a row's leak per service, unless it is unknown or a single point."""
+    low, high = read(row, "per_service.low"), read(row, "per_service.high")
+    return f" ({low} to {high})" if low and low != high else ""
 
 
 class Footprint(Phase):
@@ -83,6 +89,6 @@ class Footprint(Phase):
     sections = {"leaks": _section}
 
     def fold(self, run: Folding) -> Measurements:
-        footprints = [one["hosts"] for one in run.of_phase(self.name) if "hosts" in one]
-        found = leaks(run.of_phase(Settle.name), footprints, run.seen.profiles.get("goroutine_stacks") or [])
+        footprints = [rows_at(one, "hosts") for one in run.of_phase(self.name) if "hosts" in one]
+        found = leaks(run.of_phase(Settle.name), footprints, rows_at(run.seen.profiles, "goroutine_stacks"))
         return {"leaks": found} if found else {}

@@ -7,12 +7,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
     fact,
     percentiles,
-    value_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    read,
+    tree_at,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
@@ -33,33 +36,27 @@ def no_trend(remedy: str, *, expected: bool = False) -> tuple[str, str]:
 
 
 def _section(document: Results) -> Iterator[Entry]:
-    """How the load was held, what was replaced of it, and what grew."""
-    held = document["measurements"].get("hold")
+    """Yield how long the load was held, how many services were replaced, and how the processes grew."""
+    held = tree_at(document["measurements"], "hold")
     if not held:
         return
     yield "Soak"
-    yield fact("Held", f"{number(held['duration'])}s, checked {held['looks']} times")
-    least = value_at(held, "running_least")
-    if least is not None:
-        yield fact("Fewest Containers Running", f"{number(least)}% of {held['containers']}")
-    churn = held["churn"]
-    if churn:
+    yield fact("Held", f"{read(held, 'duration')}s, checked {held['looks']} times")
+    if least := read(held, "running_least"):
+        yield fact("Fewest Containers Running", f"{least}% of {held['containers']}")
+    if churn := tree_at(held, "churn"):
         text = f"{churn['deleted']} deleted, {churn['created']} created in {churn['cycles']} cycles"
         yield fact("Services Replaced", text + (f", {churn['failed']} failed" if churn["failed"] else ""))
         yield fact("Records Left Behind", f"{churn['records_left']}, {churn['records_purged']} of them purged")
         yield from percentiles("Create Time", churn["create_time"], "p50 p95 max")
         yield from percentiles("Create to Running", churn["to_running"], "p50 p95 max")
-    resources = document["measurements"].get("resources") or {}
-    for name, path, unit in (
+    for name, key, unit in (
         ("Memory", "memory_growth", "MB/min"),
         ("Goroutines", "goroutines_growth", "/min"),
         ("Open Files", "open_files_growth", "/min"),
     ):
-        rate = resources.get(path)
-        text = "not known"
-        if rate:
-            low, high = (number(rate[end]) if rate[end] is not None else "?" for end in ("low", "high"))
-            text = f"{number(rate['value'])} {unit} ({low} to {high})"
+        rate = tree_at(document["measurements"], f"resources.{key}")
+        text = f"{read(rate)} {unit} ({read(rate, 'low')} to {read(rate, 'high')})" if read(rate) else "not known"
         yield fact(f"{name} Grew By", text)
 
 

@@ -5,18 +5,22 @@
 
 from __future__ import annotations
 
-import typing as t
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING
-from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Table
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import rate_text
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    lookup,
+    read,
+    rows_at,
+    text_at,
     value_at,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 
@@ -26,31 +30,29 @@ from .load import Demand
 
 
 def _rates_section(document: Results) -> Iterator[Entry]:
-    """What each rate took, where the calls became more."""
-    rows = lookup(document["measurements"], "latency.rates")
+    """Yield the latency at each rate, if the rate of calls rose."""
+    rows = rows_at(document["measurements"], "latency.rates")
     if not rows:
         return
     yield "API Latency by Rate"
     cells: list[tuple[str, ...]] = []
-    apart = len({row["method"] for row in rows}) > 1
-    told_of = ""
+    several_methods = len({row["method"] for row in rows}) > 1
+    heading = ""
     for row in rows:
-        if apart and row["method"] != told_of:
-            told_of = row["method"]
-            cells.append((told_of,))
-        rate = number(row["high"]) if row["low"] == row["high"] else f"{number(row['low'])} to {number(row['high'])}"
-        times = [row["response_time"][name] for name in ("p50", "p99")]
-        told = [
-            f"{'≥ ' if one.get('at_least') else ''}{number(one['value'])}ms" if one["value"] is not None else "–"
-            for one in times
-        ]
-        cells.append((rate, str(row["calls"]), str(row["error_count"]), *told))
+        if several_methods and row["method"] != heading:
+            heading = text_at(row, "method")
+            cells.append((heading,))
+        low, high = read(row, "low"), read(row, "high")
+        rate = f"{high}" if low == high else f"{low} to {high}"
+        times = (read(row, f"response_time.{name}") for name in ("p50", "p99"))
+        texts = (f"{'≥ ' if time.at_least else ''}{time}ms" if time else "–" for time in times)
+        cells.append((rate, str(row["calls"]), str(row["error_count"]), *texts))
     yield Table(("Calls/s", "Calls", "Errors", "p50", "p99"), tuple(cells), (13, 7, 7, 9, 9))
 
 
 def _generators_section(document: Results) -> Iterator[Entry]:
     """What each generator sent of a shared schedule."""
-    rows = lookup(document["measurements"], "latency.generators") or []
+    rows = rows_at(document["measurements"], "latency.generators")
     if not rows:
         return
     yield "Generators"
@@ -58,13 +60,14 @@ def _generators_section(document: Results) -> Iterator[Entry]:
     yield Table(head, tuple(map(_generator, rows)), (16, 16, 9, 13, 17, 0))
 
 
-def _generator(row: dict[str, t.Any]) -> tuple[str, ...]:
+def _generator(row: Measurements) -> tuple[str, ...]:
     times = (value_at(row, "response_time.p99"), value_at(row, "audit.send_lag_p99_ms"))
-    offset = row["clock_offset"]
-    clock = f"{1e3 * offset['value']:+.1f} ± {500 * (offset['high'] - offset['low']):.1f} ms" if offset else "–"
-    audit = "lost" if row["lost"] else "fit to measure" if row["audit"]["valid"] else "not fit to measure"
+    clock = "–"
+    if (offset := read(row, "clock_offset")) and offset.low is not None and offset.high is not None:
+        clock = f"{1e3 * offset.value:+.1f} ± {500 * (offset.high - offset.low):.1f} ms"
+    audit = "lost" if row["lost"] else "fit to measure" if lookup(row, "audit.valid") else "not fit to measure"
     shown = ("–" if time is None else quantity(time, "ms") for time in times)
-    return (row["name"], f"{row['sent']} of {row['calls']}", *shown, clock, audit)
+    return (text_at(row, "name"), f"{row['sent']} of {row['calls']}", *shown, clock, audit)
 
 
 def _paths(statistic: str) -> tuple[str, ...]:

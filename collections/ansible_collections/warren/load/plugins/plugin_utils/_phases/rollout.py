@@ -13,6 +13,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.entries import
     Entry,
     fact,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    require,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
@@ -78,7 +81,7 @@ class Rollout(Phase):
 
     def steady_since(self, measurements: Measurements) -> float | None:
         converged = measurements.get("unconverged") == 0
-        return float(measurements["started"] + measurements["duration"]) if converged else None
+        return require(measurements, "started") + require(measurements, "duration") if converged else None
 
 
 def stopping(options: Options) -> float:

@@ -14,6 +14,12 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.entries import
     Entry,
     fact,
     percentiles,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    read,
+    require,
+    rows_at,
+    tree_at,
     value_at,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
@@ -29,27 +35,29 @@ MOST_SAMPLES = 300_000  # that the module keeps
 
 
 def _section(document: Results) -> Iterator[Entry]:
-    """The guide's API Throughput Test: what its closed loops reached, and planned arrivals at half of it."""
-    measured = document["measurements"].get("throughput")
-    if not measured or "ab" not in measured:  # of a killed step, only the planned calls are known
+    """Yield the section for the guide's API Throughput Test: the closed loops, then the open loop at half the rate."""
+    measured = tree_at(document["measurements"], "throughput")
+    if "ab" not in measured:  # a killed step has only its planned calls
         return
     yield "API Throughput"
-    for one in (measured["ab"], measured["parallel"], *measured["wider"]):
-        connections = many(one["connections"], "connection")
+    for one in (tree_at(measured, "ab"), tree_at(measured, "parallel"), *rows_at(measured, "wider")):
+        connections = many(int(require(one, "connections")), "connection")
         together = "clients" in one
         how = f"{one['clients']} clients x {one['calls_each']}" if together else f"{one['concurrency']} at a time"
-        rate = value_at(one, "rate")
-        reached = f"{rate:.0f} calls/s" if rate is not None else "no answer"
-        yield fact(f"{one['calls']} calls, {how}, {connections}", f"{reached}, {one['error_count']} errors")
+        yield fact(f"{one['calls']} calls, {how}, {connections}", _reached(one, "rate"))
         yield from percentiles("  Service Time", one["service_time"], "p50 p95 p99 max")
     highest = value_at(measured, "highest_rate")
     yield fact("Highest Rate", highest_rate_text(measured) if highest else "none")
-    if planned := measured["planned"]:
-        yield fact(
-            f"{planned['calls']} calls planned {rate_text(planned.get('arrivals'), planned['rate_planned'])}",
-            f"{value_at(planned, 'rate_achieved') or 0:.0f} calls/s, {planned['error_count']} errors",
-        )
+    if planned := tree_at(measured, "planned"):
+        pace = rate_text(planned.get("arrivals"), require(planned, "rate_planned"))
+        yield fact(f"{planned['calls']} calls planned {pace}", _reached(planned, "rate_achieved"))
         yield from percentiles("  Response Time", planned["response_time"], "p50 p95 p99 max")
+
+
+def _reached(loop: Measurements, path: str) -> str:
+    """Format the rate that a loop of calls reached, and its errors."""
+    rate = read(loop, path)
+    return (f"{rate:.0f} calls/s" if rate else "no answer") + f", {loop['error_count']} errors"
 
 
 class Throughput(calls.Calls):
@@ -96,11 +104,11 @@ class Throughput(calls.Calls):
         )
 
     def timed_calls(self, measurements: Measurements) -> Measurements | None:
-        return measurements.get("planned")
+        return tree_at(measurements, "planned") or None
 
     def fold(self, run: Folding) -> Measurements:
         """The latency objectives judge the scheduled calls, unless the run has a latency step."""
-        planned = self.timed_calls(run.measurements.get(self.name, {}))
+        planned = self.timed_calls(tree_at(run.measurements, self.name))
         return {key: planned for key in self.yields if planned and key not in run.measurements}
 
     def salvage(self, step: Interrupted) -> Measurements:

@@ -9,6 +9,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils._run.fold import BEFORE, fold
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Record
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps
 
 __all__ = ["BEFORE", "Told", "outcome"]
@@ -27,9 +28,9 @@ def outcome(
     steps = built_in_steps(scenario)
     found = fold(
         steps,
-        {name: dict(result) for name, result in results.items()},
+        {name: t.cast("Record", dict(result)) for name, result in results.items()},
         broken or {},
-        Observations(resources=resources or {}, hollow=hollow or {}),
+        Observations(resources=dict(resources or {}), hollow=dict(hollow or {})),
     )
     for name, result in results.items():  # also of phases that the scenario does not have
         if "measurements" in result and name not in found["measurements"]:

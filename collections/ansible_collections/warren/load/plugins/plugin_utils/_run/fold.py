@@ -24,7 +24,12 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import (
     sampled,
     shortages,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import Record
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    rows_at,
+    tree_at,
+    value_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, PhaseRow, Record
 from ansible_collections.warren.load.plugins.plugin_utils.results.probed import with_probes
 from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import over_rounds
 
@@ -45,7 +50,9 @@ def fold(
     """
     seen = seen or Observations()
     results = by_phase(steps, records)
-    measurements = {name: result["measurements"] for name, result in results.items() if "measurements" in result}
+    measurements: Measurements = {
+        name: result["measurements"] for name, result in results.items() if "measurements" in result
+    }
     separate = {step["key"]: records.get(step["key"], {}) for step in steps if step["separate"]}
     folding = Folding(steps, records, seen, measurements)
     probing = (one for name, phase in PHASES.items() if phase.probes != "never" for one in folding.of_phase(name))
@@ -55,7 +62,7 @@ def fold(
     for phase in PHASES.values():
         measurements |= phase.fold(folding)
     if seen.resources:
-        measurements["resources"] = sampled.located(measurements["resources"], measurements)
+        measurements["resources"] = sampled.located(tree_at(measurements, "resources"), measurements)
     found = {
         "cost": _cost(folding),
         "hollow": seen.hollow,
@@ -124,21 +131,19 @@ def _cost(run: Folding) -> Data:
     # Behind an endpoint there can be more managers than the one that is sampled.
     expected = max(seen.managers, len(run.records.get("preflight", {}).get("managers") or []))
     return cost.measured(
-        calls, seen.resources.get("managers") or [], expected, seen.clocks | {seen.generator: (0.0, 0.0)}
+        calls, rows_at(seen.resources, "managers"), expected, seen.clocks | {seen.generator: (0.0, 0.0)}
     )
 
 
 def _rows(
-    steps: Sequence[StepOutline], records: Mapping[str, Record], broken: Mapping[str, str], measurements: Data
-) -> list[dict[str, t.Any]]:
-    """How each step ended, with its rounds in one row. It failed if it broke, or if it stopped before it was done."""
-    results: dict[str, list[Data]] = {"preflight": [records.get("preflight", {})], "lock": [], "plan": []}
+    steps: Sequence[StepOutline], records: Mapping[str, Record], broken: Mapping[str, str], measurements: Measurements
+) -> list[PhaseRow]:
+    """Return one row per step, covering all its rounds. A step failed if it raised an error or stopped early."""
+    results: dict[str, list[Record]] = {"preflight": [records.get("preflight", {})], "lock": [], "plan": []}
     for step in (one for one in steps if phase_of(one).reported):
         results.setdefault(step["id"], []).append(records.get(step["key"], {}))
-    results |= {
-        "cleanup": [records.get("cleanup", {})],
-        "resources": [{"measurements": {}} if "resources" in measurements else {}],
-    }
+    results["cleanup"] = [records.get("cleanup", {})]
+    results["resources"] = [{"measurements": {}}] if "resources" in measurements else []
     passed = set(itertools.takewhile(lambda name: name not in broken, BEFORE))
     rows = []
     for name in [*(name for name in broken if name not in results), *results]:
@@ -147,11 +152,13 @@ def _rows(
             [{**one, "measurements": {"duration": one["measurements"].get("duration")}} for one in rounds]
         )
         error = broken.get(name, result.get("stopped") or "")
-        row = {
+        row: PhaseRow = {
             "name": name,
             "status": "failed" if error else "ok" if rounds or name in passed else "skipped",
-            "duration": result.get("measurements", {}).get("duration"),
+            "duration": value_at(result, "measurements.duration"),
             "error": error,
         }
-        rows.append(row | ({"retries": result["retries"]} if result.get("retries") else {}))
+        if result.get("retries"):
+            row["retries"] = result["retries"]
+        rows.append(row)
     return rows

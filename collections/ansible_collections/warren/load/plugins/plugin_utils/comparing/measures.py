@@ -15,7 +15,11 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils.units import convert
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, value_of
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    lookup,
+    rows_at,
+    value_of,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 if t.TYPE_CHECKING:
@@ -42,7 +46,7 @@ def readings(document: Mapping[str, t.Any]) -> dict[Measure, float]:
         values = (_in_unit(lookup(document.get("measurements"), path), measure.unit) for path in paths)
         if value := next(filter(None, values), None):
             found[measure] = value
-    for measure, entry in _of_objectives(lookup(document, "judgement.objectives") or ()):
+    for measure, entry in _of_objectives(rows_at(document, "judgement.objectives")):
         if value := _in_unit(entry, measure.unit):
             found[measure] = value
     return found

@@ -15,7 +15,11 @@ from dataclasses import dataclass
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.pprof import reading, views
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.summary import FILE, LOOKING
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    lookup,
+    rows_at,
+    value_at,
+)
 
 from .answered_calls import answered_calls
 
@@ -64,9 +68,9 @@ def read_usage(folder: Path) -> tuple[dict[tuple[str, str], Usage], list[str]]:
         if lookup(document, "environment.program.simulator"):
             return {}, ["the simulator has no profiles"]
         rows: dict[str, dict[str, list[Row]]] = {}
-        for row in lookup(document, "measurements.profiles.captures") or ():
+        for row in rows_at(document, "measurements.profiles.captures"):
             if row["kind"] in PROCESSES:
-                rows.setdefault(PROCESSES[row["kind"]], {}).setdefault(row["process"], []).append(row)
+                rows.setdefault(PROCESSES[row["kind"]], {}).setdefault(str(row["process"]), []).append(row)
     except (OSError, untrusted.TooLarge, *_DAMAGE):
         return {}, ["results.json is missing or damaged"]
     if not rows:
@@ -143,13 +147,14 @@ def _together(captures: Sequence[_Capture], times: Mapping[str, list[float]], do
     for capture in captures:
         for stack, value in capture.stacks.items():
             stacks[stack] += value
-    first, last = (lookup(document, f"measurements.latency.{end}") for end in ("started", "ended"))
+    first, last = (value_at(document, f"measurements.latency.{end}") for end in ("started", "ended"))
     return Usage(
         stacks=dict(stacks),
         period=max(capture.period for capture in captures),
         processes=len(captures),
         seconds=ended - began,
         calls={method: sum(began <= time <= ended for time in each) for method, each in times.items()},
-        misses_latency=bool(first and last)
+        misses_latency=first is not None
+        and last is not None
         and min(ended, last) - max(began, first) < min(ENOUGH_SECONDS, (last - first) / 2),
     )

@@ -8,6 +8,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    counts_at,
+    read,
+    require,
+    value_at,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.results.rollouts import rollouts
 
 from .evidence import Evidence, Finding, listed
@@ -19,7 +25,9 @@ def unconverged(evidence: Evidence) -> Iterator[Finding]:
             continue
         because = ""
         if one["refused"]:
-            because = f"Warren refused {many(one['refused'], 'request')}{listed(one['causes'])}."
+            because = (
+                f"Warren refused {many(int(require(one, 'refused')), 'request')}{listed(counts_at(one, 'causes'))}."
+            )
         elif one.get("same_image") and not one["retired"]:
             because = (
                 "The image was the same as before, and this Warren may ignore such an update: set "
@@ -29,8 +37,8 @@ def unconverged(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             f"unconverged-{key}",
             "problem",
-            f"Step {key}: {one['unconverged']} of {many(one['services'], 'service')} had not converged after "
-            f"{number(one['time']['value'])} s; {one['running']} replicas were available{replaced}, and "
+            f"Step {key}: {one['unconverged']} of {many(int(require(one, 'services')), 'service')} had not converged "
+            f"after {read(one, 'time')} s; {one['running']} replicas were available{replaced}, and "
             f"{one['desired']} were requested",
             because,
         )
@@ -38,14 +46,14 @@ def unconverged(evidence: Evidence) -> Iterator[Finding]:
 
 def downtime(evidence: Evidence) -> Iterator[Finding]:
     for key, one in rollouts(evidence.measurements).items():
-        seen, possible = one["services_down"]["value"], one["services_down"]["high"]
-        services, resolution = many(one["services"], "service"), number(one["resolution"]["value"])
+        seen, possible = value_at(one, "services_down"), value_at(one, "services_down.high")
+        services, resolution = many(int(require(one, "services")), "service"), read(one, "resolution")
         if seen:
             yield Finding(
                 f"downtime-{key}",
                 "problem",
                 f"Step {key}: all replicas were unavailable at once in {number(seen)} of {services}; the longest "
-                f"outage lasted at least {number(one['downtime']['value'])} s",
+                f"outage lasted at least {read(one, 'downtime')} s",
                 f"The figures come from the leader's container records, polled at most {resolution} s apart. A "
                 "replica counts as available from when its worker reports it running until Warren marks it for "
                 "shutdown.",
@@ -66,8 +74,8 @@ def not_stopped(evidence: Evidence) -> Iterator[Finding]:
             yield Finding(
                 f"not-stopped-{key}",
                 "warning",
-                f"Step {key}: {one['not_stopped']} of the {many(one['retired'], 'container')} that Warren marked for "
-                f"shutdown were still recorded as running {number(one['duration'] - one['time']['value'])} s after "
-                "the services had converged",
+                f"Step {key}: {one['not_stopped']} of the {many(int(require(one, 'retired')), 'container')} that "
+                "Warren marked for shutdown were still recorded as running "
+                f"{number(require(one, 'duration') - require(one, 'time'))} s after the services had converged",
                 "Either their workers did not stop them, or the workers did not report it.",
             )

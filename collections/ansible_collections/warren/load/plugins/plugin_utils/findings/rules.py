@@ -11,7 +11,12 @@ import typing as t
 from collections.abc import Callable, Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    require,
+    rows_at,
+    text_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
 from . import call_rules, container_rules, fault_rules, leftover_rules, resource_rules, rollout_rules
 from .evidence import Evidence, Finding
@@ -42,18 +47,18 @@ def phases_failed(evidence: Evidence) -> Iterator[Finding]:
 
 def unreadable_records(evidence: Evidence) -> Iterator[Finding]:
     """One finding for each source of records that could not be parsed."""
-    sources: dict[str, list[dict[str, t.Any]]] = {}
+    sources: dict[str, list[Measurements]] = {}
     for part in evidence.measurements.values():
-        for row in lookup(part, "unreadable") or []:
-            sources.setdefault(row["source"], []).append(row)
+        for row in rows_at(part, "unreadable"):
+            sources.setdefault(text_at(row, "source"), []).append(row)
     for source, rows in sources.items():
-        places = list(dict.fromkeys(filter(None, (row["process"] or row.get("host") for row in rows))))
+        places = list(dict.fromkeys(filter(None, (text_at(row, "process") or text_at(row, "host") for row in rows))))
         where = f" ({some(places, 1)})" if places else ""
         yield Finding(
             "unreadable-records",
             "warning",
-            f"{many(sum(row['count'] for row in rows), 'record')} of {source} could not be parsed{where}; the first: "
-            f"{rows[0]['example'] or 'an empty line'}",
+            f"{many(sum(int(require(row, 'count')) for row in rows), 'record')} of {source} could not be "
+            f"parsed{where}; the first: {rows[0]['example'] or 'an empty line'}",
             "An objective that depends on these records can fail but not pass. Unless a disk was full, report this as "
             "a bug, with the version of the program that wrote them.",
         )

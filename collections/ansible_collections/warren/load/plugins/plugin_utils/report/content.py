@@ -13,6 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import number, q
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils._phases import standalone_phase
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import MEANING
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 from . import wording
 from .command import command
@@ -40,7 +41,7 @@ def content(document: dict[str, t.Any]) -> Report:
         problems=problems(document, findings),
         objectives=tuple(_objective(entry) for entry in judgement["objectives"]),
         findings=findings,
-        sections=sections(document),
+        sections=sections(t.cast("Results", document)),
         anatomy=_anatomy(document.get("anatomy") or []),
         slowest=_slowest((document["measurements"].get("latency") or {}).get("slowest") or []),
         environment=tuple(

@@ -16,12 +16,18 @@ from ansible_collections.warren.load.plugins.plugin_utils.profiles.profile_lines
 from ansible_collections.warren.load.plugins.plugin_utils.results import rollouts
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
-    count_at,
     fact,
     percentiles,
-    value_at,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, value_of
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    count_at,
+    lookup,
+    rows_at,
+    text_at,
+    tree_at,
+    value_at,
+    value_of,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 from .wording import audit_text, seconds_text, touching
@@ -54,7 +60,7 @@ def sections(document: Results) -> tuple[Section, ...]:
     )
 
 
-def _configuration(document: dict[str, t.Any]) -> Iterator[Entry]:
+def _configuration(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
     run, measured = document["run"], document["measurements"]
     created = count_at(measured, "create.created", "create.found")
     yield "Test Configuration"
@@ -67,7 +73,7 @@ def _configuration(document: dict[str, t.Any]) -> Iterator[Entry]:
     yield fact("Profiling", "true" if run.get("profiling") else "false")
 
 
-def _results(document: dict[str, t.Any]) -> Iterator[Entry]:
+def _results(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
     run, measured = document["run"], document["measurements"]
     yield "Results"
     duration = run.get("duration")
@@ -79,7 +85,7 @@ def _results(document: dict[str, t.Any]) -> Iterator[Entry]:
     yield fact("Service Creation Rate", told)
     failed = count_at(measured, "create.failed")
     yield fact("Failed Creations", failed if failed is not None else "not measured")
-    if probes := lookup(measured, "latency.probes") or lookup(measured, "await.probes"):
+    if probes := tree_at(measured, "latency.probes") or tree_at(measured, "await.probes"):
         text = f"{probes['sent']}, {probes['failed']} failed, {probes['unplaced']} never placed"
         period = value_at(probes, "scheduler_period")
         yield fact("Probe Services", text + (f", scheduler period {number(period)}s" if period else ""))
@@ -149,7 +155,7 @@ def _cost(measured: dict[str, t.Any]) -> Iterator[Entry]:
     yield fact("Cost per Call", f"{', '.join(parts)} (with background work)")
 
 
-def _time_goes(document: dict[str, t.Any]) -> Iterator[Entry]:
+def _time_goes(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
     """What a container waits for until it runs, on average and in one line; report.md has all steps."""
     steps = {row["step"]: row for row in document.get("anatomy") or []}
     if not steps or steps["assignment"]["high"] is None:
@@ -167,8 +173,8 @@ def _time_goes(document: dict[str, t.Any]) -> Iterator[Entry]:
 
 def _latency(measured: dict[str, t.Any]) -> Iterator[Entry]:
     """Response times (of a closed loop service times) over all calls, and by method where there are several."""
-    methods = lookup(measured, "latency.methods") or []
-    names = [lookup(measured, "latency.method"), *(f"  {one['method']}" for one in methods)]
+    methods = rows_at(measured, "latency.methods")
+    names = [str(lookup(measured, "latency.method")), *(f"  {one['method']}" for one in methods)]
     closed = value_at(measured, "latency.rate_planned") is None
     title = f"API Latency ({'all calls' if len(methods) > 1 else names[0]}{', closed loop' if closed else ''})"
     for name, one in zip([title, *names[1:]], [lookup(measured, "latency"), *methods], strict=True):
@@ -178,7 +184,7 @@ def _latency(measured: dict[str, t.Any]) -> Iterator[Entry]:
             break
 
 
-def _steps(document: dict[str, t.Any]) -> Iterator[Entry]:
+def _steps(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
     """The main figures of each step that has its own. Above, creates are added up and latency is the last step's."""
     shown_apart = rollouts.rollouts(document["measurements"])
     steps = {key: one for key, one in (document["measurements"].get("steps") or {}).items() if key not in shown_apart}
@@ -192,7 +198,7 @@ def _steps(document: dict[str, t.Any]) -> Iterator[Entry]:
         figures = (
             STEP_FIGURES if any(isinstance(one, list) or name == "causes" for name, one in found.items()) else found
         )
-        values = ((name, value_of(found.get(name)), lookup(found, f"{name}.unit")) for name in figures)
+        values = ((name, value_of(found.get(name)), text_at(found, f"{name}.unit")) for name in figures)
         texts = (
             f"{name} {quantity(value, 's' if name == 'duration' else unit or '1')}"
             for name, value, unit in values
@@ -201,7 +207,7 @@ def _steps(document: dict[str, t.Any]) -> Iterator[Entry]:
         yield fact(key, ", ".join(texts))
 
 
-def _memory(document: dict[str, t.Any]) -> Iterator[Entry]:
+def _memory(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
     yield "Memory Usage"
     resources = document["measurements"].get("resources") or {}
     marks = document["run"].get("marks") or []
@@ -230,7 +236,7 @@ def _memory(document: dict[str, t.Any]) -> Iterator[Entry]:
             yield Note(f"{sign} {text}{touched}", entry["level"])
 
 
-def _profiles(document: dict[str, t.Any]) -> Iterator[Entry]:
+def _profiles(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
     """What each process used during the load, and what profiles there are."""
     profiles = document["measurements"].get("profiles") or {}
     if not profiles.get("captures"):
@@ -257,5 +263,5 @@ def _used(row: dict[str, t.Any]) -> str:
 
 def _peak_place(row: dict[str, t.Any], name: str) -> str:
     """When a peak came: `` (12s into latency)``; nothing where that was before the load."""
-    place = lookup(row, f"peaks.{name}")
+    place = tree_at(row, f"peaks.{name}")
     return f" ({place['after']:.0f}s into {place['phase']})" if place else ""

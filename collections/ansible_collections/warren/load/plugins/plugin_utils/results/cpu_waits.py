@@ -12,6 +12,8 @@ fast does not explain the slow ones: only the excess over it does.
 
 from __future__ import annotations
 
+from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
+
 import bisect
 import math
 import statistics
@@ -19,7 +21,6 @@ import typing as t
 from collections.abc import Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.phases.methods import WRITES
-from .measurement import lookup
 
 from .sampled import DISTURBED_LIMIT
 
@@ -162,17 +163,17 @@ def _of_probe_creates(measurements: Data, waits: Mapping[str, Waits]) -> float |
     The manager that answered the reads beside them cannot have starved much more than those reads show.
     """
     latency = measurements.get("latency") or {}
-    create, read = lookup(latency, "probes.create_time.mean.value"), lookup(latency, "service_time.mean.value")
+    create, read_time = value_at(latency, "probes.create_time.mean"), value_at(latency, "service_time.mean")
     if not (
         create
-        and read
+        and read_time
         and "ended" in latency
         and lookup(measurements, "create.overall_rate.coverage") == "probe services"
     ):
         return None
     shares = {name: one.mean((latency["started"], latency["ended"])) or 0.0 for name, one in waits.items()}
     if latency["manager"] in shares:
-        shares[latency["manager"]] = min(shares[latency["manager"]], READS_PER_CREATE * read / create)
+        shares[latency["manager"]] = min(shares[latency["manager"]], READS_PER_CREATE * read_time / create)
     return max(shares.values())
 
 
@@ -183,10 +184,10 @@ def _scheduler_work(measurements: Data) -> float | None:
     of the containers on average. A stall of the whole manager shows in the calls beside the probes.
     """
     waited = measurements.get("await") or {}
-    placing = max((tick["duration"] for tick in lookup(waited, "scheduler.rows") or []), default=None)
+    placing = max((require(tick, "duration") for tick in rows_at(waited, "scheduler.rows")), default=None)
     if placing is None or not waited.get("overall_scheduling_latency"):
         return None
-    return float(4 * placing + (lookup(measurements, "latency.response_time.max.value") or 0.0) / 1e3)
+    return float(4 * placing + (value_at(measurements, "latency.response_time.max") or 0.0) / 1e3)
 
 
 def _narrowed(context: Data, node: Data, first_sent: float | None) -> Data:

@@ -1,21 +1,142 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read measurements from the results of a run."""
+"""Read a tree of measurements. A measurement is a value, or the reason why there is none.
+
+A path is a dotted list of keys, such as ``create.service_time.p99``. The empty path is the tree itself.
+"""
 
 from __future__ import annotations
 
+import dataclasses
+import math
 import typing as t
+from collections.abc import Mapping
 
-def lookup(tree: t.Any, path: str) -> t.Any:
-    """What is at a dotted path of a tree of dicts, or None."""
+from ansible_collections.warren.load.plugins.module_utils.units import number
+
+from .model import Measurements
+
+
+@dataclasses.dataclass(frozen=True)
+class Value:
+    """A finite number that was measured. In an f-string it is formatted by units.number(), or by the format spec."""
+
+    value: float
+    unit: str = ""
+    low: float | None = None
+    high: float | None = None
+    at_least: bool = False  # the value is only a lower bound
+
+    def __format__(self, spec: str) -> str:
+        return format(self.value, spec) if spec else number(self.value)
+
+
+@dataclasses.dataclass(frozen=True)
+class Missing:
+    """The reason why there is no value. It is false in a condition, and ``?`` in an f-string."""
+
+    reason: str
+
+    def __bool__(self) -> t.Literal[False]:
+        return False
+
+    def __format__(self, spec: str) -> str:
+        return "?"
+
+
+class Invalid(Missing):
+    """Something is stored at the path, but it is not a finite number."""
+
+
+Measurement = Value | Missing
+
+
+def read(tree: object, path: str = "") -> Measurement:
+    """Return the measurement at a path. It may be stored as a bare number or as a MeasuredValue."""
+    found = lookup(tree, path) if path else tree
+    stored = found if isinstance(found, Mapping) else {"value": found}
+    raw = stored.get("value", found)
+    if raw is None:
+        return Missing(f"{path or 'the value'} was not measured")
+    value = _finite(raw)
+    if value is None:
+        return Invalid(f"{path or 'the value'} is not a finite number")
+    low, high = _finite(stored.get("low")), _finite(stored.get("high"))
+    return Value(value, str(stored.get("unit") or ""), low, high, bool(stored.get("at_least")))
+
+
+def value_at(tree: object, path: str = "") -> float | None:
+    """Return the number at a path, or None if it is missing or invalid."""
+    found = read(tree, path)
+    return found.value if isinstance(found, Value) else None
+
+
+def value_of(entry: object) -> float | None:
+    """Return the number in a bare number or a MeasuredValue, or None if it is missing or invalid."""
+    return value_at(entry)
+
+
+def count_at(tree: object, *paths: str) -> int | None:
+    """Return the sum of the counts at the paths, or None if none of them was measured."""
+    found = [value for path in paths if (value := value_at(tree, path)) is not None]
+    return int(sum(found)) if found else None
+
+
+def require(tree: object, path: str = "") -> float:
+    """Return a number that every release records. Raise ValueError if it is missing or invalid."""
+    found = read(tree, path)
+    if isinstance(found, Missing):
+        raise ValueError(found.reason)  # noqa: TRY004
+    return found.value
+
+
+def lookup(tree: object, path: str) -> object:
+    """Return whatever is stored at a path, or None."""
     for name in path.split("."):
-        tree = tree.get(name) if isinstance(tree, dict) else None
+        tree = tree.get(name) if isinstance(tree, Mapping) else None
     return tree
 
-def value_of(entry: t.Any) -> float | None:
-    """The number in a measured value, which is a number or a dict with ``value``; None where there is none."""
-    if isinstance(entry, dict):
-        entry = entry.get("value")
-    return float(entry) if isinstance(entry, (int, float)) and not isinstance(entry, bool) else None
+
+def tree_at(tree: object, path: str = "") -> Measurements:
+    """Return the dictionary at a path (not a copy), or an empty one."""
+    found = lookup(tree, path) if path else tree
+    return found if isinstance(found, dict) else {}
+
+
+def list_at(tree: object, path: str = "") -> list[object]:
+    """Return the list at a path, or an empty one."""
+    found = lookup(tree, path) if path else tree
+    return list(found) if isinstance(found, (list, tuple)) else []
+
+
+def rows_at(tree: object, path: str = "") -> list[Measurements]:
+    """Return the dictionaries in the list at a path."""
+    return [row for row in list_at(tree, path) if isinstance(row, dict)]
+
+
+def texts_at(tree: object, path: str = "") -> list[str]:
+    """Return the entries of the list at a path, as strings."""
+    return [str(entry) for entry in list_at(tree, path)]
+
+
+def text_at(tree: object, path: str) -> str:
+    """Return the string at a path, or an empty one."""
+    found = lookup(tree, path)
+    return "" if found is None else str(found)
+
+
+def counts_at(tree: object, path: str = "") -> dict[str, int]:
+    """Return the ``{name: count}`` at a path, without the counts that are missing or invalid."""
+    counts = {str(name): value_at(entry) for name, entry in tree_at(tree, path).items()}
+    return {name: int(count) for name, count in counts.items() if count is not None}
+
+
+def _finite(raw: object) -> float | None:
+    if isinstance(raw, bool) or not isinstance(raw, (int, float)):
+        return None
+    try:
+        return float(raw) if math.isfinite(raw) else None
+    except OverflowError:
+        return None
 

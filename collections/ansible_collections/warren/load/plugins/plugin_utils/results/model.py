@@ -1,13 +1,224 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The types of results.json and of the records that it is made from."""
+"""The types of results.json and of the records that it is made from. PRIVATE to the collection.
+
+docs/results.schema.json describes the same document. A key is optional if some runs or older releases lack it.
+"""
 
 from __future__ import annotations
 
 import typing as t
 
-Measurements = dict[str, t.Any]
-Results = dict[str, t.Any]
-Record = dict[str, t.Any]
-"""What the module of a step returned."""
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import Conclusion
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement as Judgement
+
+Measurements = dict[str, object]
+"""A tree of measurements, whose keys depend on the phases. Read it with the functions in measurement.py."""
+Audit = dict[str, object]
+"""A tree of checks on whether the generators and the hosts were fit to measure."""
+
+
+class MeasuredValue(t.TypedDict):
+    """A number as it is stored. ``low`` and ``high`` are its 95 % confidence interval, or other known bounds."""
+
+    value: float | None
+    unit: str
+    low: t.NotRequired[float | None]
+    high: t.NotRequired[float | None]
+    n: t.NotRequired[int | None]
+    effective: t.NotRequired[int]  # the number of independent samples that the n samples are equivalent to
+    largest: t.NotRequired[float]
+    at_least: t.NotRequired[bool]  # the value is only a lower bound
+    coverage: t.NotRequired[str]
+    complete: t.NotRequired[bool]
+    example: t.NotRequired[str]
+    timers: t.NotRequired[float | None]  # the part of a duration spent waiting for Warren's timers
+    capped: t.NotRequired[str]  # the setting that capped this rate
+    starved: t.NotRequired[float]  # the fraction of the value that a manager spent waiting for a CPU
+    unjudged: t.NotRequired[str]  # why no limit applies
+
+
+Spread = dict[str, MeasuredValue]
+"""The statistics of a distribution by name: always p50 and p99, usually also min, mean, p95 and max."""
+
+
+class Record(t.TypedDict, total=False):
+    """The result of a step's module. A step that was not reached has an empty record."""
+
+    measurements: Measurements
+    audit: Audit
+    stopped: str | None  # why the step ended before it was done
+    problems: list[str]
+    retries: dict[str, int]
+    managers: list[dict[str, object]]  # preflight only
+    msg: str
+    changed: bool
+    failed: bool
+    skipped: bool
+    unreachable: bool
+
+
+class PhaseRow(t.TypedDict):
+    """How a step, or a stage such as the cleanup, ended."""
+
+    name: str
+    status: t.Literal["ok", "failed", "skipped"]
+    duration: t.NotRequired[float | None]
+    error: t.NotRequired[str | None]
+    retries: t.NotRequired[dict[str, int]]
+
+
+class Command(t.TypedDict):
+    """The arguments that repeat the run."""
+
+    playbooks: list[str]
+    inventory: list[str]
+    settings: dict[str, object]
+
+
+class RunInfo(t.TypedDict):
+    """What was run, and when."""
+
+    id: str
+    started: str | None  # ISO 8601
+    finished: str | None
+    duration: float | None
+    marks: list[str]  # caveats: simulator, hollow, shared-host
+    phases: list[PhaseRow]
+    cluster: t.NotRequired[str]
+    scenario: t.NotRequired[str]
+    scale: t.NotRequired[str]
+    services: t.NotRequired[int]
+    replicas: t.NotRequired[int]
+    containers: t.NotRequired[int]
+    image: t.NotRequired[str]
+    dialect: t.NotRequired[str]
+    fail_at: t.NotRequired[str]
+    profiling: t.NotRequired[bool]
+    incomplete: t.NotRequired[str]  # where the run was killed
+    method: t.NotRequired[int]  # the version of the measuring method; 1 if absent
+    settings: t.NotRequired[dict[str, object]]
+    digests: t.NotRequired[dict[str, str]]
+    command: t.NotRequired[Command]
+
+
+class Program(t.TypedDict):
+    """The Warren binary, or the simulator."""
+
+    name: str
+    sha256: str | None
+    version: str | None
+    simulator: bool
+    path: t.NotRequired[str | None]
+
+
+class Host(t.TypedDict, total=False):
+    """A host that took part in the run."""
+
+    name: t.Required[str]
+    kind: str | None
+    os: str | None
+    kernel: str | None
+    arch: str | None
+    cpu_model: str | None
+    cores: float | None
+    memory: float | None
+    memory_available: float | None
+    disk_free: float | None
+    open_files_limit: float | None
+    clock_offset: MeasuredValue | None
+    shared_with: list[str]
+
+
+class Controller(t.TypedDict):
+    """The machine that ran Ansible."""
+
+    ansible_core: str
+    python: str
+    collection: str
+    host: t.NotRequired[str | None]
+    system: t.NotRequired[str | None]
+    cpus: t.NotRequired[int | None]
+
+
+class Environment(t.TypedDict):
+    """What was tested, and where."""
+
+    controller: Controller
+    program: Program | None
+    hosts: list[Host]
+    generator: t.NotRequired[str | None]
+    generators: t.NotRequired[list[str]]
+
+
+class Interval(t.TypedDict):
+    """An event on the timeline, in seconds since the timeline's zero."""
+
+    kind: str  # fault, outage, leader, node, phase or replicas
+    what: str
+    target: str | None
+    start: float
+    end: float | None
+    uncertainty: t.NotRequired[float | None]
+
+
+class Timeline(t.TypedDict):
+    zero: float  # Unix time on the generator's clock
+    intervals: list[Interval]
+
+
+class AnatomyRow(t.TypedDict):
+    """The seconds that one stage of a container's start took."""
+
+    step: str
+    low: float | None
+    high: float | None
+    timer: float | None  # the period of the timer that the stage waits for
+
+
+class FindingRow(t.TypedDict):
+    id: str
+    severity: str  # problem, warning or note
+    sentence: str
+    because: str
+
+
+class RunJudgement(Conclusion):
+    objectives: list[Judgement]
+
+
+class Truncation(t.TypedDict):
+    """A list or mapping that was cut to keep results.json below its size limit."""
+
+    path: str
+    kept: int
+    of: int
+
+
+class Results(t.TypedDict):
+    """The content of results.json."""
+
+    schema: int
+    run: RunInfo
+    environment: Environment
+    plan: dict[str, object]
+    measurements: Measurements
+    audit: Audit
+    cleanup: Measurements | None
+    timeline: t.NotRequired[Timeline]
+    anatomy: t.NotRequired[list[AnatomyRow]]
+    findings: list[FindingRow]
+    judgement: RunJudgement
+    files: list[str]
+    truncated: t.NotRequired[list[Truncation]]
+
+
+class Outcome(t.TypedDict):
+    """The records of a run's steps, folded for the judge and the report."""
+
+    measurements: Measurements
+    audit: Audit
+    phases: list[PhaseRow]
+    problems: list[str]
+

@@ -9,6 +9,8 @@ Counts are added up, spreads are those of the worst round, and details are those
 
 from __future__ import annotations
 
+from .model import Record
+
 import typing as t
 from collections import Counter
 
@@ -28,12 +30,12 @@ MOMENTS = ("first_sent", "last_acknowledged", "started")  # kept of each round, 
 MOST_SENTENCES = 20
 
 
-def over_rounds(results: t.Sequence[t.Mapping[str, t.Any]]) -> Row:
+def over_rounds(results: t.Sequence[Record]) -> Record:
     """One result of a phase from that of each round; nothing of none.
 
     Of a round that broke there is none: the run has failed then, and says why.
     """
-    measured = [dict(result) for result in results if "measurements" in result]
+    measured = [result.copy() for result in results if "measurements" in result]
     if len(measured) < 2:
         return measured[0] if measured else {}
     early = [f"in round {place} {one['stopped']}" for place, one in enumerate(measured, 1) if one.get("stopped")]

@@ -272,7 +272,7 @@ def _phase_at(moment: float | None, measurements: t.Mapping[str, t.Any]) -> dict
     if moment is None:
         return None
     begins = [(fault["start"], "faults") for fault in (measurements.get("faults") or {}).get("faults") or []]
-    begins += [(one["started"], key) for key, one in rollouts(measurements).items()]
+    begins += [(one["started"], key) for key, one in rollouts(dict(measurements)).items()]
     for told, (phase, name) in BEGINS.items():
         measured = measurements.get(phase) or {}
         begins += [(one.get(name), told) for one in measured.get("round_times") or [measured]]

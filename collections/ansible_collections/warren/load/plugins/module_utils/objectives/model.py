@@ -1,0 +1,55 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The type of an objective's judgement, and of a run's verdict. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+
+
+class Judgement(t.TypedDict):
+    """The verdict on one objective. Results of older releases lack the optional keys."""
+
+    id: str
+    label: str
+    sentence: str
+    junit_name: t.NotRequired[str]
+    source: str
+    statistic: str
+    direction: str  # below, above or equal
+    inclusive: bool
+    value: float | None
+    unit: str
+    low: float | None
+    high: float | None
+    n: int | None
+    effective: t.NotRequired[int | None]
+    at_least: t.NotRequired[bool]
+    shown: t.NotRequired[str]  # the value, its interval and its sample size, formatted for reports
+    by: t.NotRequired[str]  # whether the "point" or the "interval" decided the verdict
+    level: str | None
+    failing: t.NotRequired[bool]  # whether the value misses the limit, regardless of its interval
+    verdict: str
+    limit: float | None
+    limits: dict[str, float]
+    marks: list[str]
+    note: str
+    advice: list[str]
+    required: t.NotRequired[bool]  # the run cannot be green unless this objective is judged
+    advisory: t.NotRequired[str]  # the verdict that an advisory objective would have had
+
+
+class Conclusion(t.TypedDict):
+    """The verdict on a run."""
+
+    verdict: str
+    green: bool  # whether the playbook exits with 0
+    counts: dict[str, int]  # the number of objectives with each verdict
+    summary: str
+
+
+class Judged(Conclusion):
+    """The result of judging a run."""
+
+    judgements: list[Judgement]
