@@ -1,0 +1,124 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A series and its comparisons, as release a7e6471 wrote them, can still be compared, charted and resumed.
+
+The runs are shortened copies of that release's stored run, with other ids, programs and latencies.
+"""
+
+from __future__ import annotations
+
+import json
+import shutil
+import xml.etree.ElementTree as ET
+from unittest.mock import Mock
+
+import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar
+
+from ansible_collections.warren.load.plugins.action import _series, compare, history
+from ansible_collections.warren.load.plugins.plugin_utils.series import launch
+from ansible_collections.warren.load.tests.support.stored_runs import store
+
+from .interface import RELEASED
+
+STORED = RELEASED / "a7e6471/series/ab-20261226-100000-5e1f"
+BASE, NEW = (sorted(run.name for run in (STORED / side).iterdir()) for side in ("base", "new"))
+EXPORTS = ("benchmarks.txt", "openmetrics.txt", "runs.csv")
+VARIABLES = {
+    "groups": {"all": []},
+    "hostvars": {"localhost": {}},
+    "ansible_inventory_sources": ["inventories/sandbox"],
+    "ansible_playbook_python": "python3",
+    "warren_load_sandbox": True,
+    "warren_load_services": 50,
+    "warren_load_latency_rate": 20,
+}
+
+
+@pytest.fixture
+def series(tmp_path, monkeypatch):
+    """A copy of the series without its reports, and the two programs that it compared."""
+    monkeypatch.setenv("HOME", str(tmp_path))
+    monkeypatch.delenv("XDG_STATE_HOME", raising=False)
+    for side in ("base", "new"):
+        (tmp_path / side).write_text(side)
+    reports = shutil.ignore_patterns("compare-*", "report.*", "summary.json", "junit.xml", *EXPORTS)
+    return shutil.copytree(STORED, tmp_path / "results" / STORED.name, ignore=reports)
+
+
+def act(plugin, variables=None, **args):
+    task, loader = Mock(args=args, check_mode=False, async_val=0, no_log=False), DataLoader()
+    result = plugin.ActionModule(task, Mock(), Mock(), loader, Templar(loader, variables), Mock()).run(None, variables)
+    assert not result.get("failed"), result
+    return result
+
+
+def resume(series, **args):
+    variables = VARIABLES | {"warren_load_results_dir": str(series.parent), "warren_load_resume": series.name}
+    programs = {f"{side}_binary": str(series.parents[1] / side) for side in ("base", "new")}
+    return act(_series, variables, kind="ab", playbook="load-small", **programs, **args)
+
+
+def read_json(path):
+    return json.loads(path.read_bytes())
+
+
+def outcomes(folder):
+    cases = ET.parse(folder / "junit.xml").iter("testcase")
+    return {(case.get("classname"), case.get("name")): [part.tag for part in case] for case in cases}
+
+
+def table_cells(path):
+    rows = (line for line in path.read_text(encoding="utf-8").splitlines() if line.startswith("| "))
+    return [[cell.strip() for cell in row.split("|")] for row in rows]
+
+
+def assert_same_comparison(folder, original):
+    assert read_json(folder / "summary.json") == read_json(original / "summary.json")
+    assert outcomes(folder) == outcomes(original)
+    assert table_cells(folder / "report.md") == table_cells(original / "report.md")
+    for name in EXPORTS:
+        assert (folder / name).read_bytes() == (original / name).read_bytes()
+
+
+def test_its_two_sides_are_compared_with_the_same_result(series):
+    result = act(compare, results_dir=str(series), base="base", new="new")
+    assert (result["verdict"], result["green"]) == ("slower", False)
+    comparison = f"new/{NEW[-1]}/compare-{BASE[0]}"
+    assert_same_comparison(series / comparison, STORED / comparison)
+
+
+def test_two_of_its_runs_are_compared_with_the_same_result(series):
+    assert act(compare, results_dir=str(series), base=f"base/{BASE[0]}", new=f"new/{NEW[0]}")["comparable"]
+    comparison = f"new/{NEW[0]}/compare-{BASE[0]}.md"
+    assert table_cells(series / comparison) == table_cells(STORED / comparison)
+
+
+def test_its_history_has_every_run_in_the_same_group(tmp_path):
+    result = act(history, results_dir=str(shutil.copytree(STORED, tmp_path / STORED.name)))
+    assert (result["runs"], result["unusable"], result["unfinished"]) == (4, [], [])
+    (group,) = result["groups"]
+    assert f"group: {group['id']}" in (STORED / "benchmarks.txt").read_text(encoding="utf-8")
+
+
+def test_resuming_the_finished_series_starts_no_run_and_reports_the_same(series, monkeypatch):
+    monkeypatch.setattr(launch, "run", Mock(side_effect=AssertionError("a run was started")))
+    assert resume(series)["verdict"] == "slower"
+    assert_same_comparison(series, STORED)
+
+
+def test_resuming_with_more_runs_keeps_the_stored_ones(series, monkeypatch):
+    def play(job, *_unused):
+        side = job["log"].removesuffix(".log").rpartition("-")[2]
+        document = read_json(min((STORED / side).iterdir()) / "results.json")
+        document["run"]["id"] = f"20261227-100000-{len(side):04x}"
+        store(series / side, document)
+        return 0
+
+    monkeypatch.setattr(launch, "run", play)
+    assert resume(series, runs=3)["verdict"] == "slower"
+    assert read_json(series / "series.json")["attempts"][:4] == read_json(STORED / "series.json")["attempts"]
+    runs = read_json(series / "summary.json")["runs"]
+    assert runs == {"base": [*BASE, "20261227-100000-0004"], "new": [*NEW, "20261227-100000-0003"]}
