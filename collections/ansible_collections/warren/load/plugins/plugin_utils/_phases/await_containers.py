@@ -94,6 +94,7 @@ class Await(Phase):
     probes = "last resort"
     needs_services = changes_load = merged = True
     sections = {"scheduler": _scheduler_section}
+    main_facts = {"scheduler": ("Scheduled", "Scheduling Rate", "Placement")}
     # Not the scheduler latency: it depends on where in the scheduler's period the burst of creates falls.
     comparable = (Measure("scheduling-work", "Time to place", "s", paths=("await.scheduler.placing",), row=90),)
 

@@ -143,6 +143,10 @@ class Phase:
     """Other keys of the measurements that come from it."""
     sections: Mapping[str, Callable[[Results], Iterator[Entry]]] = {}
     """Its sections of a report, by id. A section without entries is omitted."""
+    main_facts: Mapping[str, tuple[str, ...]] = {}
+    """For each section id, the prefixes of the facts that the one-screen summary shows if it has room."""
+    undecided_advice = ""
+    """What to try if an objective of the family with this phase's name is invalid or inconclusive."""
     comparable: Sequence[Measure] = ()
 
     def timed_calls(self, measurements: Measurements) -> Measurements | None:

@@ -107,6 +107,7 @@ class Capacity(Phase):
     resume = "never"
     standalone = True
     sections = {"capacity": _section}
+    undecided_advice = "Give the managers their own hosts, or raise warren_load_capacity_budget if the time ran out."
 
     def arguments(self, options: Options) -> Arguments:
         hollow = [options["python"], options["simulator"], "hollow-workers", "start", *options["_flags"]["hollow"]]

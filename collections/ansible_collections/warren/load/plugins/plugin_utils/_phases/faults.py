@@ -117,6 +117,7 @@ class Faults(PartOfFault):
     run_settings = ("fault", "fault_anyway", "fault_together", *(f"fault_{name}" for name in _SETTINGS))
     injects_fault = True
     sections = {"faults": _section}
+    main_facts = {"faults": ("New Leader", "Workers", "Containers", "Creates")}
 
     def describe(self, options: Options) -> Lines:
         rate = options["fault"]["probe_rate"]

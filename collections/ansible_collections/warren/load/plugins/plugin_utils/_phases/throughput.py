@@ -65,6 +65,7 @@ class Throughput(calls.Calls):
     title = "Measure throughput"
     yields = ("latency",)
     sections = {"throughput": _section}
+    main_facts = {"throughput": ("Highest Rate",)}
     comparable = (
         Measure(
             "highest-rate",

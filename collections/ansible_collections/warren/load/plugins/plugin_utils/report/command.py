@@ -10,14 +10,15 @@ import json
 import re
 import shlex
 import typing as t
+from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, is_secret
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SHORT_NAMES
 
 _ONCE = ("resume", "confirm", "wipe")  # given for one run, and unsafe to repeat unseen
 _BARE = re.compile(r"[\w./:@+,-]+")
 _SCALES = ("small", "medium", "large", "massive")
-_SCENARIOS = ("api-throughput", "leader-loss", "leak-detection", "rolling-update", "scheduler-burst", "worker-loss")
 
 
 def settings(extra_vars: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
@@ -55,7 +56,7 @@ def _derived(run: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     if scenario == "load":
         playbook = f"load_{scale if scale in _SCALES else 'custom'}"
     else:
-        playbook = scenario.replace("-", "_") if scenario in (*_SCENARIOS, "soak", "scale", "capacity") else "scenario"
+        playbook = scenario.replace("-", "_") if scenario in _scenarios_with_playbook() else "scenario"
         given |= {f"{PREFIX}scale": scale} if scale in _SCALES else {}
         given |= {f"{PREFIX}scenario_file": "FILE"} if playbook == "scenario" else {}
     if run.get("fail_at") not in (None, "missed"):
@@ -63,3 +64,8 @@ def _derived(run: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     if run.get("profiling"):
         given[f"{PREFIX}profile"] = "true"
     return {"playbooks": [f"warren.load.{playbook}"], "inventory": ["INVENTORY"], "settings": given}
+
+
+def _scenarios_with_playbook() -> set[str]:
+    playbooks = {path.stem.replace("_", "-") for path in Path(COLLECTION, "playbooks").glob("*.yml")}
+    return playbooks & {path.stem for path in Path(COLLECTION, "roles/load/files/scenarios").glob("*.yml")}

@@ -10,6 +10,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 
 from .model import Finding, Problem
 from .wording import limit_text, value_text
@@ -37,7 +38,6 @@ _NEXT = {
         "Run again with more samples: raise warren_load_latency_calls for latency, or warren_load_hold for growth."
     ),
 }
-_MORE_CAPACITY = "Give the managers their own hosts, or raise warren_load_capacity_budget if the time ran out."
 
 
 def problems(document: t.Mapping[str, t.Any], findings: t.Sequence[Finding]) -> tuple[Problem, ...]:
@@ -84,7 +84,8 @@ def _of_objectives(group: t.Sequence[t.Mapping[str, t.Any]], findings: t.Sequenc
     if not evidence and cause.get("shown"):
         evidence.append(f"Measured {cause['shown']}.")
     if verdict != "fail":
-        steps = [_MORE_CAPACITY if "capacity" in families else _NEXT[verdict]]
+        advice = (PHASES[name].undecided_advice for name in families if name in PHASES)
+        steps = [next(filter(None, advice), _NEXT[verdict])]
     else:
         advising = [cause] if causes.is_root(cause) else group
         steps = list(dict.fromkeys(line for entry in advising for line in entry["advice"]))

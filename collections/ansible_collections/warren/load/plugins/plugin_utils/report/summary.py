@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import WIDTH, clean, pad, width, wrap
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 
 from .wording import FINDING_SIGNS
 
@@ -28,15 +29,11 @@ _TITLE = "Warren Load Test Results"
 _GUIDE: dict[str, tuple[str, ...]] = {
     "configuration": ("",),
     "results": ("Total Duration", "Service Creation Rate", "Failed Creations"),
-    "capacity": ("",),
     "memory": ("Manager", "Worker"),
+    **{section: ("",) for phase in PHASES.values() if phase.standalone for section in phase.sections},
 }
-_FACTS = _GUIDE | {
-    "scheduler": ("Scheduled", "Scheduling Rate", "Placement"),
-    "throughput": ("Highest Rate",),
-    "faults": ("New Leader", "Workers", "Containers", "Creates"),
-    "profiles": ("Flame Graphs",),
-}
+_FACTS = _GUIDE | {"profiles": ("Flame Graphs",)}
+_FACTS |= {section: prefixes for phase in PHASES.values() for section, prefixes in phase.main_facts.items()}
 
 
 def summary(report: Report, path: str = "", columns: int = WIDTH) -> list[Line]:
