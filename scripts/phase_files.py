@@ -23,6 +23,15 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations 
 COLLECTION = ROOT / "collections/ansible_collections/warren/load"
 SETTINGS_PACKAGE = COLLECTION / "plugins/plugin_utils/settings"
 TYPES = {"Boolean": "bool", "Integer": "int", "Number": "float", "Duration": "float", "List": "list[str]"}
+NAME_TYPES = {
+    "bool": "BoolName",
+    "int": "IntName",
+    "int | None": "OptionalIntName",
+    "float": "FloatName",
+    "float | None": "OptionalFloatName",
+    "str": "TextName",
+    "list[str]": "ListName",
+}
 Schema = dict[str, t.Any]
 
 
@@ -92,17 +101,21 @@ def runtime() -> str:
 
 
 def declared() -> str:
-    """A TypedDict of the declared settings, without those that Settings gives a narrower type."""
+    """Return a TypedDict of the declared settings that model.py does not have, and the settings' names by type."""
     model = (SETTINGS_PACKAGE / "model.py").read_text(encoding="utf-8")
-    derived = re.findall(r"(?m)^    (\w+):", model.partition("class Settings(")[2])
-    lines = []
-    for name in (one for one in PLAIN if one not in derived):
-        kind = TYPES.get(SETTINGS[name].kind, "str")
-        optional = kind in ("int", "float") and SETTINGS[name].default is None
-        lines.append(f"    {name}: {kind}{' | None' if optional else ''}\n")
+    derived = re.findall(r"(?m)^    (\w+):", model.partition("# The parts of Settings")[2])
+    types = {}
+    for name, setting in SETTINGS.items():
+        kind = TYPES.get(setting.kind, "str")
+        types[name] = f"{kind} | None" if kind in ("int", "float") and setting.default is None else kind
+    fields = "".join(f"    {name}: {types[name]}\n" for name in PLAIN if name not in derived)
+    literals = ""
+    for kind, alias in NAME_TYPES.items():
+        names = "".join(f'    "{name}",\n' for name in types if types[name] == kind)
+        literals += f"{alias} = t.Literal[\n{names}]\n"
     licence = model.partition('"""')[0]
     docstring = '"""The types of the declared settings. `make format` writes this file. PRIVATE to the collection."""'
-    return f"{licence}{docstring}\n\nimport typing as t\n\n\nclass Declared(t.TypedDict):\n{''.join(lines)}"
+    return f"{licence}{docstring}\n\nimport typing as t\n\n{literals}\n\nclass Declared(t.TypedDict):\n{fields}"
 
 
 def contents() -> dict[Path, str]:

@@ -8,12 +8,15 @@ from __future__ import annotations
 import os
 import re
 import typing as t
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 
 from ansible import context
+from ansible.template import Templar
 
 from ansible_collections.warren.load.plugins.action import _fail
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, USER_TASKS
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
@@ -29,7 +32,6 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variab
 )
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import EMPTY, Public
 
-Variables = Mapping[str, t.Any]
 STARTING = ("run", "repeat", "ab", "cluster-up")  # they start hollow workers
 READ_ONLY = ("report", "compare", "history", "profile-view")  # they measure nothing, so no mistake is fatal
 
@@ -37,10 +39,10 @@ READ_ONLY = ("report", "compare", "history", "profile-view")  # they measure not
 class ActionModule(_fail.ActionModule):
     spec = documented_spec(__name__)
 
-    def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, options: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, object]:
         problems = [Problem(error, True) for error in options["errors"]]
         # A user's play may import role cluster on every host.
-        if task_vars["inventory_hostname"] == task_vars["ansible_play_batch"][0]:
+        if magic(task_vars)["inventory_hostname"] == magic(task_vars)["ansible_play_batch"][0]:
             problems += _Check(options["playbook"], task_vars, self._templar, self._loader).problems(not problems)
         texts = list(dict.fromkeys(one.text for one in problems))
         if options["playbook"] not in READ_ONLY and any(one.fatal for one in problems):
@@ -49,16 +51,18 @@ class ActionModule(_fail.ActionModule):
 
 
 class _Check:
-    def __init__(self, playbook: str, variables: Variables, templar: t.Any, loader: t.Any) -> None:
+    def __init__(self, playbook: str, variables: Variables, templar: Templar, loader: DataLoader) -> None:
         self.playbook, self.used = playbook, unused.USED.get(playbook, unused.ALL)
         self.variables, self.context = variables, (variables, templar, loader)
         self.public = public_variables(templar, loader, variables)
         self.typed = typed_variables(loader, variables)
         self.has_cluster = "endpoint" in self.used
-        groups = variables["groups"]
+        groups = magic(variables)["groups"]
         self.reader = (groups.get("generators") or ["localhost"])[0] if self.has_cluster else "localhost"
         hosts = [host for group in ("managers", "workers", FLEETS, "generators") for host in groups.get(group, [])]
-        self.raw = {host: ansible_compat.raw_host_vars(variables["hostvars"], host) for host in [*hosts, "localhost"]}
+        self.raw = {
+            host: ansible_compat.raw_host_vars(magic(variables)["hostvars"], host) for host in [*hosts, "localhost"]
+        }
         self.hosts = {host: host_settings(*found) for host, found in self.raw.items()}
 
     def problems(self, valid: bool) -> list[Problem]:
@@ -111,7 +115,7 @@ class _Check:
         if self.playbook not in STARTING or f"{PREFIX}workers" in self.typed:
             return
         total = str(self.hosts[self.reader].get("workers"))
-        fleets = self.variables["groups"].get(FLEETS, [])
+        fleets = magic(self.variables)["groups"].get(FLEETS, [])
         if others := [host for host in fleets if str(self.hosts[host].get("workers")) != total]:
             yield Problem(
                 f"{PREFIX}workers is the total for the group {FLEETS}, but its value on {self.reader} differs from "
@@ -141,5 +145,5 @@ class _Check:
                     "-e."
                 )
         if self.playbook not in READ_ONLY:
-            managers = self.variables["groups"].get("managers", [])
+            managers = magic(self.variables)["groups"].get("managers", [])
             yield from unused.misplaced(self.hosts, self.reader, managers, set(self.used) - set(typed))

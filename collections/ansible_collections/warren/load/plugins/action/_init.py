@@ -9,7 +9,6 @@ from __future__ import annotations
 import os
 import re
 import textwrap
-import typing as t
 from pathlib import Path
 
 from ansible import constants as C  # noqa: N812, Ansible's own name for it
@@ -21,7 +20,7 @@ STARTER = Path(COLLECTION) / "starter"
 
 
 class ActionModule(ControllerAction):
-    def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, options: dict[str, object], task_vars: dict[str, object]) -> dict[str, object]:
         """Create the files that are missing in the current directory, and list them."""
         result = init(Path(caller_folder()), check=self._task.check_mode)
         if "summary" in result:
@@ -29,7 +28,7 @@ class ActionModule(ControllerAction):
         return result
 
 
-def init(project: Path, *, check: bool = False) -> dict[str, t.Any]:
+def init(project: Path, *, check: bool = False) -> dict[str, object]:
     """Copy the starter files that ``project`` lacks, and return the task's result."""
     names = sorted(path.relative_to(STARTER) for path in STARTER.rglob("*") if path.is_file())
     theirs = _own_inventories(project, names)

@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import functools
-import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
@@ -17,7 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.progress impor
 
 
 class ActionModule(ReachingAction):
-    def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, task_vars: dict[str, object]) -> dict[str, object]:
         """Run the module, and judge each claim."""
         patient = boolean(self._task.args.get("watch_claims", False))
         result, ended = find_ended(functools.partial(super().act, task_vars), patient=patient)

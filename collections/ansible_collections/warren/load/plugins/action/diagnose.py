@@ -29,7 +29,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
 
-    def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, options: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, object]:
         """Check, write, pack."""
         seen = untrusted.clean([options["hosts"], options["cluster"]])
         hosts, cluster = plain(seen, secrets=known_to(task_vars, self._templar.template))

@@ -9,7 +9,6 @@ from __future__ import annotations
 import io
 import tarfile
 import time
-import typing as t
 import zlib
 from pathlib import Path
 
@@ -26,9 +25,9 @@ FILES = 2000  # in an archive
 
 
 class ActionModule(ReachingAction):
-    def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, task_vars: dict[str, object]) -> dict[str, object]:
         """Run the module; copy its archive here and remove it there."""
-        result: dict[str, t.Any] = dict(self._execute_module(task_vars=task_vars))
+        result = dict(self._execute_module(task_vars=task_vars))
         archive = result.pop("archive", None)
         if archive is None:
             return result

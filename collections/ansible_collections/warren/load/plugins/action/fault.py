@@ -10,13 +10,11 @@ fault would have it last for as long.
 
 from __future__ import annotations
 
-import typing as t
-
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction, playbook_pid
 
 
 class ActionModule(ReachingAction):
-    def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, task_vars: dict[str, object]) -> dict[str, object]:
         """Run the module, unless nobody is left to undo what it does."""
         if self._task.args.get("state") != "undone":
             playbook_pid()

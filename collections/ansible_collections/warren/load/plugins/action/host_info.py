@@ -12,7 +12,7 @@ import typing as t
 from ansible.plugins.action import ActionBase
 
 
-def offset(asked: float, answered: float, clock: t.Sequence[float]) -> dict[str, t.Any]:
+def offset(asked: float, answered: float, clock: t.Sequence[float]) -> dict[str, object]:
     """By how much the host's clock is ahead, in s: it began after it was asked and ended before the answer was here."""
     low, high = clock[1] - answered, clock[0] - asked
     return {
@@ -27,11 +27,11 @@ def offset(asked: float, answered: float, clock: t.Sequence[float]) -> dict[str,
 class ActionModule(ActionBase):
     _supports_check_mode = True
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, object] | None = None) -> dict[str, object]:
         """Run the module between two looks at the controller's clock."""
         super().run(tmp, task_vars)
         asked = time.time()
-        result: dict[str, t.Any] = self._execute_module(task_vars=task_vars)
+        result = self._execute_module(task_vars=task_vars)
         if "clock" in result and "host" in result:
             # A local connection has the controller's own clock.
             local = self._connection.transport == "local"

@@ -29,7 +29,7 @@ class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
     sentences = (LimactlError,)
 
-    def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, options: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, object]:
         """Do what the state asks for, with a line for each step."""
         # Values of a playbook are marked as such; limactl and YAML want plain ones.
         options = json.loads(json.dumps(options))
@@ -73,7 +73,7 @@ class ActionModule(ControllerAction):
         return maker.up(wanted, before)
 
 
-def _row(instance: lima_records.Instance, mark: str) -> dict[str, t.Any]:
+def _row(instance: lima_records.Instance, mark: str) -> dict[str, object]:
     owner = lima_hosts.owner_of(instance)
     row = {"name": instance["name"], "status": instance["status"], "role": lima_records.role_of(instance)}
     return row | {"mark": owner, "mine": owner == mark, "cpus": instance["cpus"], "memory": instance["memory"]}

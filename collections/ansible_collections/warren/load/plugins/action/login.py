@@ -6,8 +6,6 @@
 
 from __future__ import annotations
 
-import typing as t
-
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
@@ -34,9 +32,16 @@ CLOSED = "Shared connection to "  # ssh's last words on a terminal
 class ActionModule(ControllerAction):
     _requires_connection = True
 
-    def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, options: dict[str, object], task_vars: dict[str, object]) -> dict[str, object]:
         """Ask the host."""
-        result: dict[str, t.Any] = {"changed": False, "state_dir": "", "home": "", "refused": "", "former_clusters": []}
+        former: list[str] = []
+        result: dict[str, object] = {
+            "changed": False,
+            "state_dir": "",
+            "home": "",
+            "refused": "",
+            "former_clusters": former,
+        }
         try:
             done = self._ask()
         except AnsibleError as error:
@@ -49,14 +54,14 @@ class ActionModule(ControllerAction):
             if line.startswith(HOME):
                 result["home"] = line[len(HOME) :].strip()
             if line.startswith(former_state.MARK):
-                result["former_clusters"].append(line[len(former_state.MARK) :].strip())
+                former.append(line[len(former_state.MARK) :].strip())
             if line.startswith(MARK):
                 return {**result, "state_dir": line[len(MARK) :].strip()}
         words = [untrusted.line(line).strip() for line in lines if not line.startswith(CLOSED)]
         reason = next((line for line in reversed(words) if line), f"exit code {done.get('rc')}")
         return {**result, "refused": reason[:LONGEST].rstrip(".: ")}
 
-    def _ask(self) -> dict[str, t.Any]:
+    def _ask(self) -> dict[str, object]:
         """Run COMMAND. A slow host may need longer for its first sudo than Ansible waits, so it gets several tries."""
         # As modules are sent: sudo may ask for a terminal, which they have only without pipelining.
         piped = ansible_compat.pipelines(self)

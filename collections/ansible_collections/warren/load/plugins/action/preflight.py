@@ -7,14 +7,13 @@
 from __future__ import annotations
 
 import functools
-import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.owners import find_ended, owner
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction, playbook_pid
 
 
 class ActionModule(ReachingAction):
-    def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, task_vars: dict[str, object]) -> dict[str, object]:
         """Run the module, and once more where the run that has the cluster turns out to be dead."""
         ended: set[str] = set()
         while True:

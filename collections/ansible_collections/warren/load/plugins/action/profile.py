@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import os
 import tempfile
-import typing as t
 from pathlib import Path
 
 from ansible.errors import AnsibleError
@@ -23,10 +22,10 @@ class ActionModule(ActionBase):
     _requires_connection = True
     _supports_check_mode = True
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, object] | None = None) -> dict[str, object]:
         """Run the module; fetch what it took, in one file. What cannot be fetched or read costs a sentence."""
         super().run(tmp, task_vars)
-        result: dict[str, t.Any] = dict(self._execute_module(task_vars=task_vars))
+        result = dict(self._execute_module(task_vars=task_vars))
         archive, target = result.pop("archive", ""), self._task.args.get("fetch_to")
         if not archive or not target:
             return result

@@ -19,7 +19,7 @@ class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
     sentences: t.ClassVar[tuple[type[Exception], ...]] = (ProfileError,)
 
-    def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, options: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, object]:
         """Read, and print; nothing is changed, so check mode is no different."""
         lines, rows = answer(Question(**options))
         show(lines)

@@ -6,14 +6,12 @@
 
 from __future__ import annotations
 
-import typing as t
-
 from ansible_collections.warren.load.plugins.module_utils.node import programs
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.delivery import DeliveringAction
 
 
 class ActionModule(DeliveringAction):
-    def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, task_vars: dict[str, object]) -> dict[str, object]:
         """Copy the program if it is not there, and run the module once."""
         try:
             source = None if self._task.args.get("in_place") else self._missing()

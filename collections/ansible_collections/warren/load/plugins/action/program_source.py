@@ -22,7 +22,7 @@ PATIENCE = 60  # seconds for a server to answer
 class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
 
-    def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, options: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, object]:
         """Find or load."""
         # Without proxy variables, Python asks macOS for its proxies, and that crashes a forked Ansible worker.
         use_proxy = bool(getproxies_environment())

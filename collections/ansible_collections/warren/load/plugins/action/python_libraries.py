@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import sys
-import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.node.state_folder import StateFolderError
@@ -15,7 +14,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy import wheels
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.delivery import DeliveringAction
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import NAMESPACES
 
-SPEC: dict[str, dict[str, t.Any]] = {
+SPEC: dict[str, dict[str, object]] = {
     "requirements": {"type": "list", "elements": "str", "required": True},
     "dest": {"type": "str", "required": True},  # expanded on the host, not here
     "cache": {"type": "path", "required": True},
@@ -25,9 +24,9 @@ SPEC: dict[str, dict[str, t.Any]] = {
 
 
 class ActionModule(DeliveringAction):
-    def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, task_vars: dict[str, object]) -> dict[str, object]:
         """Use the playbook's own Python where that will do, else look on the host, and copy only what is not there."""
-        options: dict[str, t.Any] = self.validate_argument_spec(SPEC)[1]
+        options = self.validate_argument_spec(SPEC)[1]
         wanted = options["requirements"]
         here = getattr(self._connection, "transport", "") in ("local", NAMESPACES)
         if here and not options["python"] and wheels.installed(wanted):
@@ -35,7 +34,7 @@ class ActionModule(DeliveringAction):
         try:
             source = wheels.Source(wanted, Path(options["cache"]), options["wheels"] and Path(options["wheels"]))
             arguments = {**self._task.args, "asked": source.digest}
-            result: dict[str, t.Any] = self._execute_module(module_args=arguments, task_vars=task_vars)
+            result = self._execute_module(module_args=arguments, task_vars=task_vars)
             missing = result.pop("missing", None)
             if missing is None or self._task.check_mode:
                 return result

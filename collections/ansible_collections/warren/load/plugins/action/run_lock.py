@@ -6,8 +6,6 @@
 
 from __future__ import annotations
 
-import typing as t
-
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.owners import is_dead, owner
@@ -15,7 +13,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.progress impor
 
 
 class ActionModule(ReachingAction):
-    def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, task_vars: dict[str, object]) -> dict[str, object]:
         """Run the module, and once more if the holder has ended: a host cannot see the controller's processes."""
         own = self._task.args["controller"] = owner(playbook_pid())
         result = super().act(task_vars)

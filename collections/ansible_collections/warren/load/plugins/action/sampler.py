@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import re
-import typing as t
 from pathlib import Path
 
 from ansible.errors import AnsibleError
@@ -21,10 +20,10 @@ class ActionModule(ActionBase):
     _requires_connection = True
     _supports_check_mode = True
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, object] | None = None) -> dict[str, object]:
         """Run the module; copy what it left. A series that cannot be fetched costs a sentence, not the task."""
         super().run(tmp, task_vars)
-        result: dict[str, t.Any] = dict(self._execute_module(task_vars=task_vars))
+        result = dict(self._execute_module(task_vars=task_vars))
         target = self._task.args.get("fetch_to")
         if not target or not result.get("files"):
             return result

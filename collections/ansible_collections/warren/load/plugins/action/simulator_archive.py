@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import base64
-import typing as t
 import zlib
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction
@@ -15,7 +14,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy.simulator_archi
 
 
 class ActionModule(ReachingAction):
-    def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, task_vars: dict[str, object]) -> dict[str, object]:
         """Send the archive with the module's arguments: a transfer apart would cost the host two more Pythons."""
         try:
             content = build()

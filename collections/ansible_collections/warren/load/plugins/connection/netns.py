@@ -99,9 +99,13 @@ class Connection(LocalConnection):
         with open(out_path, "wb") as target:
             self._copy(f"cat < {shlex.quote(in_path)}", stdout=target)
 
-    def _copy(self, command: str, **files: t.Any) -> None:
+    def _copy(self, command: str, stdin: t.BinaryIO | None = None, stdout: t.BinaryIO | None = None) -> None:
         process = subprocess.run(
-            [*self._nsenter_command(), "/bin/sh", "-c", command], stderr=subprocess.PIPE, check=False, **files
+            [*self._nsenter_command(), "/bin/sh", "-c", command],
+            stdin=stdin,
+            stdout=stdout,
+            stderr=subprocess.PIPE,
+            check=False,
         )
         if process.returncode:
             raise AnsibleError(f"Host {self._netns_host.name}: {process.stderr.decode(errors='replace').strip()}.")

@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader, InventoryData
+
 DOCUMENTATION = r"""
 name: lima
 short_description: List Lima VMs as inventory hosts
@@ -180,7 +182,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         """Return whether ``path`` is a readable file whose name ends in lima.yml or lima.yaml."""
         return bool(super().verify_file(path)) and path.endswith(("lima.yml", "lima.yaml"))
 
-    def parse(self, inventory: t.Any, loader: t.Any, path: str, cache: bool = True) -> None:
+    def parse(self, inventory: InventoryData, loader: DataLoader, path: str, cache: bool = True) -> None:
         """Add Lima's instances to the inventory, using the options in the file at ``path``."""
         super().parse(inventory, loader, path, cache)
         self._read_config_data(path)
@@ -272,14 +274,14 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
             self.inventory.add_host(host, self.inventory.add_group(group))
         self._construct(host, facts | extra)
 
-    def _construct(self, host: str, variables: dict[str, t.Any]) -> None:
+    def _construct(self, host: str, variables: dict[str, object]) -> None:
         """Apply the `compose`, `groups` and `keyed_groups` options to a host."""
         strict = self.get_option("strict")
         self._set_composite_vars(self.get_option("compose"), variables, host, strict=strict)
         self._add_host_to_composed_groups(self.get_option("groups"), variables, host, strict=strict)
         self._add_host_to_keyed_groups(self.get_option("keyed_groups"), variables, host, strict=strict)
 
-    def _passes_filters(self, instance: records.Instance, variables: dict[str, t.Any]) -> bool:
+    def _passes_filters(self, instance: records.Instance, variables: dict[str, object]) -> bool:
         """Return whether the `filters` option includes the instance. The first match decides; no match includes it."""
         for entry in self.get_option("filters"):
             kinds = [kind for kind in ("include", "exclude") if entry.get(kind) is not None]
@@ -293,8 +295,8 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         return True
 
     def _evaluate(
-        self, option: str, expression: t.Any, variables: dict[str, t.Any], instance: records.Instance
-    ) -> t.Any:
+        self, option: str, expression: object, variables: dict[str, object], instance: records.Instance
+    ) -> object:
         if isinstance(expression, bool):
             return expression
         try:

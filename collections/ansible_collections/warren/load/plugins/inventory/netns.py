@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader, InventoryData
+
 DOCUMENTATION = r"""
 name: netns
 short_description: List network namespace hosts as inventory hosts
@@ -53,7 +55,6 @@ name: blue
 """
 
 import sys
-import typing as t
 
 from ansible.plugins.inventory import BaseInventoryPlugin, Constructable
 
@@ -67,7 +68,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
         """Return whether ``path`` is a readable file whose name ends in netns.yml or netns.yaml."""
         return bool(super().verify_file(path)) and path.endswith(("netns.yml", "netns.yaml"))
 
-    def parse(self, inventory: t.Any, loader: t.Any, path: str, cache: bool = True) -> None:
+    def parse(self, inventory: InventoryData, loader: DataLoader, path: str, cache: bool = True) -> None:
         """Add localhost and the network's namespace hosts to the inventory."""
         super().parse(inventory, loader, path, cache)
         self._read_config_data(path)
@@ -106,6 +107,6 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
             self._add_host_to_composed_groups(self.get_option("groups"), variables, host.name, strict=strict)
             self._add_host_to_keyed_groups(self.get_option("keyed_groups"), variables, host.name, strict=strict)
 
-    def _set_host_variables(self, host: str, variables: dict[str, t.Any]) -> None:
+    def _set_host_variables(self, host: str, variables: dict[str, object]) -> None:
         for key, value in variables.items():
             self.inventory.set_variable(host, key, value)

@@ -38,13 +38,13 @@ _list:
 
 import os
 import sys
-import typing as t
 
 from ansible import constants as C  # noqa: N812, Ansible's own name for it
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, inventory_sources, magic
 
 DEFAULT = "/etc/ansible/hosts"
 # With one of these, a run needs no hosts from its inventory, or has a better message for their absence.
@@ -52,14 +52,15 @@ TARGETS = ("warren_load_endpoint", "warren_load_provider", "warren_load_sandbox"
 
 
 class LookupModule(LookupBase):
-    def run(self, terms: list[str], variables: t.Any = None, **kwargs: t.Any) -> list[str]:
+    def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[str]:
         """The errors of all named sources."""
+        variables = variables or {}
         self.set_options(direct=kwargs)
         needs_hosts = self.get_option("needs_hosts")
-        sources = [str(source) for source in variables.get("ansible_inventory_sources") or [] if _is_named(source)]
-        parsed = ansible_compat.parsed_inventories(variables["hostvars"])
+        sources = [source for source in inventory_sources(variables) if _is_named(source)]
+        parsed = ansible_compat.parsed_inventories(magic(variables)["hostvars"])
         errors = [error for source in sources for error in self._errors(source, parsed, needs_hosts)]
-        if errors or not (needs_hosts and sources) or variables["groups"]["all"]:
+        if errors or not (needs_hosts and sources) or magic(variables)["groups"]["all"]:
             return errors
         if any(self._templar.template(variables.get(name)) for name in TARGETS):
             return []

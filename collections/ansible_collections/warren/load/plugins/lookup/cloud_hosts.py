@@ -82,11 +82,12 @@ import datetime as dt
 import getpass
 import os
 import socket
-import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, inventory_sources
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import cloud_hosts, failures, hetzner, other_regions
+from ansible_collections.warren.load.plugins.plugin_utils.hosts.provider import Facts
 from ansible_collections.warren.load.plugins.plugin_utils.settings import services_file
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
@@ -101,12 +102,13 @@ def owner() -> str:
 
 
 class LookupModule(LookupBase):
-    def run(self, terms: list[str], variables: t.Any = None, **kwargs: t.Any) -> list[dict[str, t.Any]]:
+    def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[Facts]:
         """One dictionary; see plugin_utils/cloud_hosts."""
+        variables = variables or {}
         self.set_options(var_options=variables, direct=kwargs)
         now = dt.datetime.now(dt.UTC)
         around = cloud_hosts.Around(
-            sources=[str(source) for source in variables.get("ansible_inventory_sources") or []],
+            sources=inventory_sources(variables),
             environment=os.environ,
             owner=owner(),
             now=now,

@@ -35,10 +35,10 @@ _raw:
 """
 
 import multiprocessing
-import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
@@ -47,9 +47,10 @@ _derived: dict[str, Settings] = {}
 
 
 class LookupModule(LookupBase):
-    def run(self, terms: list[str], variables: t.Any = None, **kwargs: t.Any) -> list[Settings]:
+    def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[Settings]:
         """One dictionary; see plugin_utils/settings/cluster_facts."""
-        host = variables.get("inventory_hostname", "localhost")  # for the hosts of a play there is none
+        variables = variables or {}
+        host = magic(variables).get("inventory_hostname", "localhost")  # for the hosts of a play there is none
         if multiprocessing.parent_process() is None:  # Ansible itself, which sees facts change
             return [cluster_lookup.derive(variables, self._templar, self._loader)]
         if host not in _derived:

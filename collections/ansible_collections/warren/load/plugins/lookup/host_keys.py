@@ -39,12 +39,12 @@ _raw:
 """
 
 import os
-import typing as t
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, inventory_sources
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import host_facts
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.host_keys import (
     known_hosts_file,
@@ -58,10 +58,11 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variab
 
 
 class LookupModule(LookupBase):
-    def run(self, terms: list[str], variables: t.Any = None, **kwargs: t.Any) -> list[str]:
+    def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[str]:
         """The arguments or the path; see plugin_utils/host_keys."""
+        variables = variables or {}
         public = public_variables(self._templar, self._loader, variables)
-        sources = [str(source) for source in variables.get("ansible_inventory_sources") or []]
+        sources = inventory_sources(variables)
         state_dir, mark = controller_state_dir(public, os.environ), host_facts.derive(public, sources)["mark"]
         path = known_hosts_file(state_dir, mark)
         if state_dir == state_folder.OF_ROOT and not public.get("state_dir"):

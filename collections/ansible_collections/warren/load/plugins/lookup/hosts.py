@@ -35,16 +35,17 @@ _raw:
   elements: dict
 """
 
-import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, inventory_sources
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import host_facts
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
 
 class LookupModule(LookupBase):
-    def run(self, terms: list[str], variables: t.Any = None, **kwargs: t.Any) -> list[dict[str, t.Any]]:
+    def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[host_facts.HostFacts]:
         """One dictionary; see plugin_utils/host_facts."""
-        sources = [str(source) for source in variables.get("ansible_inventory_sources") or []]
+        variables = variables or {}
+        sources = inventory_sources(variables)
         return [host_facts.derive(public_variables(self._templar, self._loader, variables), sources)]

@@ -37,16 +37,16 @@ _raw:
 """
 
 import base64
-import typing as t
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.simulator_archive import build
 
 
 class LookupModule(LookupBase):
-    def run(self, terms: list[str], variables: t.Any = None, **kwargs: t.Any) -> list[str]:
+    def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[str]:
         """The archive; see plugin_utils/simulator_archive."""
         try:
             return [base64.b64encode(build()).decode()]

@@ -12,24 +12,37 @@ import dataclasses
 import os
 import shlex
 import typing as t
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 
 from ansible.errors import AnsibleError
+from ansible.executor.task_result import CallbackTaskResult
+from ansible.inventory.data import InventoryData
+from ansible.inventory.host import Host
 from ansible.inventory.manager import IGNORED
+from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.splitter import split_args
 from ansible.parsing.vault import EncryptedString
+from ansible.playbook import Playbook
+from ansible.playbook.block import Block
 from ansible.playbook.play import Play
+from ansible.playbook.task import Task
 from ansible.plugins.action import ActionBase
 from ansible.template import Templar
 from ansible.utils.vars import load_extra_vars
 from ansible.vars.hostvars import HostVars
+from ansible.vars.manager import VariableManager
 
-# Passed on as they are: a !vault value, the variables given with -e, and how -e is split into words.
-__all__ = ["EncryptedString", "load_extra_vars", "split_args"]
+from .variables import Variables
+
+if t.TYPE_CHECKING:
+    from ansible._internal._datatag._tags import Origin
+
+# Re-exported: classes for type annotations, the type of a !vault value, and the functions that read and split -e.
+__all__ = ["CallbackTaskResult", "DataLoader", "EncryptedString", "InventoryData", "load_extra_vars", "split_args"]
 
 
 class QuotedAsyncPython(ActionBase):
-    def _configure_module(self, *args: t.Any, **words: t.Any) -> tuple[t.Any, str]:
+    def _configure_module(self, *args: object, **words: object) -> tuple[object, str]:
         """Start a Python whose path needs quoting through sh: ansible-core 2.19 splits that path in async tasks."""
         built, path = super()._configure_module(*args, **words)
         python = (built.shebang or "").removeprefix("#!")
@@ -40,7 +53,7 @@ class QuotedAsyncPython(ActionBase):
         return built, path
 
 
-def module_result(action: ActionBase, output: str, decoded: dict[str, t.Any]) -> dict[str, t.Any]:
+def module_result(action: ActionBase, output: str, decoded: dict[str, object]) -> dict[str, object]:
     """A module's output with its warnings and errors as Ansible can show them, or else ``decoded``."""
     try:
         parsed = action._parse_returned_data({"stdout": output, "stderr": "", "rc": 0}, "legacy")
@@ -55,7 +68,7 @@ def pipelines(action: ActionBase) -> bool:
     return action._is_pipelining_enabled("new")
 
 
-def raw_host_vars(hostvars: t.Any, host: str) -> tuple[t.Any, t.Callable[[t.Any], t.Any]]:
+def raw_host_vars(hostvars: Mapping[str, Variables], host: str) -> tuple[Variables, Callable[[object], object]]:
     """A host's untemplated variables, and a function that templates a value. ``hostvars[host]`` would run lookups."""
     if not isinstance(hostvars, HostVars):
         return hostvars[host], lambda value: value
@@ -63,22 +76,22 @@ def raw_host_vars(hostvars: t.Any, host: str) -> tuple[t.Any, t.Callable[[t.Any]
     return raw, Templar(loader=hostvars._loader, variables=raw).template
 
 
-def task_id(task: t.Any) -> str:
+def task_id(task: Task) -> str:
     """An id that all copies of a task share."""
     return task._uuid
 
 
-def playbook_path(playbook: t.Any) -> str:
+def playbook_path(playbook: Playbook) -> str:
     return str(getattr(playbook, "_file_name", ""))
 
 
-def first_host(variable_manager: t.Any) -> t.Any:
+def first_host(variable_manager: VariableManager) -> Host | None:
     """The first host of the inventory regardless of --limit, or None."""
     inventory = getattr(variable_manager, "_inventory", None)
     return next(iter(inventory.get_hosts(ignore_limits=True)), None) if inventory else None
 
 
-def parsed_inventories(hostvars: t.Any) -> set[str]:
+def parsed_inventories(hostvars: HostVars) -> set[str]:
     """The inventory sources that Ansible parsed. Parsing them again would repeat every call to a cloud."""
     return set(hostvars._inventory._inventory.processed_sources)
 
@@ -88,7 +101,7 @@ def inventory_entries(folder: str) -> list[str]:
     return [name for name in sorted(os.listdir(folder)) if not IGNORED.search(os.fsencode(name))]
 
 
-def modules_in(path: str, task: t.Any, loader: t.Any) -> list[str]:
+def modules_in(path: str, task: Task, loader: DataLoader) -> list[str]:
     """The modules that a task file calls. ValueError with the file, the line and the reason if Ansible rejects it."""
     play = {"hosts": "localhost", "tasks": [{"ansible.builtin.import_tasks": path}]}
     try:
@@ -103,12 +116,12 @@ def modules_in(path: str, task: t.Any, loader: t.Any) -> list[str]:
     return [one.resolved_action or one.action for one in tasks]
 
 
-def _origin(value: t.Any) -> t.Any:
+def _origin(value: object) -> Origin | None:
     from ansible._internal._datatag._tags import Origin
 
     return Origin.get_tag(value)
 
 
-def _tasks(entries: Iterable[t.Any]) -> Iterator[t.Any]:
+def _tasks(entries: Iterable[Block | Task]) -> Iterator[Task]:
     for entry in entries:
         yield from _tasks((*entry.block, *entry.rescue, *entry.always)) if hasattr(entry, "block") else [entry]

@@ -10,14 +10,20 @@ import os
 import typing as t
 from collections.abc import Mapping
 
+from ansible.template import Templar
+
 from ansible_collections.warren.load.plugins.module_utils.node import identity, state_folder
-from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import load_extra_vars
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import (
+    DataLoader,
+    load_extra_vars,
+)
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION, caller_folder, results_home
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts, former_state, services_file
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SHORT_NAMES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import Surroundings
-from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import RunningNode, Settings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
 # What an inventory says of a host and no task changes. Asking Ansible for a host's variables takes 2 ms, and every host
@@ -38,14 +44,14 @@ SETTLED = (
 )
 # What one task finds out, and none changes.
 FOUND_ONCE = ("cluster_login",)
-_settled: dict[str, dict[str, t.Any]] = {}
-_found: dict[tuple[str, str], t.Any] = {}
+_settled: dict[str, dict[str, object]] = {}
+_found: dict[tuple[str, str], object] = {}
 CONTROLLER_ONLY = ("ansible", "junit-xml", "plotly")
 
 
-def running(directory: str) -> list[dict[str, t.Any]]:
+def running(directory: str) -> list[RunningNode]:
     """The programs that module process keeps below the directory, in the order of their nodes' names."""
-    found: list[dict[str, t.Any]] = []
+    found: list[RunningNode] = []
     for node in sorted(os.listdir(directory)) if os.path.isdir(directory) else []:
         record = identity.running_record(os.path.join(directory, node, "pid.json"))
         if record is not None:
@@ -70,13 +76,13 @@ def unsafe(directory: str) -> str:
         return f"{directory} cannot be used ({error.strerror}): set warren_load_state_dir to a folder of your own."
 
 
-class HostVariables(Mapping[str, Mapping[str, t.Any]]):
+class HostVariables(Mapping[str, Variables]):
     """The hosts' variables, looked up only when one is asked for that may have changed."""
 
-    def __init__(self, host_vars: t.Any) -> None:
+    def __init__(self, host_vars: Mapping[str, Variables]) -> None:
         self._host_vars = host_vars
 
-    def __getitem__(self, host: str) -> Mapping[str, t.Any]:
+    def __getitem__(self, host: str) -> Variables:
         return OneHost(host, self._host_vars)
 
     def __iter__(self) -> t.Iterator[str]:
@@ -86,14 +92,14 @@ class HostVariables(Mapping[str, Mapping[str, t.Any]]):
         return len(self._host_vars)
 
 
-class OneHost(Mapping[str, t.Any]):
+class OneHost(Mapping[str, object]):
     """A host's variables; those that are settled are asked for once."""
 
-    def __init__(self, host: str, host_vars: t.Any) -> None:
+    def __init__(self, host: str, host_vars: Mapping[str, Variables]) -> None:
         self._host = host
         self._host_vars = host_vars
 
-    def __getitem__(self, name: str) -> t.Any:
+    def __getitem__(self, name: str) -> object:
         if name in FOUND_ONCE:
             if (self._host, name) not in _found:
                 _found[self._host, name] = self._host_vars[self._host][name]
@@ -121,18 +127,20 @@ def requirements() -> list[str]:
     return [line for line in lines if line and not line.startswith(CONTROLLER_ONLY)]
 
 
-def derive(variables: t.Any, templar: t.Any, loader: t.Any, changes: Mapping[str, t.Any] | None = None) -> Settings:
+def derive(
+    variables: Variables, templar: Templar, loader: DataLoader, changes: Mapping[str, object] | None = None
+) -> Settings:
     """The lookup's dictionary. ``changes``: settings without their prefix that win over all variables."""
-    host = variables.get("inventory_hostname", "localhost")  # for the hosts of a play there is none
-    host_vars = variables.get("hostvars") or {}  # a syntax check has none
+    host = magic(variables).get("inventory_hostname", "localhost")  # for the hosts of a play there is none
+    host_vars = magic(variables).get("hostvars") or {}  # a syntax check has none
     around = Surroundings(
         host=host,
         local=templar.template(variables.get("ansible_connection", "")) == "local"
-        or host not in variables["groups"]["all"],
-        groups=variables["groups"],
+        or host not in magic(variables)["groups"]["all"],
+        groups=magic(variables)["groups"],
         host_vars=HostVariables(host_vars),
         environment=os.environ,
-        playbook_python=variables["ansible_playbook_python"],
+        playbook_python=magic(variables)["ansible_playbook_python"],
         requirements=requirements(),
         results_home=results_home(),
         root=state_folder.is_root(),
@@ -153,13 +161,13 @@ def derive(variables: t.Any, templar: t.Any, loader: t.Any, changes: Mapping[str
     return found
 
 
-def typed(variables: t.Any, templar: t.Any, loader: t.Any) -> set[str]:
+def typed(variables: Variables, templar: Templar, loader: DataLoader) -> set[str]:
     """The settings on the command line, without their prefix."""
     names = (SHORT_NAMES.get(name, name) for name in load_extra_vars(loader))
     return {name.removeprefix("warren_load_") for name in names if name.startswith("warren_load_")}
 
 
-def scenario(variables: t.Any, templar: t.Any, loader: t.Any) -> files.Scenario:
+def scenario(variables: Variables, templar: Templar, loader: DataLoader) -> files.Scenario:
     """The playbook's scenario: variable load_scenario names a built-in one, or is empty. Raises ScenarioError."""
     if name := templar.template(variables.get("load_scenario", files.DEFAULT)):
         return files.built_in(str(name))
@@ -173,8 +181,8 @@ def scenario(variables: t.Any, templar: t.Any, loader: t.Any) -> files.Scenario:
 
 
 def _scenario_settings(
-    variables: t.Any, templar: t.Any, loader: t.Any
-) -> tuple[dict[str, tuple[t.Any, str]], list[str]]:
+    variables: Variables, templar: Templar, loader: DataLoader
+) -> tuple[dict[str, tuple[object, str]], list[str]]:
     """The scenario's own defaults, each with its place in the file, and what is wrong with the file."""
     if "load_scenario" not in variables:
         return {}, []

@@ -11,9 +11,13 @@ import typing as t
 from collections.abc import Collection, Mapping
 from pathlib import Path
 
+from ansible.template import Templar
+
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, is_secret
 from ansible_collections.warren.load.plugins.module_utils.untrusted import address
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS, SHORT_NAMES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import (
@@ -25,18 +29,18 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.values import
 
 from . import cluster_lookup
 
-Data = Mapping[str, t.Any]
-
 DIGESTED = ("services_file", "scenario_file", "objectives_file")
 PATHS = ("binary", "wheels", "image_archive", "services_file", "objectives_file", "results_dir")  # made absolute
 PER_NODE = OF_NODES | {"binary"}  # hosts may need different builds
 
 
-def of_run(variables: Data, templar: t.Any, loader: t.Any, cluster: Data) -> dict[str, t.Any]:
+def of_run(
+    variables: Variables, templar: Templar, loader: DataLoader, cluster: Mapping[str, object]
+) -> dict[str, t.Any]:
     """``{settings, digests}``, from the generator's variables and its result of lookup ``cluster``."""
     scenario = cluster_lookup.scenario(variables, templar, loader)
     public = public_variables(templar, loader, variables, scenario.settings)
-    paths = {name: cluster[name] for name in PATHS if cluster[name]}
+    paths = {name: str(cluster[name]) for name in PATHS if cluster[name]}
     from_file = not templar.template(variables.get("load_scenario", files.DEFAULT))
     read = paths | ({"scenario_file": scenario.path} if from_file else {})
     built_in = public.get("scenario_file") in files.built_in_names()  # its name says more than its path
@@ -46,18 +50,20 @@ def of_run(variables: Data, templar: t.Any, loader: t.Any, cluster: Data) -> dic
         joined = " ".join([digests["scenario_file"], *tasks.values()])
         digests["scenario_file"] = hashlib.sha256(joined.encode()).hexdigest()
 
-    def own(host: str) -> dict[str, t.Any]:
-        raw, template = ansible_compat.raw_host_vars(variables["hostvars"], host)
+    def own(host: str) -> dict[str, object]:
+        raw, template = ansible_compat.raw_host_vars(magic(variables)["hostvars"], host)
         values = {PREFIX + name: value for name, value in host_settings(raw, template).items()}
         return given(Public(values), _vaulted(raw))
 
-    common = own(cluster["generator"])
-    for host in dict.fromkeys(host for group in ("managers", "workers") for host in variables["groups"].get(group, ())):
+    common = own(str(cluster["generator"]))
+    for host in dict.fromkeys(
+        host for group in ("managers", "workers") for host in magic(variables)["groups"].get(group, ())
+    ):
         found |= of_node(host, own(host), common)
     return {"settings": found, "digests": digests}
 
 
-def given(public: Public, vaulted: Collection[str] = ()) -> dict[str, t.Any]:
+def given(public: Public, vaulted: Collection[str] = ()) -> dict[str, object]:
     """The parsed value of each setting that is given, without secrets."""
     return {
         name: REMOVED if name in vaulted or is_secret(name) else _without_credentials(public.get(name))
@@ -66,7 +72,7 @@ def given(public: Public, vaulted: Collection[str] = ()) -> dict[str, t.Any]:
     }
 
 
-def changed(public: Public, vaulted: Collection[str] = (), paths: Data | None = None) -> dict[str, t.Any]:
+def changed(public: Public, vaulted: Collection[str] = (), paths: Mapping[str, str] | None = None) -> dict[str, object]:
     """Those of given() that differ from their default. ``paths``: the absolute form of those that name a file."""
     found = {name: value for name, value in given(public, vaulted).items() if value != _default(name)}
     return found | {
@@ -74,7 +80,7 @@ def changed(public: Public, vaulted: Collection[str] = (), paths: Data | None = 
     }
 
 
-def of_node(host: str, own: Data, common: Data) -> dict[str, t.Any]:
+def of_node(host: str, own: Variables, common: Variables) -> dict[str, object]:
     """``{name@host: value}`` where a node reads another value than the inventory gives the generator (``common``)."""
     return {
         f"{name}@{host}": value
@@ -94,16 +100,16 @@ def digests_of(paths: Mapping[str, str]) -> dict[str, str]:
     return found
 
 
-def _default(name: str) -> t.Any:
+def _default(name: str) -> object:
     """None where the default depends on the case."""
     setting = SETTINGS[name]
     return None if setting.default is None else setting.parse(setting.default)
 
 
-def _vaulted(raw: Data) -> set[str]:
+def _vaulted(raw: Variables) -> set[str]:
     names = (SHORT_NAMES.get(name, name) for name in raw if isinstance(raw[name], ansible_compat.EncryptedString))
     return {name.removeprefix(PREFIX) for name in names if name.startswith(PREFIX)}
 
 
-def _without_credentials(value: t.Any) -> t.Any:
+def _without_credentials(value: object) -> object:
     return address(value) if isinstance(value, str) and "://" in value else value

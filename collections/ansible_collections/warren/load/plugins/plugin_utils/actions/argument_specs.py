@@ -10,7 +10,7 @@ import typing as t
 
 from ansible.module_utils.common.yaml import yaml_load
 
-Spec = dict[str, dict[str, t.Any]]
+Spec = dict[str, dict[str, object]]
 
 
 def documented_spec(action: str) -> Spec:
@@ -24,5 +24,5 @@ def _spec(options: Spec) -> Spec:
         del option["description"]
         option.pop("version_added", None)
         if "suboptions" in option:
-            option["options"] = _spec(option.pop("suboptions"))
+            option["options"] = _spec(t.cast("Spec", option.pop("suboptions")))
     return options

@@ -19,19 +19,19 @@ class ControllerAction(ActionBase):
     TRANSFERS_FILES = False
     _requires_connection = False
     _supports_check_mode = True
-    spec: t.ClassVar[dict[str, dict[str, t.Any]]] = {}
+    spec: t.ClassVar[dict[str, dict[str, object]]] = {}
     sentences: t.ClassVar[tuple[type[Exception], ...]] = (ResultsError,)
     """The exceptions that are a failed task with their one sentence."""
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, object] | None = None) -> dict[str, object]:
         """Check the arguments, and act."""
         super().run(tmp, task_vars)
-        options: dict[str, t.Any] = self.validate_argument_spec(argument_spec=self.spec)[1]
+        options = self.validate_argument_spec(argument_spec=self.spec)[1]
         try:
             return self.act(options, task_vars or {})
         except self.sentences as error:
             return {"failed": True, "msg": str(error)}
 
-    def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, options: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, object]:
         """The task's result; ``options`` are its arguments, whole and of their types."""
         raise NotImplementedError

@@ -6,10 +6,10 @@
 
 from __future__ import annotations
 
-import typing as t
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import CallbackTaskResult
 
 
-def host_of(result: t.Any) -> str:
+def host_of(result: CallbackTaskResult) -> str:
     """The result's host; of a delegated task whose it was and where it ran, such as ``localhost -> manager-1``.
 
     Ansible's own label of a loop as a whole shows the template of its delegate_to: it ran in many places, and which

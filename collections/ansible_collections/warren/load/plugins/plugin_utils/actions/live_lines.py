@@ -59,7 +59,7 @@ class Row(t.NamedTuple):
         return clip(f"{head}{gauge}{self.time}  {text}", columns)
 
 
-def redraws(stream: t.Any, environ: Mapping[str, str] | None = None) -> bool:
+def redraws(stream: t.TextIO, environ: Mapping[str, str] | None = None) -> bool:
     """Whether a person watches ``stream``. ansible-runner and some CI systems give us a pty, but keep a log of it."""
     environ = os.environ if environ is None else environ
     logged = environ.get("AWX_ISOLATED_DATA_DIR") or environ.get("CI", "").lower() not in ("", "0", "false")
@@ -86,7 +86,7 @@ class Board:
         self._drawn = self._mid_line = False
 
     @classmethod
-    def open(cls, stream: t.Any) -> Board | None:
+    def open(cls, stream: t.TextIO) -> Board | None:
         """Make the active board, if ``stream`` is a terminal that can redraw."""
         if cls.active is None and redraws(stream):
             cls.active = cls(stream.fileno(), stream.encoding)

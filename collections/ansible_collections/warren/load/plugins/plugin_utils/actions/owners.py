@@ -19,7 +19,24 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable
 
 
-def owner(pid: int) -> dict[str, t.Any]:
+class Owner(t.TypedDict):
+    """The ansible-playbook process that owns a run. Claim describes the fields."""
+
+    owner: str
+    machine: str
+    pid: int
+    start: str
+
+
+class _ClaimFields(Owner):
+    service_id: str
+    run_id: str
+    since: float
+    seconds: float
+    renewed: float
+
+
+def owner(pid: int) -> Owner:
     """The ansible-playbook ``pid`` as others on the cluster see it; the fields are those of phases.claim.Claim."""
     return {
         "owner": owner_name(pid),
@@ -36,7 +53,7 @@ def find_ended(look: Callable[[], dict[str, t.Any]], *, patient: bool = True) ->
     renew its claim for SILENCE s either. ``patient``: whether to wait for that, or to go by the time alone.
     """
     result = look()
-    over = {claim["run_id"]: claim["renewed"] for claim in _over(result)}
+    over = {claim["run_id"]: claim["renewed"] for claim in _over(result.get("claims", []), result.get("time", 0.0))}
     if over and patient:
         runs = " and ".join(over)
         Display().display(
@@ -49,13 +66,13 @@ def find_ended(look: Callable[[], dict[str, t.Any]], *, patient: bool = True) ->
     return result, ended | {claim["run_id"] for claim in claims if is_dead(claim)}
 
 
-def _over(found: dict[str, t.Any]) -> list[dict[str, t.Any]]:
+def _over(claims: list[_ClaimFields], now: float) -> list[_ClaimFields]:
     """The claims whose time is over by the clocks."""
     machine = process_table.machine()
-    return [claim for claim in found.get("claims", []) if Claim(**claim).expired(found["time"], machine)]
+    return [claim for claim in claims if Claim(**claim).expired(now, machine)]
 
 
-def is_dead(claim: dict[str, t.Any]) -> bool:
+def is_dead(claim: Owner) -> bool:
     """Whether the owner was a process of this machine, and runs no more."""
     alive = process_table.owner_alive(claim["machine"], claim["pid"], claim["start"])
     return bool(claim["machine"] and claim["start"]) and alive is False

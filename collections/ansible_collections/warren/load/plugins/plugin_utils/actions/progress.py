@@ -65,8 +65,8 @@ _MARK = "--warren.load--"
 class Poll:
     """What one look at the host brought."""
 
-    status: dict[str, t.Any]
-    result: dict[str, t.Any] | None
+    status: dict[str, object]
+    result: dict[str, object] | None
     """The module's result, None as long as it runs."""
     raw: str
     alive: bool | None
@@ -145,7 +145,7 @@ class _Progress:
         self._counting: tuple[object, int] | None = None
         self._start = (self._begun, 0)  # when the count began to rise, and from where
 
-    def update(self, text: str, status: dict[str, t.Any]) -> None:
+    def update(self, text: str, status: dict[str, object]) -> None:
         done, total = (value if isinstance(value := status.get(key), int) else 0 for key in ("done", "total"))
         seconds = self._seconds_left(done, total, status.get("unit"))
         left = "" if seconds is None else f"{_clock_text(seconds)} left"
@@ -234,7 +234,7 @@ class ReachingAction(ActionBase):
     _supports_check_mode = True
     _supports_async = False
 
-    def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+    def run(self, tmp: str | None = None, task_vars: dict[str, object] | None = None) -> dict[str, object]:
         """Act, and turn a host that cannot be reached into a failed result."""
         super().run(tmp, task_vars)
         task_vars = task_vars or {}
@@ -248,7 +248,7 @@ class ReachingAction(ActionBase):
                 "msg": f"{host}: {unreached(error)}. Run cleanup.yml later if the run left anything.",
             }
 
-    def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, task_vars: dict[str, object]) -> dict[str, t.Any]:
         """Run the module."""
         return dict(self._execute_module(task_vars=task_vars))
 
@@ -264,11 +264,11 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
     deadline_moves = False
     """Whether the deadline is for a standstill: it begins again as long as the phase gets on."""
 
-    def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, task_vars: dict[str, object]) -> dict[str, t.Any]:
         """Start the module, follow it, return its result; what goes wrong on the way is one sentence in ``msg``."""
         return self.follow(self._task.action, self._task.args, task_vars)
 
-    def follow(self, module: str, arguments: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def follow(self, module: str, arguments: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, t.Any]:
         """The same for another module than the task's."""
         self._module, self._arguments = module, arguments
         if self._task.check_mode:
@@ -290,10 +290,10 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         except AnsibleConnectionFailure as error:
             return self._failure(unreached(error))
 
-    def polled(self, status: dict[str, t.Any]) -> None:
+    def polled(self, status: dict[str, object]) -> None:
         """Called with the engine's status after each poll of a module that still runs."""
 
-    def _follow(self, work_dir: str, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def _follow(self, work_dir: str, task_vars: dict[str, object]) -> dict[str, object]:
         limit = _seconds(self._arguments.get("deadline")) + GRACE
         if job := self._arguments.get("job"):
             return self._end(work_dir, str(job), limit, playbook_pid())
@@ -329,7 +329,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             return dict(started)
         return self._end(work_dir, str(results_file), limit, playbook)
 
-    def _end(self, work_dir: str, results_file: str, limit: float, playbook: int) -> dict[str, t.Any]:
+    def _end(self, work_dir: str, results_file: str, limit: float, playbook: int) -> dict[str, object]:
         """Wait for a module that runs; its result, or ``job`` where it goes on without this action."""
         with contextlib.closing(_Progress(self.phase)) as progress:
             result = self._wait(work_dir, results_file, limit, playbook, progress)
@@ -342,7 +342,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
 
     def _wait(
         self, work_dir: str, results_file: str, limit: float, playbook: int, progress: _Progress
-    ) -> dict[str, t.Any]:
+    ) -> dict[str, object]:
         """Poll until there is a result, or reason to give up."""
         shell = self._connection._shell
         begun = moved = answered = time.monotonic()
@@ -369,8 +369,8 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             before, text = text, masked(untrusted.line(str(poll.status.get("text") or text)))
             if self.deadline_moves and text != before:
                 moved = now
-            if isinstance(poll.status.get("pid"), int):
-                pid = poll.status["pid"]
+            if isinstance(engine_pid := poll.status.get("pid"), int):
+                pid = engine_pid
             if poll.result is not None:
                 progress.close(text)
                 return self._result(poll)
@@ -413,7 +413,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             return None
         return parse_poll(str(done.get("stdout") or ""))
 
-    def _result(self, poll: Poll) -> dict[str, t.Any]:
+    def _result(self, poll: Poll) -> dict[str, object]:
         """The module's result as if it had been run directly; what the wrapper says in its place is a sentence."""
         found = poll.result or {}
         if found.get("failed") and "data" in found and "Traceback" in str(found.get("msg")):
@@ -424,7 +424,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             return self._failure(f"it was killed {GRACE:.0f} s after its deadline")
         return ansible_compat.module_result(self, poll.raw, found)
 
-    def _failure(self, reason: str) -> dict[str, t.Any]:
+    def _failure(self, reason: str) -> dict[str, object]:
         """A failed result: one sentence with what is left of the phase, and the remedy."""
         journal = f"{self._arguments.get('run_dir') or self._arguments['work_dir']}/journal.jsonl"
         return {
@@ -435,7 +435,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         }
 
 
-def _mapping(text: str) -> dict[str, t.Any]:
+def _mapping(text: str) -> dict[str, object]:
     try:
         found = json.loads(text)
     except ValueError:
@@ -443,10 +443,10 @@ def _mapping(text: str) -> dict[str, t.Any]:
     return found if isinstance(found, dict) else {}
 
 
-def _seconds(value: t.Any) -> float:
+def _seconds(value: object) -> float:
     """A deadline as given to the task, which can be a string; the default for what the module will refuse."""
     try:
-        seconds = float(value)
-    except (TypeError, ValueError):
+        seconds = float(str(value))
+    except ValueError:
         return DEADLINE
     return seconds if 0 < seconds < 7 * 86400 else DEADLINE

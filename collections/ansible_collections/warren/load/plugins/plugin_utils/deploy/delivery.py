@@ -6,8 +6,6 @@
 
 from __future__ import annotations
 
-import typing as t
-
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction
@@ -20,8 +18,8 @@ class DeliveringAction(ReachingAction):
     """
 
     def deliver(
-        self, source: str, what: str, arguments: dict[str, t.Any], task_vars: dict[str, t.Any]
-    ) -> dict[str, t.Any]:
+        self, source: str, what: str, arguments: dict[str, object], task_vars: dict[str, object]
+    ) -> dict[str, object]:
         """Copy ``source`` to the host and rerun the module. ``what`` names the file in the error message."""
         folder = self._make_tmp_path()
         try:

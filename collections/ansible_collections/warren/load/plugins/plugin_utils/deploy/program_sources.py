@@ -29,7 +29,7 @@ FILES = 1000  # maximum number of files in a release archive
 RELEASE_URL = re.compile(r"/releases/download/v(\d+)\.(\d+)\.")
 DIGEST = re.compile(r"[0-9a-f]{64}")
 
-Opener = t.Callable[[str], t.Any]  # opens a URL and returns a readable stream
+Opener = t.Callable[[str], t.IO[bytes]]  # opens a URL and returns a readable stream
 
 
 class SourceError(Exception):
@@ -41,7 +41,9 @@ def is_url(source: str) -> bool:
     return re.match(r"https?://", source) is not None
 
 
-def find(source: str, digests: t.Any, folder: Path, opener: Opener, only_look: bool = False) -> dict[str, t.Any]:
+def find(
+    source: str, digests: object, folder: Path, opener: Opener, only_look: bool = False
+) -> dict[str, dict[str, str]]:
     """Return ``{architecture: {path, sha256}}`` for the binaries at ``source``. See the `program_source` module."""
     known = _parse_digests(source, digests)
     if is_url(source):
@@ -99,10 +101,10 @@ def _download_path(folder: Path, digest: str) -> Path:
     return folder / digest[:16] / "warren"
 
 
-def _parse_digests(source: str, given: t.Any) -> dict[str, str]:
+def _parse_digests(source: str, given: object) -> dict[str, str]:
     """Validate the expected checksums and return them by architecture. A lone checksum gets the key `any`."""
-    named = given if isinstance(given, dict) else ({ANY: given} if given not in (None, "") else {})
-    named = {str(name): str(value).strip().lower().removeprefix("sha256:") for name, value in named.items()}
+    raw = given if isinstance(given, dict) else ({ANY: given} if given not in (None, "") else {})
+    named = {str(name): str(value).strip().lower().removeprefix("sha256:") for name, value in raw.items()}
     for name, value in named.items():
         if not DIGEST.fullmatch(value):
             raise SourceError(f"warren_load_binary_sha256 is {value!r}: a SHA-256 has 64 hexadecimal digits.")

@@ -11,7 +11,7 @@ import json
 import re
 import typing as t
 
-from .provider import ASLEEP, ROLES, TAG, Facts, Findings, MachineType, Provider, Row, moment, tagged
+from .provider import ASLEEP, ROLES, TAG, Facts, Findings, MachineType, Provider, Row, moment, nested, tagged
 
 ADDRESS_HOUR = 0.005  # USD for a public IPv4 address
 DISK_GB_HOUR = 0.08 / 730  # USD, gp3
@@ -19,6 +19,41 @@ SUBNET_PREFIX = 20  # one subnet per zone
 RESERVED_ADDRESSES = 5  # in every subnet
 STANDARD = re.compile(r"(?!dl|hpc|inf|mac|trn)[acdhimrtz]")  # the families that share the Standard vCPU quota
 EXPIRY_SCRIPT = "/var/lib/cloud/scripts/per-boot/warren-load-expiry"
+
+
+class _InstanceType(t.TypedDict, total=False):
+    memory: float
+    vcpus: int
+    architectures: list[str]
+    zones: list[str]
+
+
+class _Image(t.TypedDict, total=False):
+    image_id: str
+    name: str
+    architecture: str
+    creation_date: str
+
+
+class _Subnet(t.TypedDict, total=False):
+    zone: str
+    cidr: str
+    free: int
+
+
+class _Quota(t.TypedDict, total=False):
+    code: str
+    vcpus: int
+    error: str
+
+
+class _Capacity(t.TypedDict, total=False):
+    types: dict[str, _InstanceType]
+    images: list[_Image]
+    zones: list[str]
+    subnets: list[_Subnet]
+    running: list[str]
+    quota: _Quota
 
 
 class Aws(Provider):
@@ -49,27 +84,27 @@ class Aws(Provider):
     terminates = True
     at_expiry = "the hosts then terminate themselves"
 
-    def run_name(self, inventory: t.Mapping[str, t.Any]) -> str:
-        found = (inventory.get("filters") or {}).get(f"tag:{TAG}-run", "")
+    def run_name(self, inventory: t.Mapping[str, object]) -> str:
+        found = nested(inventory, "filters").get(f"tag:{TAG}-run", "")
         return str(found[0] if isinstance(found, list) and found else found or "")
 
-    def row(self, machine: t.Mapping[str, t.Any]) -> dict[str, str]:
+    def row(self, machine: t.Mapping[str, object]) -> dict[str, str]:
         return {
-            **tagged(machine.get("tags") or {}),
+            **tagged(nested(machine, "tags")),
             "id": str(machine.get("instance_id", "")),
             "name": str(machine.get("instance_id", "")),
             "type": str(machine.get("instance_type", "")),
-            "state": str((machine.get("state") or {}).get("name", "")),
+            "state": str(nested(machine, "state").get("name", "")),
             "address": str(machine.get("public_ip_address") or ""),
-            "place": str((machine.get("placement") or {}).get("availability_zone") or ""),
+            "place": str(nested(machine, "placement").get("availability_zone") or ""),
             "made": str(machine.get("launch_time") or ""),
             "region": str(machine.get("region") or ""),  # empty in the inventory's region
         }
 
-    def machine_types(self, capacity: Facts) -> dict[str, MachineType]:
+    def machine_types(self, capacity: t.Mapping[str, object]) -> dict[str, MachineType]:
         return {
             name: MachineType(info["memory"], "arm64" if "arm64" in info["architectures"] else "amd64")
-            for name, info in capacity.get("types", {}).items()
+            for name, info in _typed(capacity).get("types", {}).items()
         }
 
     def surcharge(self, facts: Facts) -> float:
@@ -86,7 +121,7 @@ class Aws(Provider):
 
     def check_limits(self, facts: Facts, mine: t.Sequence[Row], missing: t.Mapping[str, int]) -> Findings:
         found = Findings(values={"user_data": user_data(facts["expires"])})
-        capacity = facts["capacity"]
+        capacity = _typed(facts["capacity"])
         if not capacity:
             return found
         new = [facts["types"][role] for role in ROLES for _host in range(missing[role])]
@@ -121,11 +156,15 @@ def user_data(expires: str) -> str:
     return f"#cloud-config\nwrite_files: {json.dumps(files)}\n"
 
 
+def _typed(capacity: t.Mapping[str, object]) -> _Capacity:
+    return t.cast("_Capacity", capacity)
+
+
 def _choose_images(
     facts: Facts, types: t.Mapping[str, str], known: t.Mapping[str, MachineType], found: Findings
 ) -> None:
     """Choose for each role in ``types`` the newest image that has the architecture of the role's machine type."""
-    oldest_first = sorted(facts["capacity"]["images"], key=lambda image: image["creation_date"])
+    oldest_first = sorted(_typed(facts["capacity"])["images"], key=lambda image: image["creation_date"])
     newest = {image["architecture"].replace("x86_64", "amd64"): image for image in oldest_first}
     if unfit := sorted({name for name in types.values() if known[name].architecture not in newest}):
         found.errors.append(
@@ -139,7 +178,7 @@ def _choose_images(
 
 
 def _check_quota(facts: Facts, starting: t.Sequence[str], found: Findings) -> None:
-    capacity = facts["capacity"]
+    capacity = _typed(facts["capacity"])
 
     def vcpus(types: t.Iterable[str]) -> int:
         return sum(capacity["types"].get(name, {}).get("vcpus", 0) for name in types if STANDARD.match(name))
@@ -160,7 +199,7 @@ def _check_quota(facts: Facts, starting: t.Sequence[str], found: Findings) -> No
 
 def _choose_zone(facts: Facts, mine: t.Sequence[Row], types: t.Collection[str], found: Findings) -> str:
     """The requested zone, else that of the newest host, else one with a subnet, else the first that has all types."""
-    capacity = facts["capacity"]
+    capacity = _typed(facts["capacity"])
     usable = [zone for zone in capacity["zones"] if all(zone in capacity["types"][name]["zones"] for name in types)]
     in_use = [row["place"] for row in sorted(mine, key=lambda row: row["made"], reverse=True)]
     preferred = [facts["zone"]] if facts["zone"] else [*in_use, *(net["zone"] for net in capacity["subnets"]), *usable]
@@ -181,7 +220,7 @@ def _choose_zone(facts: Facts, mine: t.Sequence[Row], types: t.Collection[str], 
 
 def _choose_subnet(facts: Facts, zone: str, hosts: int, found: Findings) -> None:
     """The zone's existing subnet, or the first free range of the VPC."""
-    subnets, network = facts["capacity"]["subnets"], ipaddress.ip_network(facts["network"])
+    subnets, network = _typed(facts["capacity"])["subnets"], ipaddress.ip_network(facts["network"])
     subnet = next((each for each in subnets if each["zone"] == zone), None)
     if subnet is None:
         taken = [ipaddress.ip_network(each["cidr"]) for each in subnets]

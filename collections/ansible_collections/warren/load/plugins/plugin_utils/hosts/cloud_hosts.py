@@ -9,6 +9,7 @@ Pure: the lookup `warren.load.cloud_hosts` hands everything in. PRIVATE to the c
 
 from __future__ import annotations
 
+import contextlib
 import datetime as dt
 import importlib.util
 import ipaddress
@@ -27,7 +28,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
 from . import host_facts, other_regions, suitability
 from .aws import Aws
 from .hetzner import Hetzner
-from .provider import ASLEEP, ROLES, STAMP, TAG, Findings, Provider, moment
+from .provider import ASLEEP, ROLES, STAMP, TAG, Facts, Findings, Plan, Provider, Row, moment
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
@@ -66,14 +67,14 @@ class Around:
     environment: t.Mapping[str, str]
     owner: str
     now: dt.datetime
-    read: t.Callable[[str], t.Mapping[str, t.Any]]
+    read: t.Callable[[str], t.Mapping[str, object]]
     is_file: t.Callable[[str], bool] = os.path.isfile
     installed: t.Callable[[str], bool] = installed
     version: t.Callable[[str], str] = collection_version
     services_file: t.Callable[[str], str] = lambda path: ""
 
 
-def derive(public: Public, around: Around) -> dict[str, t.Any]:
+def derive(public: Public, around: Around) -> Facts:
     """Everything that the roles of clouds ask; `errors` holds a sentence for each wrong setting.
 
     `access_errors` are those that also prevent listing and removing hosts.
@@ -86,7 +87,7 @@ def derive(public: Public, around: Around) -> dict[str, t.Any]:
     missing = list(_missing(cloud, around))
     access_errors = [*missing, *dict.fromkeys(errors)]
     types = _types(public, cloud)
-    counts = {role: len(hosts[f"{role}s"]) for role in ("manager", "worker")}
+    counts = {"manager": len(hosts["managers"]), "worker": len(hosts["workers"])}
     counts["generator"] = public.get("generator_hosts")
     use = suitability.intended_use(public, around.services_file)
     if use["one_manager"]:
@@ -99,7 +100,8 @@ def derive(public: Public, around: Around) -> dict[str, t.Any]:
     key = _public_key(public, cloud, around)
     expires = around.now + dt.timedelta(hours=hours)
     return {
-        **{field: hosts[field] for field in ("provider", "confirm")},
+        "provider": hosts["provider"],
+        "confirm": hosts["confirm"],
         "title": cloud.title,
         "name": name,
         "place": place,
@@ -198,13 +200,13 @@ def _types(public: Public, cloud: Provider) -> dict[str, str]:
 
 def _prices(public: Public) -> dict[str, float]:
     given = public.given("machine_prices") or {}
-    try:
-        return {str(kind): float(price) for kind, price in given.items()}
-    except (AttributeError, TypeError, ValueError):
-        public.errors.append(
-            f"warren_load_machine_prices is {given!r}: give the hourly price of each type, such as {{c6i.large: 0.1}}."
-        )
-        return {}
+    if isinstance(given, t.Mapping):
+        with contextlib.suppress(TypeError, ValueError):
+            return {str(kind): float(price) for kind, price in given.items()}
+    public.errors.append(
+        f"warren_load_machine_prices is {given!r}: give the hourly price of each type, such as {{c6i.large: 0.1}}."
+    )
+    return {}
 
 
 def _networks(public: Public) -> list[str]:
@@ -267,7 +269,7 @@ def _key_flaw(path: str, cloud: Provider) -> str:
 # ----------------------------------------------------------------------------------------- hosts that are there
 
 
-def rows(provider: str, machines: t.Iterable[t.Mapping[str, t.Any]]) -> list[dict[str, str]]:
+def rows(provider: str, machines: t.Iterable[t.Mapping[str, object]]) -> list[dict[str, str]]:
     """Machines as the cloud's info module gives them, each as one row of strings, in the order of name and id."""
     found = [CLOUDS[provider].row(machine) for machine in machines]
     return sorted(
@@ -275,7 +277,7 @@ def rows(provider: str, machines: t.Iterable[t.Mapping[str, t.Any]]) -> list[dic
     )
 
 
-def expired(row: t.Mapping[str, str], now: dt.datetime) -> bool:
+def expired(row: Row, now: dt.datetime) -> bool:
     """Whether its time is over; a row without a readable expiry counts as over."""
     end = moment(row["expires"])
     return end is None or end <= now
@@ -284,7 +286,7 @@ def expired(row: t.Mapping[str, str], now: dt.datetime) -> bool:
 # --------------------------------------------------------------------------------------------------- the plan
 
 
-def plan(facts: t.Mapping[str, t.Any], there: t.Sequence[t.Mapping[str, str]], now: dt.datetime) -> dict[str, t.Any]:
+def plan(facts: Facts, there: t.Sequence[Row], now: dt.datetime) -> Plan:
     """What hosts_up would make beside what is there: `missing` by role, `names`, `foreign`, `errors` and `text`.
 
     ``facts``: what derive() gave, with `prices`, `ssh_from`, `image`, `network` and `capacity` from the role.
@@ -329,7 +331,7 @@ def plan(facts: t.Mapping[str, t.Any], there: t.Sequence[t.Mapping[str, str]], n
     }
 
 
-def _free_names(role: str, count: int, have: t.Sequence[t.Mapping[str, str]]) -> list[str]:
+def _free_names(role: str, count: int, have: t.Sequence[Row]) -> list[str]:
     """manager-1, manager-2 ... as far as they are not taken, to make up the number."""
     taken = {row["name"] for row in have}
     free = (name for number in range(1, count + len(have) + 1) if (name := f"{role}-{number}") not in taken)
@@ -337,8 +339,8 @@ def _free_names(role: str, count: int, have: t.Sequence[t.Mapping[str, str]]) ->
 
 
 def _plan_lines(
-    facts: t.Mapping[str, t.Any],
-    have: t.Mapping[str, t.Sequence[t.Mapping[str, str]]],
+    facts: Facts,
+    have: t.Mapping[str, t.Sequence[Row]],
     missing: t.Mapping[str, int],
     names: t.Mapping[str, list[str]],
     checked: t.Iterable[tuple[str, str]],
@@ -366,7 +368,7 @@ def _span(names: t.Sequence[str]) -> str:
     return ", ".join(names) if len(names) <= 4 else f"{names[0]} … {names[-1]}"
 
 
-def cost(facts: t.Mapping[str, t.Any], missing: t.Mapping[str, int]) -> str:
+def cost(facts: Facts, missing: t.Mapping[str, int]) -> str:
     """What the missing hosts cost, in words."""
     unknown = sorted(
         {facts["types"][role] for role in ROLES if missing[role] and facts["types"][role] not in facts["prices"]}
@@ -383,7 +385,7 @@ def cost(facts: t.Mapping[str, t.Any], missing: t.Mapping[str, int]) -> str:
     return f"about {hour:.2f} {currency} an hour, {hour * facts['hours']:.2f} {currency} until then ({note})"
 
 
-def table(there: t.Sequence[t.Mapping[str, str]], now: dt.datetime, where: str) -> str:
+def table(there: t.Sequence[Row], now: dt.datetime, where: str) -> str:
     """The hosts of all names as a table, forgotten ones marked and counted."""
     if not there:
         return f"No warren.load hosts exist ({where})."
@@ -404,7 +406,7 @@ def table(there: t.Sequence[t.Mapping[str, str]], now: dt.datetime, where: str) 
     return "\n".join([*text, f"{counted}."])
 
 
-def _cells(row: t.Mapping[str, str], now: dt.datetime) -> tuple[str, ...]:
+def _cells(row: Row, now: dt.datetime) -> tuple[str, ...]:
     expires = moment(row["expires"])
     if expires is None:
         end = "EXPIRED (no readable date)"

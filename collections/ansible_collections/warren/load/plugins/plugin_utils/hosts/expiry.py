@@ -10,6 +10,8 @@ import datetime as dt
 import math
 import typing as t
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic
+
 from .provider import ROLES, TAG, moment
 
 MARGIN = 900  # seconds: results must be collected, and a pending shutdown blocks logins for its last 5 minutes
@@ -20,15 +22,15 @@ def hours_needed(seconds: float) -> int:
     return math.ceil((seconds + MARGIN + 1800) / 3600)
 
 
-def refusal(variables: t.Mapping[str, t.Any], seconds: float, now: dt.datetime) -> str:
+def refusal(variables: Variables, seconds: float, now: dt.datetime) -> str:
     """Why a run of this length cannot finish on the inventory's hosts; empty if it can.
 
     Only AWS hosts terminate themselves. Their inventory exposes the expiry tag as a host variable.
     """
-    groups = variables.get("groups") or {}
+    groups = magic(variables).get("groups") or {}
     ends = []
     for host in (host for role in ROLES for host in groups.get(f"{role}s", [])):
-        own = variables["hostvars"][host]
+        own = magic(variables)["hostvars"][host]
         tags = own.get("aws_ec2_tags") or own.get("aws_tags")
         if isinstance(tags, t.Mapping) and (end := moment(str(tags.get(f"{TAG}-expires", "")))):
             ends.append((end, host))

@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
 
 from . import other_regions
 from .host_keys import private_key
-from .provider import TAG, Facts, Provider, Row
+from .provider import TAG, Facts, Provider, RemovalReport, Row
 
 # What the clouds' own words mean: pattern, meaning, remedy.
 REFUSALS = (
@@ -64,6 +64,32 @@ REFUSALS = (
 )
 
 
+class FailedLogin(t.TypedDict):
+    """A failed login to the first manager."""
+
+    host: str
+    user: str
+    error: str  # from ssh
+    ssh_from: list[str]  # the networks that the firewall admits
+    running: int  # hosts
+    pending: int  # hosts that were not created
+
+
+class TaskResult(t.TypedDict, total=False):
+    """The registered result of a task or of a loop item."""
+
+    failed: bool
+    msg: str
+    results: list[TaskResult]
+
+
+class Removal(t.TypedDict):
+    """The results of the removal tasks."""
+
+    results: list[TaskResult]
+    volumes: t.NotRequired[list[dict[str, object]] | None]  # the unattached ones, or None if listing them failed
+
+
 def refusal(provider: Provider, facts: Facts, words: str, there: t.Sequence[Row] | None) -> str:
     """One sentence about what a cloud refused: ``words`` are its own, ``there`` the hosts that it made all the same."""
     said = _one_line(words)
@@ -85,7 +111,7 @@ def refusal(provider: Provider, facts: Facts, words: str, there: t.Sequence[Row]
     )
 
 
-def login_failure(facts: Facts, login: Facts) -> str:
+def login_failure(facts: Facts, login: FailedLogin) -> str:
     """Explain why the login to the first manager failed, and which hosts are billed.
 
     ``login`` has the ``host``, the ``user``, ssh's ``error``, the networks that the firewall admits (``ssh_from``), and
@@ -124,7 +150,7 @@ def login_failure(facts: Facts, login: Facts) -> str:
     )
 
 
-def removal_report(facts: Facts, there: t.Sequence[Row] | None, removal: Facts) -> dict[str, t.Any]:
+def removal_report(facts: Facts, there: t.Sequence[Row] | None, removal: Removal) -> RemovalReport:
     """How hosts-down ends: ``text`` lists its errors and what still costs money, ``complete`` is true if none.
 
     ``there`` are the hosts of all names, or None if listing them failed. ``removal`` has the ``results`` of the
@@ -157,7 +183,7 @@ def removal_report(facts: Facts, there: t.Sequence[Row] | None, removal: Facts) 
     return {"complete": complete and not other_regions.own_hosts(facts), "text": "\n".join(lines)}
 
 
-def _errors(results: t.Iterable[Facts]) -> t.Iterator[str]:
+def _errors(results: t.Iterable[TaskResult]) -> t.Iterator[str]:
     """The messages of failed tasks and loop items."""
     for result in results:
         if result.get("results"):

@@ -12,10 +12,43 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
-from .provider import ROLES, TAG, Facts, Findings, MachineType, Provider, Row, tagged
+from .provider import ROLES, TAG, Facts, Findings, MachineType, Provider, Row, nested, tagged
 
 NETWORK_SERVERS = 100  # the most that one private network can have
 RESERVED_ADDRESSES = 3  # network, gateway and broadcast
+
+
+class _Location(t.TypedDict, total=False):
+    name: str
+    available: bool | None
+
+
+class _ServerType(t.TypedDict, total=False):
+    name: str
+    memory: float  # GB
+    architecture: str
+    locations: list[_Location]
+
+
+class _Network(t.TypedDict, total=False):
+    subnetworks: list[dict[str, str]]
+
+
+class _Capacity(t.TypedDict, total=False):
+    types: list[_ServerType]
+    networks: list[_Network]
+    zone: str
+
+
+class _Price(t.TypedDict, total=False):
+    location: str
+    price_hourly: dict[str, str]
+
+
+class _Product(t.TypedDict, total=False):
+    name: str
+    type: str
+    prices: list[_Price]
 
 
 class Hetzner(Provider):
@@ -33,12 +66,12 @@ class Hetzner(Provider):
     names_hosts = True
     at_expiry = "hosts-list then marks the hosts as expired, but they keep running"
 
-    def run_name(self, inventory: t.Mapping[str, t.Any]) -> str:
+    def run_name(self, inventory: t.Mapping[str, object]) -> str:
         selected = re.search(rf"{TAG}-run *==? *([^,\s]+)", str(inventory.get("label_selector", "")))
         return selected[1] if selected else ""
 
-    def row(self, machine: t.Mapping[str, t.Any]) -> dict[str, str]:
-        labels = machine.get("labels") or {}
+    def row(self, machine: t.Mapping[str, object]) -> dict[str, str]:
+        labels = nested(machine, "labels")
         return {
             **tagged(labels),
             "id": str(machine.get("id", "")),
@@ -50,10 +83,10 @@ class Hetzner(Provider):
             "made": str(machine.get("created") or ""),
         }
 
-    def machine_types(self, capacity: Facts) -> dict[str, MachineType]:
+    def machine_types(self, capacity: t.Mapping[str, object]) -> dict[str, MachineType]:
         return {
             each["name"]: MachineType(each["memory"] * 1024, "arm64" if each["architecture"] == "arm" else "amd64")
-            for each in capacity.get("types", [])
+            for each in _typed(capacity).get("types", [])
         }
 
     def cost_note(self, facts: Facts) -> str:
@@ -79,9 +112,13 @@ class Hetzner(Provider):
         return found
 
 
+def _typed(capacity: t.Mapping[str, object]) -> _Capacity:
+    return t.cast("_Capacity", capacity)
+
+
 def _check_location(facts: Facts, mine: t.Sequence[Row], found: Findings) -> None:
     """Refuse a location that would split the cluster: the inventory hides the servers of all other locations."""
-    place, capacity = facts["place"], facts["capacity"]
+    place, capacity = facts["place"], _typed(facts["capacity"])
     zones = {subnet["network_zone"] for network in capacity.get("networks", []) for subnet in network["subnetworks"]}
     if hidden := [row["place"] for row in mine if row["place"] != place]:
         counts = " and ".join(f"{many(hidden.count(name), 'server')} in {name}" for name in sorted(set(hidden)))
@@ -101,7 +138,7 @@ def _check_location(facts: Facts, mine: t.Sequence[Row], found: Findings) -> Non
 
 def _check_availability(facts: Facts, types: t.Collection[str], has_servers: bool, found: Findings) -> None:
     """Refuse machine types that cannot be ordered in the location, and name the alternatives."""
-    place, listed = facts["place"], facts["capacity"].get("types", [])
+    place, listed = facts["place"], _typed(facts["capacity"]).get("types", [])
     if not any(each.get("locations") for each in listed):
         found.lines.append(("stock", "not checked: Hetzner did not list its machine types"))
         return
@@ -122,10 +159,10 @@ def _check_availability(facts: Facts, types: t.Collection[str], has_servers: boo
     found.errors.append(f"Hetzner does not offer {', '.join(lacking)} in {place} at the moment: {remedy}.")
 
 
-def prices(pricing: t.Mapping[str, t.Any], location: str) -> dict[str, float]:
+def prices(pricing: t.Mapping[str, list[_Product]], location: str) -> dict[str, float]:
     """The hourly price of each type with its IPv4 address, in EUR with tax, from the API's /pricing."""
 
-    def here(entry: t.Mapping[str, t.Any]) -> float | None:
+    def here(entry: _Product) -> float | None:
         price = next((each for each in entry.get("prices") or [] if each.get("location") == location), None)
         return float(price["price_hourly"]["gross"]) if price else None
 

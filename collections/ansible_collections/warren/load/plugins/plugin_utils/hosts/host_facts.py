@@ -19,7 +19,23 @@ if t.TYPE_CHECKING:
 PROVIDERS = ("lima", "netns", "aws", "hetzner")
 
 
-def derive(public: Public, sources: t.Sequence[str]) -> dict[str, t.Any]:
+class HostFacts(t.TypedDict):
+    """The result of lookup `hosts`."""
+
+    provider: str
+    managers: list[str]
+    workers: list[str]
+    generators: list[str]
+    mark: str
+    latency: float
+    loss: float
+    answer_deadline: float
+    containers: bool
+    confirm: bool
+    errors: list[str]
+
+
+def derive(public: Public, sources: t.Sequence[str]) -> HostFacts:
     """Return the hosts' provider, names and ownership mark. `errors` has one message per invalid setting.
 
     ``sources`` lists the absolute paths of the inventories that Ansible was given.

@@ -51,7 +51,7 @@ class Wanted:
 
     name: str
     role: str
-    definition: dict[str, t.Any]
+    definition: dict[str, object]
 
     @property
     def sizes(self) -> tuple[int, int, int]:
@@ -82,7 +82,7 @@ class Change:
     failed: list[str] = dataclasses.field(default_factory=list)
 
 
-def size(text: t.Any) -> int:
+def size(text: object) -> int:
     """Convert a size such as 2GiB or 512MiB to bytes. Raises LimactlError if the size cannot be parsed."""
     found = re.fullmatch(r"(\d+(?:\.\d+)?)\s*([KMGT])(i?)B", str(text).strip())
     if not found:
@@ -414,7 +414,8 @@ class Maker:
 
     def _create(self, each: Wanted, change: Change) -> None:
         self.notes.add(each.name)
-        definition = each.definition | {"env": each.definition.get("env", {}) | {OWNER: self.mark, ROLE: each.role}}
+        env = records.mapping_of(each.definition, "env") | {OWNER: self.mark, ROLE: each.role}
+        definition = each.definition | {"env": env}
         path = os.path.join(self.notes.folder, f"{each.name}.yaml")
         with open(path, "w", encoding="utf-8") as stream:
             json.dump(definition, stream, indent=1)  # JSON is valid YAML

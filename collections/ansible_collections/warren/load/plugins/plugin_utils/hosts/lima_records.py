@@ -64,12 +64,12 @@ class Instance(t.TypedDict):
     env: dict[str, str]
     param: dict[str, str]
     driver_runs: bool
-    config: dict[str, t.Any]
+    config: dict[str, object]
 
 
-def read_lines(text: str) -> tuple[list[dict[str, t.Any]], list[str]]:
+def read_lines(text: str) -> tuple[list[dict[str, object]], list[str]]:
     """Parse limactl's JSON output, one object or array per line. Return the objects and the unreadable lines."""
-    objects: list[dict[str, t.Any]] = []
+    objects: list[dict[str, object]] = []
     unreadable: list[str] = []
     for line in (each.strip() for each in text.split("\n")):
         if not line:
@@ -87,7 +87,7 @@ def read_lines(text: str) -> tuple[list[dict[str, t.Any]], list[str]]:
     return objects, unreadable
 
 
-def normalise(record: t.Mapping[str, t.Any], lima_home: str) -> Instance:
+def normalise(record: t.Mapping[str, object], lima_home: str) -> Instance:
     """Convert a limactl record to an Instance. ``lima_home`` is the fallback if the record names no directory."""
     config = mapping_of(record, "config")
     user = mapping_of(config, "user")
@@ -126,25 +126,25 @@ def normalise(record: t.Mapping[str, t.Any], lima_home: str) -> Instance:
     )
 
 
-def text_of(record: t.Mapping[str, t.Any], key: str) -> str:
+def text_of(record: t.Mapping[str, object], key: str) -> str:
     """Return ``record[key]`` if it is a string, or else ""."""
     value = record.get(key)
     return value if isinstance(value, str) else ""
 
 
-def number_of(record: t.Mapping[str, t.Any], key: str) -> int | None:
+def number_of(record: t.Mapping[str, object], key: str) -> int | None:
     """Return ``record[key]`` if it is a positive integer, or else None."""
     value = record.get(key)
     return value if isinstance(value, int) and not isinstance(value, bool) and value > 0 else None
 
 
-def mapping_of(record: t.Mapping[str, t.Any], key: str) -> dict[str, t.Any]:
+def mapping_of(record: t.Mapping[str, object], key: str) -> dict[str, object]:
     """Return ``record[key]`` if it is a dict, or else an empty dict."""
     value = record.get(key)
     return value if isinstance(value, dict) else {}
 
 
-def texts_of(record: t.Mapping[str, t.Any], key: str) -> dict[str, str]:
+def texts_of(record: t.Mapping[str, object], key: str) -> dict[str, str]:
     """Return the string-valued entries of the dict ``record[key]``."""
     return {name: value for name, value in mapping_of(record, key).items() if isinstance(value, str)}
 
@@ -173,7 +173,7 @@ def internal_name(instance: Instance) -> str:
     return f"{instance['hostname']}.internal" if "user-v2" in instance["networks"] and instance["hostname"] else ""
 
 
-def connection_variables(instance: Instance, connect_with: str = "direct") -> dict[str, t.Any]:
+def connection_variables(instance: Instance, connect_with: str = "direct") -> dict[str, object]:
     """Return the Ansible variables for logging in to the instance, or an empty dict if it is not running.
 
     ``direct`` sets the address, port, user and key explicitly. ``ssh_config`` uses Lima's ssh.config without connection
@@ -207,9 +207,9 @@ def is_loopback(address: str) -> bool:
         return address == "localhost"
 
 
-def host_variables(instance: Instance, prefix: str) -> dict[str, t.Any]:
+def host_variables(instance: Instance, prefix: str) -> dict[str, object]:
     """Return the instance's host variables. These exclude env, param and config, which may hold secrets."""
-    known: dict[str, t.Any] = {name: instance[name] for name in _FACTS}  # type: ignore[literal-required]
+    known: dict[str, object] = {name: instance[name] for name in _FACTS}  # type: ignore[literal-required]
     known |= {
         "version": instance["lima_version"],
         "internal_name": internal_name(instance),
@@ -219,7 +219,7 @@ def host_variables(instance: Instance, prefix: str) -> dict[str, t.Any]:
     return {f"{prefix}{name}": value for name, value in known.items() if value not in (None, "")}
 
 
-def expression_variables(instance: Instance, prefix: str) -> dict[str, t.Any]:
+def expression_variables(instance: Instance, prefix: str) -> dict[str, object]:
     """Return the variables for env, param and config, which inventory expressions may use besides host variables."""
     return {f"{prefix}{name}": instance[name] for name in ("env", "param", "config")}
 
@@ -238,7 +238,7 @@ def mac_address(machine_id: str, folder: str) -> str:
     return "52:55:55:" + ":".join(f"{byte:02x}" for byte in digest[:3])
 
 
-def address_of(instance: Instance, machine_id: str, leases: t.Mapping[str, t.Any]) -> str:
+def address_of(instance: Instance, machine_id: str, leases: t.Mapping[str, object]) -> str:
     """Return the instance's user-v2 IP address from ``leases`` (``{ip: mac}``), or "" if it has no lease."""
     mac = mac_address(machine_id, instance["dir"])
     return next((ip for ip, owner in leases.items() if str(owner).lower() == mac and _is_address(ip)), "")

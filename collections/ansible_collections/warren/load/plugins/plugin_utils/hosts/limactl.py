@@ -168,7 +168,9 @@ class Limactl:
             self.check_version()
         return found, warnings
 
-    def _list_individually(self, got: list[dict[str, t.Any]], reason: str) -> tuple[list[dict[str, t.Any]], list[str]]:
+    def _list_individually(
+        self, got: list[dict[str, object]], reason: str
+    ) -> tuple[list[dict[str, object]], list[str]]:
         """Query each instance separately after the full listing failed. Return the records and warnings.
 
         The full listing fails on a folder without a lima.yaml before Lima 2.2, and on a record over 64 KiB in 2.x.

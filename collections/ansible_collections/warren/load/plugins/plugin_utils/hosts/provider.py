@@ -16,8 +16,91 @@ TAG = "warren-load"
 ASLEEP = ("stopping", "stopped", "off")
 STAMP = "%Y%m%dT%H%M%SZ"  # Hetzner labels cannot contain a colon
 
-Facts = t.Mapping[str, t.Any]  # the result of cloud_hosts.derive()
 Row = t.Mapping[str, str]  # one host, see Provider.row()
+
+
+class IntendedUse(t.TypedDict):
+    """The cluster and the load that the new hosts are for."""
+
+    binary: str
+    one_manager: bool
+    dialect: str
+    managers: int
+    real_workers: bool
+    containers: int
+    container_memory: float
+    seconds: float
+
+
+class Choices(t.TypedDict, total=False):
+    """The values that the checks chose for the provider's role."""
+
+    user_data: str
+    image: str
+    images: t.Mapping[str, object]  # by role
+    zone: str
+    subnet: str
+
+
+class Plan(Choices):
+    """The hosts that hosts-up would create. Dictionaries are keyed by role."""
+
+    errors: list[str]
+    warnings: list[str]
+    missing: dict[str, int]
+    total: int
+    before_login: int
+    batches: list[dict[str, object]]
+    names: dict[str, list[str]]
+    extra: dict[str, int]
+    asleep: list[str]
+    foreign: list[str]
+    text: str
+
+
+class RemovalReport(t.TypedDict):
+    """The outcome of hosts-down."""
+
+    complete: bool
+    text: str
+
+
+class Facts(t.TypedDict):
+    """The result of lookup `cloud_hosts`. The optional keys depend on the options of the lookup."""
+
+    provider: str
+    title: str
+    name: str
+    place: str
+    zone: str
+    owner: str
+    image: str
+    confirm: bool
+    spot: bool
+    everywhere: bool
+    counts: dict[str, int]
+    types: dict[str, str]
+    disk_gb: int
+    ssh_from: list[str]
+    ssh_public_key: str
+    hours: float
+    expires: str
+    tags: dict[str, str]
+    resource: str
+    prices: dict[str, float]
+    use: IntendedUse
+    network: str
+    capacity: t.Mapping[str, object]
+    elsewhere: t.Sequence[Row]
+    unsearched: dict[str, str]
+    access_errors: list[str]
+    errors: list[str]
+    sentence: t.NotRequired[str]
+    there: t.NotRequired[t.Sequence[Row]]
+    plan: t.NotRequired[Plan]
+    table: t.NotRequired[str]
+    _other_regions: t.NotRequired[list[str]]
+    _removal: t.NotRequired[RemovalReport]
 
 
 class MachineType(t.NamedTuple):
@@ -33,7 +116,7 @@ class Findings:
 
     errors: list[str] = field(default_factory=list)
     lines: list[tuple[str, str]] = field(default_factory=list)
-    values: dict[str, t.Any] = field(default_factory=dict)
+    values: Choices = field(default_factory=Choices)
     warnings: list[str] = field(default_factory=list)
 
 
@@ -58,15 +141,15 @@ class Provider(abc.ABC):
     at_expiry: str
 
     @abc.abstractmethod
-    def run_name(self, inventory: t.Mapping[str, t.Any]) -> str:
+    def run_name(self, inventory: t.Mapping[str, object]) -> str:
         """The cluster name that the inventory file filters by."""
 
     @abc.abstractmethod
-    def row(self, machine: t.Mapping[str, t.Any]) -> dict[str, str]:
+    def row(self, machine: t.Mapping[str, object]) -> dict[str, str]:
         """One result of the provider's info module, as strings."""
 
     @abc.abstractmethod
-    def machine_types(self, capacity: Facts) -> dict[str, MachineType]:
+    def machine_types(self, capacity: t.Mapping[str, object]) -> dict[str, MachineType]:
         """The machine types that could be looked up."""
 
     @abc.abstractmethod
@@ -86,9 +169,15 @@ class Provider(abc.ABC):
         return "choose another warren_load_machine_types"
 
 
-def tagged(tags: t.Mapping[str, t.Any]) -> dict[str, str]:
+def tagged(tags: t.Mapping[str, object]) -> dict[str, str]:
     """The fields of a row that come from our tags."""
     return {key: str(tags.get(f"{TAG}-{key}", "")) for key in ("run", "role", "owner", "expires")}
+
+
+def nested(data: t.Mapping[str, object], key: str) -> t.Mapping[str, object]:
+    """Return ``data[key]`` if it is a mapping, or else an empty one."""
+    value = data.get(key)
+    return value if isinstance(value, t.Mapping) else {}
 
 
 def moment(stamp: str) -> dt.datetime | None:

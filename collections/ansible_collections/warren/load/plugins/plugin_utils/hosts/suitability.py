@@ -23,7 +23,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings import servic
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES, SIMULATOR
 
 from .expiry import MARGIN, hours_needed
-from .provider import ROLES, Facts, Findings, MachineType, Provider, Row
+from .provider import ROLES, Facts, Findings, IntendedUse, MachineType, Provider, Row
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
@@ -34,7 +34,7 @@ CONTAINERS = {name: scale["services"] * scale["replicas"] for name, scale in SCA
 LARGEST_SCALE = max((name for name in CONTAINERS if CONTAINERS[name] <= HEAVY_NODE), key=CONTAINERS.__getitem__)
 
 
-def intended_use(public: Public, read_services: t.Callable[[str], str]) -> dict[str, t.Any]:
+def intended_use(public: Public, read_services: t.Callable[[str], str]) -> IntendedUse:
     """What the settings say about the cluster and load to come. ``containers`` is 0 if they name no load."""
     binary = "" if public.get("binary") == SIMULATOR else public.get("binary")
     kind = public.get("worker_kind")
@@ -146,7 +146,9 @@ def _check_size(containers: int, workers: int, found: Findings) -> None:
         )
 
 
-def _check_memory(use: Facts, types: t.Collection[str], known: t.Mapping[str, MachineType], found: Findings) -> None:
+def _check_memory(
+    use: IntendedUse, types: t.Collection[str], known: t.Mapping[str, MachineType], found: Findings
+) -> None:
     """Warren places all containers on one worker, so the smallest worker must hold the whole load."""
     if unknown := sorted(name for name in types if name not in known):
         found.lines.append(("loads", f"not checked: the memory of {', '.join(unknown)} is unknown"))

@@ -75,11 +75,11 @@ class Scenario:
     steps: list[Entry] = dataclasses.field(default_factory=list)
     objectives: list[dict[str, t.Any]] = dataclasses.field(default_factory=list)
 
-    def place(self, container: t.Any, key: t.Any = None) -> str:
+    def place(self, container: object, key: object = None) -> str:
         """File and line of a mapping or list, or of one of its items."""
         return f"{self.path}, line {user_yaml.line_of(container, key)}"
 
-    def error(self, container: t.Any, key: t.Any, problem: str) -> ScenarioError:
+    def error(self, container: object, key: object, problem: str) -> ScenarioError:
         return ScenarioError(untrusted.line(f"{self.place(container, key)}: {problem}"))
 
     def beside_file(self, path: str) -> str:
@@ -165,7 +165,7 @@ def suggest(word: object, known: Collection[str]) -> str:
     return f"did you mean {near[0]}?" if near else f"use one of {', '.join(known)}."
 
 
-def _entries(scenario: Scenario, parent: dict[str, t.Any], depth: int) -> list[Entry]:
+def _entries(scenario: Scenario, parent: dict[str, object], depth: int) -> list[Entry]:
     items = _list(scenario, parent, "steps", "- phase: create")
     if not items:
         raise scenario.error(parent, "steps", "there are no steps: list at least one, such as `- phase: create`.")
@@ -174,7 +174,7 @@ def _entries(scenario: Scenario, parent: dict[str, t.Any], depth: int) -> list[E
     return [_group(scenario, item, depth) if "steps" in item else _step(scenario, item) for item in items]
 
 
-def _group(scenario: Scenario, item: dict[str, t.Any], depth: int) -> Entry:
+def _group(scenario: Scenario, item: dict[str, object], depth: int) -> Entry:
     _check_keys(scenario, item, ("repeat", "steps"), "a group of steps")
     _check_repeat(scenario, item)
     if depth == DEEPEST:
@@ -184,7 +184,7 @@ def _group(scenario: Scenario, item: dict[str, t.Any], depth: int) -> Entry:
     return Entry(item, steps=_entries(scenario, item, depth + 1))
 
 
-def _step(scenario: Scenario, item: dict[str, t.Any]) -> Entry:
+def _step(scenario: Scenario, item: dict[str, object]) -> Entry:
     _check_keys(scenario, item, STEP_KEYS, "a step")
     _check_repeat(scenario, item)
     phase, tasks, _beside = (_text(scenario, item, key) for key in ("phase", "tasks", "beside"))
@@ -209,7 +209,7 @@ def _step(scenario: Scenario, item: dict[str, t.Any]) -> Entry:
     return Entry(item, _text(scenario, item, "id"), phase)
 
 
-def _match_case(settings: dict[str, t.Any], known: Collection[str]) -> None:
+def _match_case(settings: dict[str, object], known: Collection[str]) -> None:
     """Give the names of settings, and values that are one of a few choices, their declared letter case."""
     user_yaml.match_keys(settings, known)
     for name in settings.keys() & declarations.SETTINGS.keys():
@@ -242,7 +242,7 @@ def _assign_ids(scenario: Scenario) -> None:
         taken.add(step.id)
 
 
-def _check_repeat(scenario: Scenario, item: dict[str, t.Any]) -> None:
+def _check_repeat(scenario: Scenario, item: dict[str, object]) -> None:
     if "repeat" in item:
         item["repeat"] = user_yaml.keyword(item["repeat"], [ROUNDS])
     repeat = item.get("repeat", 1)
@@ -251,7 +251,7 @@ def _check_repeat(scenario: Scenario, item: dict[str, t.Any]) -> None:
         raise scenario.error(item, "repeat", f"repeat is {repeat!r}: {remedy}")
 
 
-def _check_keys(scenario: Scenario, mapping: dict[str, t.Any], known: tuple[str, ...], what: str) -> None:
+def _check_keys(scenario: Scenario, mapping: dict[str, object], known: tuple[str, ...], what: str) -> None:
     for key in mapping:
         if key not in known:
             in_with = key in PHASES.get(str(mapping.get("phase")), USER_TASKS).settings
@@ -259,13 +259,13 @@ def _check_keys(scenario: Scenario, mapping: dict[str, t.Any], known: tuple[str,
             raise scenario.error(mapping, key, f"{what} has no key {key!r}: {remedy}")
 
 
-def _text(scenario: Scenario, mapping: dict[str, t.Any], key: str) -> str:
+def _text(scenario: Scenario, mapping: dict[str, object], key: str) -> str:
     if key in mapping and not (isinstance(mapping[key], str) and mapping[key]):
         raise scenario.error(mapping, key, f"{key} is {mapping[key]!r}: give one word or path.")
     return str(mapping.get(key, ""))
 
 
-def _mapping(scenario: Scenario, parent: dict[str, t.Any], key: str) -> dict[str, t.Any]:
+def _mapping(scenario: Scenario, parent: dict[str, object], key: str) -> dict[str, object]:
     found = {} if parent.get(key) is None else parent[key]
     if not isinstance(found, dict):
         raise scenario.error(parent, key, f"{key} is not a mapping: write `{key}: {{name: value}}`.")
@@ -275,7 +275,7 @@ def _mapping(scenario: Scenario, parent: dict[str, t.Any], key: str) -> dict[str
     return found
 
 
-def _list(scenario: Scenario, parent: dict[str, t.Any], key: str, example: str) -> list[dict[str, t.Any]]:
+def _list(scenario: Scenario, parent: dict[str, object], key: str, example: str) -> list[dict[str, object]]:
     found = [] if parent.get(key) is None else parent[key]
     if not isinstance(found, list):
         raise scenario.error(parent, key, f"{key} is not a list: write each item as `{example}`.")

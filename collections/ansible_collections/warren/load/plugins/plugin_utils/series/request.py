@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import io
 import os
 import typing as t
 from pathlib import Path
@@ -45,7 +46,9 @@ class Program:
         if self.source == SIMULATOR:
             return SIMULATOR
         try:
-            found = program_sources.find(self.source, self.sha256, Path(os.devnull), open, only_look=True)
+            found = program_sources.find(
+                self.source, self.sha256, Path(os.devnull), lambda _url: io.BytesIO(), only_look=True
+            )
         except (program_sources.SourceError, OSError) as error:
             raise ResultsError(str(error).replace("warren_load_binary", self.option)) from error
         return ",".join(file["sha256"] for file in found.values())

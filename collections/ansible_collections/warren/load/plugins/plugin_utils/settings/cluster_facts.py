@@ -13,13 +13,24 @@ from ansible_collections.warren.load.plugins.module_utils.untrusted import addre
 
 from . import fault_plans, folders, inventory, load_plan, processes
 from .declarations import HOST_CREATION, PER_HOST, SETTINGS
+from .declared import Declared
 from .folders import path_setting
 from .inventory import NAMESPACES, Surroundings
-from .model import FaultPlan, Sampler, Settings
+from .model import (
+    ApiSettings,
+    FaultPlan,
+    HostSettings,
+    LoadSettings,
+    Manager,
+    MonitoringSettings,
+    NodeSettings,
+    PathSettings,
+    Sampler,
+    Settings,
+)
 from .topology import WORDS, Cluster
 from .values import Public
 
-Facts = dict[str, t.Any]
 # Each of these is a key of the dictionary, with its parsed value unless a function below derives another.
 PLAIN = [name for name in SETTINGS if name not in HOST_CREATION | PER_HOST]
 CREATES_AT_ONCE = 16  # in a fault run, at least
@@ -30,18 +41,37 @@ SIMULATED = "Simulated managers have no profiles: to profile a real Warren, give
 def derive(public: Public, around: Surroundings) -> Settings:
     """Everything the roles and playbooks ask of the cluster; `errors` holds a sentence for each wrong setting."""
     cluster = Cluster(public, around)
-    facts = {name: public.get(name) for name in PLAIN if name != "port_base"}  # whose limit depends on the cluster
-    facts |= _nodes(cluster) | _hosts(cluster) | _folders(cluster) | _connection(cluster) | _processes(cluster)
-    facts |= _load(cluster, facts["samplers"])
-    facts["_flags"], facts["_notes"] = _flags(facts), cluster.notes()
-    return t.cast("Settings", facts | {"errors": list(dict.fromkeys(public.errors))})
+    # The limit of port_base depends on the cluster, so Cluster has parsed it.
+    declared = t.cast("Declared", {name: public.get(name) for name in PLAIN if name != "port_base"})
+    settings: Settings = {
+        **declared,
+        **_nodes(cluster),
+        **_hosts(cluster),
+        **_folders(cluster),
+        **_connection(cluster),
+        **(monitoring := _processes(cluster)),
+        **_load(cluster, monitoring["samplers"]),
+        "_flags": {},
+        "_notes": cluster.notes(),
+        "errors": list(dict.fromkeys(public.errors)),
+    }
+    settings["_flags"] = _flags(settings)
+    return settings
 
 
-def _nodes(cluster: Cluster) -> Facts:
+def _nodes(cluster: Cluster) -> NodeSettings:
     public, around = cluster.public, cluster.around
-    same = ("name", "sandbox", "ours", "binary", "simulated", "generator", "running", "found", "hollow_hosts")
     rate = public.get("memory_profile_rate")
-    return {name: getattr(cluster, name) for name in same} | {
+    return {
+        "name": cluster.name,
+        "sandbox": cluster.sandbox,
+        "ours": cluster.ours,
+        "binary": cluster.binary,
+        "simulated": cluster.simulated,
+        "generator": cluster.generator,
+        "running": cluster.running,
+        "found": cluster.found,
+        "hollow_hosts": cluster.hollow_hosts,
         "generators": cluster.generators,
         "program": os.path.basename(address(cluster.binary)) or "warren",
         "environment": {"GODEBUG": f"memprofilerate={rate}"} if rate else {},
@@ -58,7 +88,7 @@ def _nodes(cluster: Cluster) -> Facts:
     }
 
 
-def _hosts(cluster: Cluster) -> Facts:
+def _hosts(cluster: Cluster) -> HostSettings:
     public, around = cluster.public, cluster.around
     # A cloud inventory gives an id only to hosts with our tags. Lima's also lists other people's VMs.
     mark = OWNER_MARKS.get(public.get("provider"))
@@ -76,11 +106,11 @@ def _hosts(cluster: Cluster) -> Facts:
         "workers_to_spare": int(len(cluster.workers) * public.get("missing_workers") / 100),
         "worker_kind": cluster.kinds.get(around.host, ""),
         "install_runtime": public.get("install_runtime", created_by_us),
-        "python": around.of(cluster.generator).get("generator_python") or around.playbook_python,
+        "python": str(around.of(cluster.generator).get("generator_python") or around.playbook_python),
     }
 
 
-def _folders(cluster: Cluster) -> Facts:
+def _folders(cluster: Cluster) -> PathSettings:
     public, around = cluster.public, cluster.around
     controller = replace(around, local=True)  # this machine, whoever asks
     state_dir, controller_state = folders.state_dir(public, around), folders.state_dir(public, controller)
@@ -89,16 +119,17 @@ def _folders(cluster: Cluster) -> Facts:
     # Hollow workers in namespaces use the generator's Python, and cannot see into its own state folder.
     libraries_dir = f"{controller_state if sees_controller else state_dir}/libraries"
     first = next(iter(cluster.inventory), around.host)
-    paths = {
-        name: path_setting(public, around, name)
-        for name in ("wheels", "image_archive", "objectives_file", "services_file")
-    }
-    if paths["wheels"] and not around.is_folder(paths["wheels"]):
+    wheels = path_setting(public, around, "wheels")
+    if wheels and not around.is_folder(wheels):
         public.errors.append(
-            f"warren_load_wheels is {paths['wheels']}, which is not a folder on the controller: give a folder of "
+            f"warren_load_wheels is {wheels}, which is not a folder on the controller: give a folder of "
             "wheels, or leave it out."
         )
-    return paths | {
+    return {
+        "wheels": wheels,
+        "image_archive": path_setting(public, around, "image_archive"),
+        "objectives_file": path_setting(public, around, "objectives_file"),
+        "services_file": path_setting(public, around, "services_file"),
         "results_dir": path_setting(public, around, "results_dir") or around.results_home,
         "controller_dir": controller_dir,
         "programs_dir": folders.downloads_dir(public, around),
@@ -119,29 +150,37 @@ def _folders(cluster: Cluster) -> Facts:
     }
 
 
-def _connection(cluster: Cluster) -> Facts:
+def _connection(cluster: Cluster) -> ApiSettings:
     public, managers = cluster.public, cluster.managers
     # These files are the generator's. Modules on this machine run in the playbook's folder, not in the caller's.
     sender = cluster.around if inventory.is_here(cluster.around, cluster.generator) else None
-    files = {name: path_setting(public, sender, name) for name in ("ca_file", "client_cert_file", "client_key_file")}
-    if cluster.ours and not files["ca_file"] and cluster.tls != "plaintext" and cluster.hosts:
+    ca_file = path_setting(public, sender, "ca_file")
+    cert_file, key_file = (
+        path_setting(public, sender, "client_cert_file"),
+        path_setting(public, sender, "client_key_file"),
+    )
+    if cluster.ours and not ca_file and cluster.tls != "plaintext" and cluster.hosts:
         own = f"{cluster.dir}/{cluster.hosts[0]}/home/.warren/certs/manager-{cluster.hosts[0]}/ca.crt"
         folder = cluster.dir_on(cluster.generator)
         if cluster.around.of(cluster.generator).get("ansible_connection") == NAMESPACES:  # hollow workers read it too
             folder = folders.cluster_dir(public, replace(cluster.around, local=True), cluster.name)
-        files["ca_file"] = own if cluster.sandbox else f"{folder}/ca.crt"
-    protocol = {"dialect": cluster.dialect, "tls": cluster.tls}
+        ca_file = own if cluster.sandbox else f"{folder}/ca.crt"
+    files = {"ca_file": ca_file, "client_cert_file": cert_file, "client_key_file": key_file}
     return {
-        **files,
-        **protocol,
+        "ca_file": ca_file,
+        "client_cert_file": cert_file,
+        "client_key_file": key_file,
+        "dialect": cluster.dialect,
+        "tls": cluster.tls,
         "port_base": cluster.port_base,
         "managers": managers,
-        "me": next((row for row in managers if row["name"] == cluster.around.host), {}),
+        "me": next((row for row in managers if row["name"] == cluster.around.host), t.cast("Manager", {})),
         # Where a fleet registers when the manager it knows does not lead.
         "raft_map": ",".join(f"{row['raft_address']}={row['api_address']}" for row in managers if row["raft_address"]),
         "connection": {
             "managers": [{key: value for key, value in row.items() if key != "http_address"} for row in managers],
-            **protocol,
+            "dialect": cluster.dialect,
+            "tls": cluster.tls,
             **{name: path or None for name, path in files.items()},
             **{name: public.get(name) for name in ("tls_name", "follow_unlisted")},
             "pin_file": f"{cluster.dir}/pin",
@@ -149,7 +188,7 @@ def _connection(cluster: Cluster) -> Facts:
     }
 
 
-def _processes(cluster: Cluster) -> Facts:
+def _processes(cluster: Cluster) -> MonitoringSettings:
     samplers = processes.samplers(cluster)
     shares_host = processes.shares_host(cluster, samplers)
     return {
@@ -165,7 +204,7 @@ def _processes(cluster: Cluster) -> Facts:
     }
 
 
-def _load(cluster: Cluster, samplers: list[Sampler]) -> Facts:
+def _load(cluster: Cluster, samplers: list[Sampler]) -> LoadSettings:
     public, size = cluster.public, load_plan.workload(cluster)
     clock_factor = float(public.get("clock_factor", cluster.found.get("clock_factor")))
     fault = _fault(cluster, samplers, size["services"])
@@ -179,7 +218,7 @@ def _load(cluster: Cluster, samplers: list[Sampler]) -> Facts:
         **load_plan.latency_plan(public, public.get("scale"), clock_factor if cluster.simulated else 1.0),
         "latency_methods": load_plan.methods(public),
         "clock_factor": clock_factor,
-        "fault": fault or {},
+        "fault": fault or t.cast("FaultPlan", {}),
         "create_rate": rate,
         "create_concurrency": concurrency,
         "pull_before": public.get("image_pull") == "before",
@@ -204,11 +243,12 @@ def _fault(cluster: Cluster, samplers: list[Sampler], services: int) -> FaultPla
     return fault
 
 
-def _flags(facts: Facts) -> dict[str, list[str]]:
+def _flags(facts: Settings) -> dict[str, list[str]]:
     """What the settings add to the command lines of a simulated manager and of hollow workers."""
     both = ["--dialect", facts["dialect"], "--clock-factor", f"{facts['clock_factor']}"]
     manager = [*(["--manager-only"] if facts["dialect"] == "containers" else []), *both, "--costs", facts["costs"]]
-    manager += [word for flag in ("defect", "repair") for name in facts[f"{flag}s"] for word in (f"--{flag}", name)]
+    manager += [word for name in facts["defects"] for word in ("--defect", name)]
+    manager += [word for name in facts["repairs"] for word in ("--repair", name)]
     hollow = [*both, "--heartbeats", facts["heartbeats"], "--server-name", facts["tls_name"]]
     hollow += ["--managers", facts["raft_map"]] if facts["raft_map"] else []
     return {"manager": manager, "hollow": hollow + (["--plaintext"] if facts["tls"] == "plaintext" else [])}

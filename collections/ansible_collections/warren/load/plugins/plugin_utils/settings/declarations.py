@@ -28,6 +28,11 @@ FORM = re.compile(
 )
 
 
+class _Option(t.TypedDict):
+    description: str | list[str]
+    default: t.NotRequired[object]
+
+
 @dataclass(frozen=True)
 class Setting:
     """One setting. Its name has no prefix."""
@@ -35,14 +40,14 @@ class Setting:
     name: str
     section: str
     kind: str
-    default: t.Any
+    default: object
     short: str
     choices: tuple[str, ...]
     unit: str  # of a duration: what a bare number means, and what parse() returns
     minimum: float
     maximum: float
 
-    def parse(self, value: t.Any) -> t.Any:
+    def parse(self, value: object) -> str | bool | float | list[str]:
         """The value in the setting's type. Raises ValueError with the remedy."""
         text = as_text(value)
         if self.kind == "List":
@@ -87,15 +92,17 @@ class Setting:
         raise ValueError(f"it must be {'a whole number' if whole else 'a number'}, {allowed}")
 
 
-def as_text(value: t.Any) -> str:
+def as_text(value: object) -> str:
     """What was typed. Python writes no number of more than 4300 digits in decimals."""
     try:
         return str(value)
     except ValueError:
-        return hex(value)
+        if isinstance(value, int):
+            return hex(value)
+        raise
 
 
-def _setting(name: str, section: str, option: dict[str, t.Any]) -> Setting:
+def _setting(name: str, section: str, option: _Option) -> Setting:
     description = option["description"]
     form = t.cast("re.Match[str]", FORM.search(description if isinstance(description, str) else description[-1]))
     kind = form["kind"] or "Text"

@@ -5,43 +5,156 @@
 
 import typing as t
 
+BoolName = t.Literal[
+    "sandbox",
+    "install_runtime",
+    "wipe",
+    "spot",
+    "all_regions",
+    "all_targets",
+    "give_up",
+    "follow_unlisted",
+    "allow_foreign",
+    "profile",
+    "churn_purge",
+    "fault_together",
+    "fault_anyway",
+    "keep",
+    "confirm",
+]
+IntName = t.Literal[
+    "manager_hosts",
+    "worker_hosts",
+    "generator_hosts",
+    "machine_disk",
+    "port_base",
+    "create_concurrency",
+    "latency_concurrency",
+    "memory_profile_rate",
+    "rounds",
+    "fault_count",
+    "fault_memory",
+    "fault_disk_rate",
+    "fault_disk_iops",
+]
+OptionalIntName = t.Literal[
+    "managers",
+    "workers",
+    "services",
+    "replicas",
+    "latency_calls",
+    "probe_services",
+    "seed",
+    "capacity_start",
+    "capacity_max",
+    "capacity_predict",
+]
+FloatName = t.Literal[
+    "missing_workers",
+    "netns_latency",
+    "netns_loss",
+    "expires_after",
+    "answer_deadline",
+    "container_memory",
+    "create_rate",
+    "profile_seconds",
+    "profile_interval",
+    "capacity_budget",
+    "hold",
+    "churn",
+    "churn_interval",
+    "settle",
+    "fault_seconds",
+    "fault_loss",
+    "fault_offset",
+    "probe_rate",
+    "clock_factor",
+]
+OptionalFloatName = t.Literal[
+    "create_deadline",
+    "await_deadline",
+    "cleanup_deadline",
+    "latency_seconds",
+    "latency_rate",
+    "latency_warm_up",
+    "fault_after",
+]
+TextName = t.Literal[
+    "cluster",
+    "endpoint",
+    "binary",
+    "binary_sha256",
+    "worker_kind",
+    "provider",
+    "netns_name",
+    "netns_directory",
+    "wheels",
+    "netns_range",
+    "machine_types",
+    "machine_image",
+    "machine_prices",
+    "owner",
+    "zone",
+    "ssh_public_key",
+    "scale",
+    "scenario_file",
+    "services_file",
+    "image",
+    "image_archive",
+    "dialect",
+    "tls",
+    "ca_file",
+    "tls_name",
+    "client_cert_file",
+    "client_key_file",
+    "state_dir",
+    "results_dir",
+    "fail_at",
+    "objectives_file",
+    "latency_arrivals",
+    "scale_to",
+    "update_image",
+    "capacity_dimension",
+    "fault",
+    "fault_target",
+    "fault_interface",
+    "resume",
+    "image_pull",
+    "left_containers",
+    "orphans",
+    "costs",
+    "heartbeats",
+    "api_address",
+    "raft_address",
+    "http_address",
+    "log_file",
+    "node_address",
+    "host_id",
+]
+ListName = t.Literal[
+    "ssh_from",
+    "latency_methods",
+    "repairs",
+    "defects",
+]
+
 
 class Declared(t.TypedDict):
     cluster: str
-    sandbox: bool
     endpoint: str
-    binary: str
     binary_sha256: str
-    worker_kind: str
-    install_runtime: bool
     missing_workers: float
     wipe: bool
     workers: int | None
     provider: str
     netns_name: str
     netns_directory: str
-    wheels: str
     scale: str
     scenario_file: str
-    services_file: str
-    image: str
     container_memory: float
-    image_archive: str
-    dialect: str
-    tls: str
-    ca_file: str
     tls_name: str
-    client_cert_file: str
-    client_key_file: str
-    state_dir: str
-    results_dir: str
     fail_at: str
     all_targets: bool
-    objectives_file: str
-    create_concurrency: int
-    create_rate: float
-    latency_arrivals: str
-    latency_methods: list[str]
     latency_concurrency: int
     give_up: bool
     probe_services: int | None
@@ -85,7 +198,6 @@ class Declared(t.TypedDict):
     left_containers: str
     orphans: str
     costs: str
-    clock_factor: float
     repairs: list[str]
     defects: list[str]
     heartbeats: str

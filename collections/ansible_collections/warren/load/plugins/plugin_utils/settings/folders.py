@@ -14,7 +14,8 @@ from ansible_collections.warren.load.plugins.module_utils.node import state_fold
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import caller_folder
 
 from . import former_state
-from .inventory import FLEETS, NAMESPACES, Surroundings, is_here, machine_id
+from .declared import TextName
+from .inventory import FLEETS, NAMESPACES, Surroundings, is_here, login_of, machine_id
 from .values import Public
 
 OF_STATE_DIR = re.compile(r"host|libraries|packed|programs|known_hosts|lima-.*")  # what lies there besides clusters
@@ -52,7 +53,7 @@ def cluster_dir(public: Public, around: Surroundings, cluster: str) -> str:
         network = f"{public.get('netns_directory')}/{public.get('netns_name')}"
         stays = around.is_folder(f"{network}/hosts/{around.host}{former_state.OF_HOSTS}")
     else:
-        stays = cluster in (own.get("cluster_login") or {}).get("former_clusters", ())
+        stays = cluster in login_of(own).get("former_clusters", ())
     return f"{former_state.OF_HOSTS}/{cluster}" if stays else current
 
 
@@ -61,7 +62,7 @@ def state_dir(public: Public, around: Surroundings) -> str:
     own = around.of(around.host)
     if given and not around.local:
         if given.partition("/")[0] == "~" and own.get("ansible_connection") != NAMESPACES:
-            given = str((own.get("cluster_login") or {}).get("home") or "/root") + given[1:]  # root is not asked
+            given = str(login_of(own).get("home") or "/root") + given[1:]  # root is not asked
         # Hosts may share it: network namespaces and those with NFS do.
         # No colon: it would end the folder's name in a path for Python.
         return f"{absolute(around, given)}/{machine_id(own, around.host).replace(':', '-')}"
@@ -72,14 +73,14 @@ def state_dir(public: Public, around: Surroundings) -> str:
     if not around.local and own.get("ansible_user") == "root":
         return state_folder.OF_ROOT
     if not around.local:
-        return str((own.get("cluster_login") or {}).get("state_dir") or state_folder.OF_ROOT)
+        return str(login_of(own).get("state_dir") or state_folder.OF_ROOT)
     state = around.environment.get("XDG_STATE_HOME")
     if not state and around.root:
         return state_folder.OF_ROOT
     return absolute(around, f"{state or '~/.local/state'}/warren-load")
 
 
-def path_setting(public: Public, around: Surroundings | None, name: str) -> str:
+def path_setting(public: Public, around: Surroundings | None, name: TextName) -> str:
     """A setting as an absolute path; unchanged if it is a path on another machine (``around`` is None)."""
     given = public.get(name)
     return absolute(around, given) if given and around else given

@@ -10,10 +10,23 @@ import re
 import typing as t
 from dataclasses import dataclass, field
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables
+
+from .model import RunningNode
+
 NAMESPACES = "warren.load.netns"  # the connection
 FLEETS = "hollow_workers"  # the group whose hosts share warren_load_workers
 NEAR = re.compile(r"(127\.|localhost:|\[::1\])")  # an address of the machine that asks
 NAMED = 5  # hosts that a sentence names; it counts the others
+
+
+class Login(t.TypedDict, total=False):
+    """The result of module `login`."""
+
+    state_dir: str
+    home: str
+    refused: str  # why privilege escalation failed
+    former_clusters: list[str]
 
 
 @dataclass(frozen=True)
@@ -26,14 +39,14 @@ class Surroundings:
     host: str
     local: bool
     groups: t.Mapping[str, list[str]]
-    host_vars: t.Mapping[str, t.Mapping[str, t.Any]]
+    host_vars: t.Mapping[str, Variables]
     environment: t.Mapping[str, str]
     playbook_python: str
     requirements: list[str] = field(default_factory=list)
     results_home: str = ""
     root: bool = False
     folder: str = "/"  # where the playbook was started
-    running: t.Callable[[str], list[dict[str, t.Any]]] = lambda directory: []
+    running: t.Callable[[str], list[RunningNode]] = lambda directory: []
     lost: t.Callable[[str], list[str]] = lambda directory: []
     unsafe: t.Callable[[str], str] = lambda directory: ""
     stays: t.Callable[[str, str], bool] = lambda former, current: False
@@ -41,7 +54,7 @@ class Surroundings:
     is_folder: t.Callable[[str], bool] = os.path.isdir
     services_file: t.Callable[[str], str] = lambda path: ""  # the text of one
 
-    def of(self, host: str) -> t.Mapping[str, t.Any]:
+    def of(self, host: str) -> Variables:
         """The variables of a host."""
         return self.host_vars.get(host, {})
 
@@ -58,7 +71,12 @@ def is_here(around: Surroundings, host: str) -> bool:
     return not known or around.of(host).get("ansible_connection") == "local"
 
 
-def machine_id(own: t.Mapping[str, t.Any], host: str) -> str:
+def login_of(own: Variables) -> Login:
+    """Return the result of module `login` among a host's variables, or {} if the module has not run there."""
+    return t.cast("Login", own.get("cluster_login") or {})
+
+
+def machine_id(own: Variables, host: str) -> str:
     """What is the same for all names of one machine."""
     return f"{own.get('ansible_host') or host}:{own.get('ansible_port') or 22}"
 
@@ -88,7 +106,7 @@ def login_errors(around: Surroundings, hosts: t.Iterable[str]) -> t.Iterator[str
     found: dict[tuple[str, ...], list[str]] = {}
     for host in hosts:
         own = around.of(host)
-        reason = str((own.get("cluster_login") or {}).get("refused") or "")
+        reason = str(login_of(own).get("refused") or "")
         if reason:
             user, other = own.get("ansible_user") or "the user who logs in", own.get("ansible_become_user") or "root"
             found.setdefault((str(user), str(other), reason), []).append(host)

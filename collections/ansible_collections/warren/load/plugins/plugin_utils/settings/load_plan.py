@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import json
 import math
-import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.images import unfit
 from ansible_collections.warren.load.plugins.module_utils.api.timers import window
@@ -17,6 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.workload import
 
 from . import services_file
 from .folders import path_setting
+from .model import DeadlineSettings, HoldSettings, LatencySettings, ServiceKind, WorkloadSettings
 from .topology import Cluster
 from .values import Public
 
@@ -26,7 +26,7 @@ ARCHIVED = "127.0.0.1:5000/archived:latest"  # the registry of role containerd s
 LATENCY_PLAN = ("latency_calls", "latency_rate", "latency_seconds")  # two give the third
 
 
-def workload(cluster: Cluster) -> dict[str, t.Any]:
+def workload(cluster: Cluster) -> WorkloadSettings:
     """How many services and containers to create, and of which kinds."""
     public = cluster.public
     if public.get("scale") == "custom" and public.given("services") is None and public.given("replicas") is None:
@@ -38,22 +38,20 @@ def workload(cluster: Cluster) -> dict[str, t.Any]:
     used = [(kind, count) for kind, count in zip(kinds, Workload(kinds).shares(services), strict=True) if count]
     containers = sum(count * kind.replicas for kind, count in used)
     images = list(dict.fromkeys(kind.image for kind, _count in used))
-    found = {
+    from_file = bool(public.get("services_file"))
+    shown: list[ServiceKind] = [
+        {"services": count, "image": kind.image, "replicas": kind.replicas, "own": bool(kind.env or kind.command)}
+        for kind, count in used
+    ]
+    return {
         "services": services,
-        "replicas": math.ceil(containers / services),  # for estimates, the mean of kinds that differ
+        "replicas": math.ceil(containers / services),  # the mean over all kinds, for estimates
         "containers": containers,
         "image": ", ".join(images),
         "images": images,
-    }
-    if not public.get("services_file"):
-        return found | {"kinds": "", "kinds_shown": [], "kinds_secrets": []}
-    return found | {
-        "kinds": json.dumps([vars(kind) for kind in kinds]),
-        "kinds_shown": [
-            {"services": count, "image": kind.image, "replicas": kind.replicas, "own": bool(kind.env or kind.command)}
-            for kind, count in used
-        ],
-        "kinds_secrets": services_file.secrets(kinds),
+        "kinds": json.dumps([vars(kind) for kind in kinds]) if from_file else "",
+        "kinds_shown": shown if from_file else [],
+        "kinds_secrets": services_file.secrets(kinds) if from_file else [],
     }
 
 
@@ -74,7 +72,7 @@ def _kinds(cluster: Cluster) -> list[Kind]:
         return [Kind("", replicas)]  # which no module creates, should the file have gone since it was checked
 
 
-def deadlines(public: Public, services: int, containers: int, rate: float) -> dict[str, float]:
+def deadlines(public: Public, services: int, containers: int, rate: float) -> DeadlineSettings:
     """The defaults are generous: a deadline keeps a run from hanging, and judges nothing."""
     return {
         "create_deadline": public.get("create_deadline", 120.0 + max(2.0, 1 / rate if rate else 0.0) * services),
@@ -83,7 +81,7 @@ def deadlines(public: Public, services: int, containers: int, rate: float) -> di
     }
 
 
-def hold_plan(public: Public, services: int) -> dict[str, t.Any]:
+def hold_plan(public: Public, services: int) -> HoldSettings:
     """How many services churn replaces while the load is held, and how often heaps are profiled then."""
     hold, churn, interval = public.get("hold"), public.get("churn"), public.get("churn_interval")
     if churn and interval >= hold:
@@ -99,7 +97,7 @@ def hold_plan(public: Public, services: int) -> dict[str, t.Any]:
     }
 
 
-def latency_plan(public: Public, scale: str, clock_factor: float) -> dict[str, t.Any]:
+def latency_plan(public: Public, scale: str, clock_factor: float) -> LatencySettings:
     """Number, rate and duration of the calls that measure latency, and the duration of the warm-up."""
     if all(public.given(name) is not None for name in LATENCY_PLAN):
         names = ", ".join(f"warren_load_{name}" for name in LATENCY_PLAN)

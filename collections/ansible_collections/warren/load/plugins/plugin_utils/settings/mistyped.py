@@ -55,7 +55,7 @@ def wrong_prefixes(variables: Iterable[str], used: Collection[str]) -> Iterator[
 
 
 def missing_prefixes(
-    typed: Mapping[str, t.Any], given: Mapping[str, t.Any], used: Collection[str], critical: Collection[str]
+    typed: Mapping[str, object], given: Mapping[str, object], used: Collection[str], critical: Collection[str]
 ) -> Iterator[Problem]:
     """Variables of the command line that resemble a setting that the playbook uses. They may be the user's own.
 
@@ -81,7 +81,7 @@ def near_own_variables(playbook: str, typed: Iterable[str], variables: Collectio
             yield Problem(f"{variable} has no effect: did you mean {near}?")
 
 
-def overridden(typed: Mapping[str, t.Any]) -> Iterator[Problem]:
+def overridden(typed: Mapping[str, object]) -> Iterator[Problem]:
     """Settings of the command line that are empty, or that it gives twice."""
     for variable in sorted(filter(setting_of, typed)):
         long = SHORT_NAMES.get(variable, variable)

@@ -17,11 +17,9 @@ class Manager(t.TypedDict):
     http_address: str | None
 
 
-class Process(t.TypedDict, total=False):
-    """A process to sample or profile, and the ways to find it."""
+class Locators(t.TypedDict, total=False):
+    """The ways to find a process and its metrics."""
 
-    name: t.Required[str]
-    kind: t.Required[str]  # manager, worker or other
     pid_file: str
     log_file: str
     stats_file: str
@@ -30,6 +28,13 @@ class Process(t.TypedDict, total=False):
     match: str
     listens: str
     transient: bool
+
+
+class Process(Locators):
+    """A process to sample or profile."""
+
+    name: str
+    kind: str  # manager, worker or other
 
 
 class Sampler(t.TypedDict):
@@ -96,47 +101,69 @@ class FaultPlan(t.TypedDict):
     candidates: list[FaultTarget]
 
 
-class Settings(Declared):
-    """The declared settings, and what follows from them and from the inventory."""
+class Scale(t.TypedDict):
+    """A preset size of the cluster and the load."""
 
-    # Nodes
+    services: int
+    replicas: int
+    managers: int
+    workers: int
+    dialect: str
+
+
+# The parts of Settings. Each is the result of one function in cluster_facts.py or load_plan.py.
+
+
+class NodeSettings(t.TypedDict):
+    """The nodes of the cluster, and the program that they run."""
+
     name: str
+    sandbox: bool
     ours: bool  # whether these playbooks start and stop the cluster
     simulated: bool
+    binary: str
     program: str
     environment: dict[str, str]
-    managers: list[Manager]
-    me: Manager
+    generator: str
+    generators: list[str]
     running: list[RunningNode]
-    found: dict[str, str]
+    found: dict[str, str]  # the labels that the running sandbox was started with
     kept_nodes: list[str]
     lost_nodes: list[str]
     running_managers: list[str]
+    hollow_hosts: list[str]
     hollow_workers: int
     hollow_prefix: str
     workers_apart: list[str]
-    workers_to_spare: int
     fleet: Fleet
     fleets: dict[str, Fleet]
-    _flags: dict[str, list[str]]
-
-    # Hosts
-    generator: str
-    generators: list[str]
-    generators_beside_managers: list[str]
-    shares_host: bool
-    manager_hosts: list[str]
-    worker_hosts: list[str]
-    hollow_hosts: list[str]
     fleet_hosts: list[str]
-    container_hosts: list[str]
-    lock_host: str
+
+
+class HostSettings(t.TypedDict):
+    """The inventory's hosts, and how tasks run on them."""
+
     local: bool
     logins: list[str]
+    refusals: list[str]
+    manager_hosts: list[str]
+    worker_hosts: list[str]
+    lock_host: str
+    workers_to_spare: int
+    worker_kind: str
+    install_runtime: bool
     python: str
-    requirements: list[str]
 
-    # Paths
+
+class PathSettings(t.TypedDict):
+    """The paths of files and folders."""
+
+    wheels: str
+    image_archive: str
+    objectives_file: str
+    services_file: str
+    results_dir: str
+    state_dir: str
     dir: str
     controller_dir: str
     first_manager_dir: str
@@ -149,43 +176,92 @@ class Settings(Declared):
     lock_file: str
     simulator: str
     venv: str
+    requirements: list[str]
 
-    # API
+
+class ApiSettings(t.TypedDict):
+    """How to reach the managers' API."""
+
+    ca_file: str
+    client_cert_file: str
+    client_key_file: str
+    dialect: str
+    tls: str
     port_base: int
+    managers: list[Manager]
+    me: Manager  # empty on a host that is not a manager
     raft_map: str
     connection: dict[str, object]  # the arguments that every module with an API client takes
 
-    # Monitoring
+
+class MonitoringSettings(t.TypedDict):
+    """The processes to sample and profile."""
+
     samplers: list[Sampler]
+    shares_host: bool
+    generators_beside_managers: list[str]
+    container_hosts: list[str]
     profilers: list[Profiler]
     profile_note: str
     node_processes: list[Process]
-    hold_profile_interval: float
 
-    # Load
+
+class WorkloadSettings(t.TypedDict):
+    """The services to create."""
+
     services: int
     replicas: int
     containers: int
+    image: str
     images: list[str]
     kinds: str  # JSON, with the environments and commands
     kinds_shown: list[ServiceKind]
     kinds_secrets: list[str]
-    replaced: int
+
+
+class DeadlineSettings(t.TypedDict):
+    """The deadlines of phases, in seconds."""
+
     create_deadline: float
     await_deadline: float
     cleanup_deadline: float
+
+
+class HoldSettings(t.TypedDict):
+    """What happens while the load is held."""
+
+    replaced: int
+    hold_profile_interval: float
+
+
+class LatencySettings(t.TypedDict):
+    """The calls that measure latency."""
+
+    latency_arrivals: str
     latency_calls: int
     latency_rate: float
     latency_seconds: float
     latency_warm_up: float
     latency_window: float
     latency_calibration: float
+
+
+class LoadSettings(WorkloadSettings, DeadlineSettings, HoldSettings, LatencySettings):
+    """The load and the fault of a run."""
+
+    latency_methods: list[str]
+    clock_factor: float
     fault: FaultPlan  # empty without warren_load_fault_target
+    create_rate: float
+    create_concurrency: int
     pull_before: bool
     keep_left: bool
     remove_orphans: bool
 
-    # Messages
+
+class Settings(Declared, NodeSettings, HostSettings, PathSettings, ApiSettings, MonitoringSettings, LoadSettings):
+    """The declared settings, and what follows from them and from the inventory."""
+
     errors: list[str]
-    refusals: list[str]
+    _flags: dict[str, list[str]]
     _notes: list[str]

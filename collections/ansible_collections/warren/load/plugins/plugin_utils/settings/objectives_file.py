@@ -65,7 +65,7 @@ def unused(changes: list[Row], merged: list[Row], scale: str, scenario: str) -> 
         yield untrusted.line(f"{change['origin']}: Objective '{row['id']}' {problem}.")
 
 
-def _rows(document: t.Any, path: str) -> Iterator[Row]:
+def _rows(document: object, path: str) -> Iterator[Row]:
     for position, item in enumerate(document if isinstance(document, list) else [None]):
         if not isinstance(item, dict):
             place = f"{path}, line {user_yaml.line_of(document, position)}"
@@ -73,11 +73,11 @@ def _rows(document: t.Any, path: str) -> Iterator[Row]:
         yield normalized(item, path)
 
 
-def _lower(value: t.Any) -> t.Any:
+def _lower(value: object) -> object:
     return value.lower() if isinstance(value, str) else value
 
 
-def _lower_keys(value: t.Any) -> None:
+def _lower_keys(value: object) -> None:
     if isinstance(value, dict):
         user_yaml.match_keys(value, [key.lower() for key in value])
         for one in value.values():

@@ -7,10 +7,11 @@ from __future__ import annotations
 
 import os
 import re
-import typing as t
+
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables
 
 from .inventory import NAMESPACES, NEAR, is_here, machine_id, machine_of
-from .model import Process, Profiler, Sampler
+from .model import Locators, Process, Profiler, Sampler
 from .topology import Cluster
 
 
@@ -20,52 +21,53 @@ def samplers(cluster: Cluster) -> list[Sampler]:
     Hosts of one machine (the sandbox's, or names of one address) share one; the generator's own processes come last.
     """
     around = cluster.around
-    machines: dict[str, dict[str, t.Any]] = {}
+    machines: dict[str, Sampler] = {}
+    folders: dict[str, str] = {}  # the cluster's folder on each machine
 
-    def variables(host: str) -> t.Mapping[str, t.Any]:
+    def variables(host: str) -> Variables:
         return around.host_vars.get(host, {}) if host in around.groups.get("all", around.host_vars) else {}
 
-    def machine(host: str) -> dict[str, t.Any]:
+    def machine(host: str) -> tuple[Sampler, str]:
         key = "local" if is_here(around, host) else machine_id(variables(host), host)
         if key not in machines:
-            base = cluster.dir_on(host)
-            machines[key] = {"host": host, "base": base, "dir": f"{base}/runs/sampler", "processes": []}
+            folders[key] = cluster.dir_on(host)
+            machines[key] = {"host": host, "dir": f"{folders[key]}/runs/sampler", "processes": []}
         elif host == cluster.generator:
             machines[key]["host"] = host
-        return machines[key]
+        return machines[key], folders[key]
 
-    def add(host: str, name: str, kind: str, **ways: t.Any) -> None:
-        found = machine(host)
-        log = variables(name).get("warren_load_log_file") or f"{found['base']}/{name}/log"
-        row = {"name": name, "kind": kind, "pid_file": f"{found['base']}/{name}/pid.json", "log_file": log, **ways}
-        found["processes"].append({key: value for key, value in row.items() if value})
+    def add(host: str, name: str, kind: str, locators: Locators) -> None:
+        sampler, folder = machine(host)
+        log = str(variables(name).get("warren_load_log_file") or f"{folder}/{name}/log")
+        pid_file = f"{folder}/{name}/pid.json"
+        sampler["processes"].append({"name": name, "kind": kind, "pid_file": pid_file, "log_file": log, **locators})
 
     def add_hollow(host: str, name: str) -> None:
-        add(host, name, "other", stats_file=f"{machine(host)['base']}/{name}/stats.json")
+        add(host, name, "other", {"stats_file": f"{machine(host)[1]}/{name}/stats.json"})
 
     for manager in cluster.managers:
-        api = manager["api_address"]
+        name, api = manager["name"], manager["api_address"]
         if cluster.endpoint:
             near = NEAR.match(api)
             page = f"http://{'127.0.0.1' if near else api.rpartition(':')[0]}:9090/metrics"
-            ways = _manager_match(api) if near else {}
-            nothing = {"pid_file": None, "log_file": None}
-            add(cluster.generator, manager["name"], "manager", metrics_url=page, **nothing, **ways)
+            locators: Locators = _manager_match(api) if near else {}
+            sampler, _folder = machine(cluster.generator)
+            sampler["processes"].append({"name": name, "kind": "manager", "metrics_url": page, **locators})
         else:
             page = f"http://{manager['http_address']}/metrics"
-            add(manager["name"], manager["name"], "manager", metrics_url=page, **_manager_match(api))
+            add(name, name, "manager", {"metrics_url": page, **_manager_match(api)})
     for host in cluster.workers:
         pprof = "http://127.0.0.1:6060/debug/pprof/goroutine?debug=1"
         if host in cluster.hollow_hosts:  # whose memory is not Warren's
             add_hollow(host, cluster.worker(host))
         else:
-            add(host, cluster.worker(host), "worker", pprof_url=pprof, **_worker_match(cluster))
+            add(host, cluster.worker(host), "worker", {"pprof_url": pprof, **_worker_match(cluster)})
     for name in cluster.apart:
-        add(cluster.generator, name, "other")
+        add(cluster.generator, name, "other", {})
     for host, fleet in cluster.fleets.items():
         add_hollow(host, fleet["name"])
     machine(cluster.generator)  # the engine's
-    return [Sampler(host=one["host"], dir=one["dir"], processes=one["processes"]) for one in machines.values()]
+    return list(machines.values())
 
 
 def profilers(samplers: list[Sampler]) -> list[Profiler]:
@@ -73,10 +75,12 @@ def profilers(samplers: list[Sampler]) -> list[Profiler]:
     found: list[Profiler] = []
     for sampler in samplers:
         processes = [
-            t.cast("Process", {key: value for key, value in row.items() if key != "log_file"})
+            row.copy()
             for row in sampler["processes"]
             if row["kind"] in ("manager", "worker") and ("metrics_url" in row or "pprof_url" in row)
         ]
+        for process in processes:
+            process.pop("log_file", None)
         if processes:
             folder = f"{os.path.dirname(sampler['dir'])}/profiles"
             managers = any(row["kind"] == "manager" for row in processes)
@@ -108,10 +112,10 @@ def _on_controller(cluster: Cluster, host: str) -> bool:
     return is_here(cluster.around, host) or cluster.around.shares_kernel(host)
 
 
-def node_processes(cluster: Cluster, host: str) -> list[dict[str, t.Any]]:
+def node_processes(cluster: Cluster, host: str) -> list[Process]:
     """What ``host`` is asked about, as module `host_info` takes it; in a sandbox the generator speaks for all."""
     here = cluster.sandbox or bool(cluster.endpoint)
-    rows: list[dict[str, t.Any]] = [
+    rows: list[Process] = [
         {"name": row["name"], "kind": "manager", **_manager_match(row["api_address"])}
         for row in cluster.managers
         if here or row["name"] == host
@@ -127,7 +131,7 @@ def node_processes(cluster: Cluster, host: str) -> list[dict[str, t.Any]]:
     return [{**row, "pid_file": f"{cluster.dir}/{row['name']}/pid.json"} for row in rows]
 
 
-def _manager_match(api_address: str) -> dict[str, str]:
+def _manager_match(api_address: str) -> Locators:
     """How node/identity.py recognises the manager whose API is reached at that address."""
     given = rf".* --api-addr[= ]{_listening_at(api_address)}(?!\S)"
     default = NEAR.match(api_address) and api_address.endswith(":8080")
@@ -138,7 +142,7 @@ def _manager_match(api_address: str) -> dict[str, str]:
     }
 
 
-def _worker_match(cluster: Cluster) -> dict[str, str]:
+def _worker_match(cluster: Cluster) -> Locators:
     """How node/identity.py recognises a worker that knows one of the cluster's managers."""
     addresses = [row["api_address"] for row in cluster.managers]
     given = rf".* --manager[= ]({'|'.join(dict.fromkeys(map(_listening_at, addresses)))})(?!\S)"

@@ -11,9 +11,14 @@ import typing as t
 
 from ansible import constants
 from ansible.errors import AnsibleError
+from ansible.template import Templar
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import load_extra_vars
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import (
+    DataLoader,
+    load_extra_vars,
+)
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables
 
 from .declarations import PREFIX, SETTINGS, SHORT_NAMES
 from .values import EMPTY, Public
@@ -37,18 +42,18 @@ def known() -> frozenset[str]:
     return frozenset(PREFIX + name for name in SETTINGS)
 
 
-def typed_variables(loader: t.Any, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def typed_variables(loader: DataLoader, variables: Variables) -> dict[str, object]:
     """Those of the command line. In ab.yml, repeat.yml and their runs, without the arguments of these playbooks."""
     own = SERIES_ARGUMENTS if "load_series" in variables else ()
     return {name: value for name, value in load_extra_vars(loader).items() if name not in own}
 
 
 def public_variables(
-    templar: t.Any,
-    loader: t.Any,
-    variables: t.Mapping[str, t.Any],
-    defaults: t.Mapping[str, t.Any] | None = None,
-    changes: t.Mapping[str, t.Any] | None = None,
+    templar: Templar,
+    loader: DataLoader,
+    variables: Variables,
+    defaults: Variables | None = None,
+    changes: Variables | None = None,
 ) -> Public:
     """Those among a host's variables; ``templar`` and ``loader`` are the lookup's.
 
@@ -68,7 +73,7 @@ def public_variables(
         given,
         {f"warren_load_{name}": value for name, value in (changes or {}).items()},
     ]
-    values: dict[str, t.Any] = {}
+    values: dict[str, object] = {}
     for layer in layers:
         replaced = LATENCY_PLAN if LATENCY_PLAN & layer.keys() else ()
         values = {name: value for name, value in values.items() if name not in replaced} | layer
@@ -89,7 +94,7 @@ def public_variables(
     return public
 
 
-def host_settings(raw: t.Mapping[str, t.Any], template: t.Callable[[t.Any], t.Any]) -> dict[str, t.Any]:
+def host_settings(raw: Variables, template: t.Callable[[object], object]) -> dict[str, object]:
     """A host's variables that have the prefix, without it."""
     found = {}
     for name in (one for one in raw if one.startswith(PREFIX)):

@@ -32,7 +32,15 @@ _SETTING = "warren_load_services_file"
 _FORMS = f"give a list of services, such as - {EXAMPLE}, or Warren's manifests of `kind: Service`."
 _MANIFEST = ("apiVersion", "kind", "metadata", "spec")
 
-Entry = dict[str, t.Any]
+Entry = dict[str, object]
+
+
+class _KindArguments(t.TypedDict, total=False):
+    image: str
+    replicas: int
+    weight: int
+    env: dict[str, str]
+    command: list[str]
 
 
 class ServicesFileError(Exception):
@@ -60,7 +68,8 @@ def parse(text: str, path: str, image: str, replicas: int, *, whole_names: bool 
     """
     kinds = []
     for line, given in _load(text, path)[0]:
-        kinds.append(Kind(**{"image": image, "replicas": replicas, **given}))
+        arguments: _KindArguments = {"image": image, "replicas": replicas, **given}
+        kinds.append(Kind(**arguments))
         if whole_names and (wrong := unfit(kinds[-1].image, "image")):
             raise _error(path, line, wrong)
     return kinds
@@ -96,7 +105,7 @@ def _lines(lines: Sequence[int]) -> str:
 
 
 @functools.lru_cache(maxsize=4)  # one task asks several times
-def _load(text: str, path: str) -> tuple[list[tuple[int, Entry]], list[str]]:
+def _load(text: str, path: str) -> tuple[list[tuple[int, _KindArguments]], list[str]]:
     """The line and the checked keys of each kind, and warnings about what manifests have besides."""
     entries, dropped = [], dict[str, list[int]]()
     try:
@@ -122,7 +131,7 @@ def _load(text: str, path: str) -> tuple[list[tuple[int, Entry]], list[str]]:
     return entries, [warning] if dropped else []
 
 
-def _items(documents: list[t.Any], path: str) -> Iterator[tuple[int, Entry]]:
+def _items(documents: list[object], path: str) -> Iterator[tuple[int, Entry]]:
     for document in documents:
         items = document if isinstance(document, list) else [document]
         for position, item in enumerate(items):
@@ -153,9 +162,9 @@ def _of_manifest(manifest: Entry, path: str) -> tuple[Entry | None, list[str]]:
     return entry, others
 
 
-def _checked(entry: Entry, path: str) -> Entry:
+def _checked(entry: Entry, path: str) -> _KindArguments:
     """The arguments of Kind that an entry gives. What is left empty is not given."""
-    given = {}
+    given: dict[str, object] = {}
     for key, value in entry.items():
         try:
             if key == "name":
@@ -171,16 +180,17 @@ def _checked(entry: Entry, path: str) -> Entry:
                 given[key] = {"image": _image, "env": _env, "command": _command}.get(key, _whole)(value, key)
         except ValueError as error:
             raise _error(path, user_yaml.line_of(entry, key), str(error)) from None
-    return given
+    return t.cast("_KindArguments", given)
 
 
-def _image(value: t.Any, name: str) -> str:
-    if not _text(value, name).isprintable() or " " in value:
+def _image(value: object, name: str) -> str:
+    text = _text(value, name)
+    if not text.isprintable() or " " in text:
         raise ValueError(f"{name} is {_shown(value)}: give the full name of an image, such as {IMAGE}.")
     return str(value)
 
 
-def _env(value: t.Any, name: str) -> dict[str, str]:
+def _env(value: object, name: str) -> dict[str, str]:
     if isinstance(value, list) and all(isinstance(one, dict) for one in value):
         value = _of_pairs(value)
     if not isinstance(value, dict):
@@ -207,22 +217,22 @@ def _of_pairs(pairs: list[Entry]) -> Entry:
         if name in lines:
             raise ValueError(f"env.{name} appears twice, in lines {lines[name]} and {line}: remove one.")
         lines[name] = line
-    return {pair["name"]: pair.get("value", "") for pair in pairs}
+    return {str(pair["name"]): pair.get("value", "") for pair in pairs}
 
 
-def _command(value: t.Any, name: str) -> list[str]:
+def _command(value: object, name: str) -> list[str]:
     if not isinstance(value, list):
         raise ValueError(f"{name} is {_shown(value, secret=True)}: give a list of words, such as [sleep, 1h].")
     return [_text(word, name) for word in value]
 
 
-def _whole(value: t.Any, name: str) -> int:
+def _whole(value: object, name: str) -> int:
     if isinstance(value, str) and re.fullmatch(r"[0-9]{1,9}", value) and 1 <= int(value) <= MOST[name]:
         return int(value)
     raise ValueError(f"{name} is {_shown(value)}: give a whole number from 1 to {MOST[name]}.")
 
 
-def _text(value: t.Any, name: str) -> str:
+def _text(value: object, name: str) -> str:
     """A text that a request can carry."""
     if not isinstance(value, str):
         raise ValueError(f"{name} is {_shown(value)}: give a string.")
@@ -233,9 +243,10 @@ def _text(value: t.Any, name: str) -> str:
     return value
 
 
-def _shown(value: t.Any, *, secret: bool = False) -> str:
+def _shown(value: object, *, secret: bool = False) -> str:
     if isinstance(value, (dict, list)):
         return "a mapping" if isinstance(value, dict) else "a list"
     if secret or isinstance(value, user_yaml.Vaulted):
         return "a string"
-    return repr(value if len(value) <= 60 else f"{value[:59]}…")
+    text = str(value)
+    return repr(text if len(text) <= 60 else f"{text[:59]}…")

@@ -16,12 +16,12 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources
 
 from . import addresses, folders
 from .inventory import FLEETS, NEAR, Surroundings, machine_of
-from .model import Fleet, Manager
+from .model import Fleet, Manager, RunningNode, Scale
 from .values import Public
 
 # The guide's clusters. `dialect` is that of the sandbox: containers where the guide has one manager, since Warren
 # cannot join more there.
-SCALES: dict[str, dict[str, t.Any]] = {
+SCALES: dict[str, Scale] = {
     "small": {"services": 50, "replicas": 3, "managers": 1, "workers": 2, "dialect": "containers"},
     "medium": {"services": 200, "replicas": 3, "managers": 3, "workers": 5, "dialect": "tasks"},
     "large": {"services": 1000, "replicas": 3, "managers": 3, "workers": 10, "dialect": "tasks"},
@@ -60,7 +60,8 @@ class Cluster:
         if self.tls == "auto" and self.ours:
             self.tls = {"containers": "tls", "tasks": "plaintext"}.get(self.dialect, "auto")
         highest = 65536 - addresses.PORTS * max(5, len(self.hosts))
-        chosen = around.of(self.generator).get("bring_up_port_base") if self.sandbox and not self.found else None
+        free = around.of(self.generator).get("bring_up_port_base") if self.sandbox and not self.found else None
+        chosen = None if free is None else str(free)
         self.port_base = int(public.get("port_base", self.found.get("port_base", chosen), maximum=highest))
         self.managers = self._managers()
         self.generators = self._generators()
@@ -107,7 +108,7 @@ class Cluster:
         self.public.errors += wrong
         return "none" if wrong else name  # nothing is looked for under a wrong name
 
-    def _running(self) -> list[dict[str, t.Any]]:
+    def _running(self) -> list[RunningNode]:
         """The nodes of the sandbox that run."""
         try:
             if self.around.local and (refused := self.around.unsafe(self.dir)):
@@ -118,11 +119,11 @@ class Cluster:
             self.public.errors.append(str(error))
         return []
 
-    def _labels(self) -> dict[str, t.Any]:
+    def _labels(self) -> dict[str, str]:
         """What the running sandbox was started with."""
         labels = [node["labels"] for node in self.running]
-        manager: dict[str, t.Any] = next((one for one in labels if one.get("role") == "manager"), {})
-        fleet: dict[str, t.Any] = next((one for one in labels if "workers" in one), {})
+        manager: dict[str, str] = next((one for one in labels if one.get("role") == "manager"), {})
+        fleet: dict[str, str] = next((one for one in labels if "workers" in one), {})
         return manager | {name: fleet[name] for name in ("workers", "workers_apart") if name in fleet}
 
     def _limited_to_one_manager(self) -> bool:
@@ -138,7 +139,7 @@ class Cluster:
     def _detected_dialect(self) -> str:
         """Return the dialect that role binary found on the first manager, or "" before that."""
         program = self.around.of(self.inventory[0]).get("binary_program") if self.inventory else None
-        return str((program or {}).get("dialect", ""))
+        return str(program.get("dialect", "")) if isinstance(program, t.Mapping) else ""
 
     def _manager_count(self) -> int:
         there = len(self.inventory)
@@ -239,7 +240,7 @@ class Cluster:
         for label in ("managers", "dialect", "binary", "port_base", "costs", "clock_factor", "defects", "repairs"):
             given, runs = self.public.given(label), self.found.get(label)
             if given is not None and label in ("defects", "repairs"):
-                given = ",".join(self.public.get(label))
+                given = ",".join(self.public.get("defects" if label == "defects" else "repairs"))
             if label == "binary" and given == "simulator" and not runs:
                 continue
             if given not in (None, "auto") and runs is not None and _same(given) != _same(runs):
@@ -249,9 +250,9 @@ class Cluster:
                 )
 
 
-def _same(value: t.Any) -> str:
+def _same(value: object) -> str:
     """Numbers compare by value, 1 with 1.0."""
     try:
-        return f"{float(value):g}"
-    except (TypeError, ValueError):
+        return f"{float(str(value)):g}"
+    except ValueError:
         return str(value)

@@ -9,12 +9,12 @@ scenario/selection.py does the same for those that no step of a scenario reads.
 from __future__ import annotations
 
 import re
-import typing as t
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
 from .addresses import OF_MANAGERS
 from .declarations import HOST_CREATION, PER_HOST, PREFIX, SETTINGS, in_sections
 from .inventory import some
+from .model import Settings
 
 ALL = frozenset(SETTINGS)
 CLUSTER = (
@@ -84,7 +84,7 @@ def by_playbook(playbook: str, provider: str) -> Reasons:
         yield [name for name, those in PROVIDERS.items() if provider not in those], f"the provider is {provider}."
 
 
-def by_cluster(cluster: Mapping[str, t.Any], playbook: str, holds_without_churn: bool) -> Reasons:
+def by_cluster(cluster: Settings, playbook: str, holds_without_churn: bool) -> Reasons:
     """The settings that this kind of cluster or run does not need. ``cluster`` is the result of that lookup."""
     hollow = cluster["hollow_workers"] or cluster["hollow_hosts"]
     if cluster["endpoint"]:
@@ -136,7 +136,7 @@ def _plural(reason: str) -> str:
 
 
 def misplaced(
-    hosts: Mapping[str, Mapping[str, t.Any]], reader: str, managers: Collection[str], used: Collection[str]
+    hosts: Mapping[str, Mapping[str, object]], reader: str, managers: Collection[str], used: Collection[str]
 ) -> Iterator[str]:
     """A warning for each setting that is on hosts that do not read it. ``hosts``: the settings of each."""
     for name in sorted(used):

@@ -38,6 +38,8 @@ _CAUSES = {  # of syntax errors, by how the line starts
     r"```": "this is a Markdown fence: remove the line.",
 }
 
+_Value = t.TypeVar("_Value")
+
 
 class YamlError(Exception):
     """str() is one sentence with the file, the line and the remedy."""
@@ -50,14 +52,14 @@ class Vaulted(str):
 class _Located:
     def __init__(self, name: str, line: int) -> None:
         self.name, self.line = name, line
-        self.lines: dict[t.Any, int] = {}
+        self.lines: dict[object, int] = {}
 
 
-class _Mapping(_Located, dict[str, t.Any]):
+class _Mapping(_Located, dict[str, object]):
     pass
 
 
-class _List(_Located, list[t.Any]):
+class _List(_Located, list[object]):
     pass
 
 
@@ -80,7 +82,7 @@ def read(path: str, decrypt: Callable[[str], str]) -> str:
         raise YamlError(f"{path} {_undecryptable(error)}") from None
 
 
-def parse(text: str, name: str, *, typed: bool = True) -> list[t.Any]:
+def parse(text: str, name: str, *, typed: bool = True) -> list[object]:
     """The documents of the file ``name`` that are not empty. Raises YamlError.
 
     Keys are always text. So are values, exactly as written, unless ``typed``.
@@ -101,12 +103,12 @@ def parse(text: str, name: str, *, typed: bool = True) -> list[t.Any]:
         raise _error(name, line, f"{error.problem}{start}: correct the YAML.") from None
 
 
-def line_of(container: t.Any, key: t.Any = None) -> int:
+def line_of(container: object, key: object = None) -> int:
     """The line of a mapping or list from parse(), or of one of its keys or positions."""
     return container.lines.get(key, container.line) if isinstance(container, _Located) else 1
 
 
-def keyword(value: t.Any, known: Iterable[str]) -> t.Any:
+def keyword(value: _Value, known: Iterable[str]) -> str | _Value:
     """The known word that differs from ``value`` only in letter case, or else ``value``."""
     return next((word for word in known if word.lower() == str(value).lower()), value)
 
@@ -124,6 +126,10 @@ def _error(name: str, line: int, problem: str) -> YamlError:
     return YamlError(untrusted.line(f"{name}, line {line}: {problem}"))
 
 
+def _start_line(event: yaml.Event) -> int:
+    return event.start_mark.line + 1 if event.start_mark else 1
+
+
 def _duplicate(name: str, key: str, *lines: int) -> YamlError:
     return _error(name, max(lines), f"{key} appears twice, first in line {min(lines)}: remove one.")
 
@@ -137,19 +143,21 @@ class _Builder:
         self._next = getattr(yaml, "CSafeLoader", yaml.SafeLoader)(content).get_event
         self._name, self._typed = name, typed
         self._size = 0  # characters so far, with aliases expanded
-        self._anchors: dict[str, tuple[t.Any, int]] = {}  # finished values and their sizes
+        self._anchors: dict[str, tuple[object, int]] = {}  # finished values and their sizes
 
-    def documents(self) -> list[t.Any]:
+    def documents(self) -> list[object]:
         found = []
         while event := self._next():
             if isinstance(event, yaml.DocumentStartEvent):
                 found.append(self._value(self._next(), 0))
         return [document for document in found if document not in (None, "")]
 
-    def _error(self, event: t.Any, problem: str) -> YamlError:
-        return _error(self._name, event.start_mark.line + 1, problem)
+    def _error(self, event: yaml.Event, problem: str) -> YamlError:
+        return _error(self._name, _start_line(event), problem)
 
-    def _value(self, event: t.Any, depth: int, *, is_key: bool = False) -> t.Any:
+    def _value(
+        self, event: yaml.AliasEvent | yaml.ScalarEvent | yaml.CollectionStartEvent, depth: int, *, is_key: bool = False
+    ) -> object:
         if isinstance(event, yaml.AliasEvent):
             return self._alias(event)
         if event.tag and event.tag not in (*_TEXT_TAGS, *_TYPE_TAGS, "!vault"):
@@ -157,7 +165,7 @@ class _Builder:
         if depth > MAX_DEPTH:
             raise self._error(event, f"this is nested more than {MAX_DEPTH} levels deep: correct the YAML.")
         before = self._size
-        self._anchors.pop(event.anchor, None)
+        self._anchors.pop(event.anchor or "", None)
         if isinstance(event, yaml.ScalarEvent):
             self._size += len(event.value)
             value = event.value if is_key else self._scalar(event)
@@ -168,7 +176,7 @@ class _Builder:
             self._anchors[event.anchor] = (value, self._size - before)
         return value
 
-    def _alias(self, event: t.Any) -> t.Any:
+    def _alias(self, event: yaml.AliasEvent) -> object:
         if event.anchor not in self._anchors:
             remedy = (
                 f"define &{event.anchor} earlier in the file, outside the list or mapping that uses it, or quote the "
@@ -182,7 +190,7 @@ class _Builder:
             raise self._error(event, f"with its aliases expanded, the file has more than {limit}: make it smaller.")
         return value
 
-    def _scalar(self, event: t.Any) -> t.Any:
+    def _scalar(self, event: yaml.ScalarEvent) -> object:
         text = event.value
         if event.tag == "!vault":
             try:
@@ -195,17 +203,18 @@ class _Builder:
             return int(text) if number["whole"] else float(text)
         return _WORDS.get(text.lower(), text)
 
-    def _list(self, start: t.Any, depth: int) -> _List:
-        found = _List(self._name, start.start_mark.line + 1)
+    def _list(self, start: yaml.CollectionStartEvent, depth: int) -> _List:
+        found = _List(self._name, _start_line(start))
         while not isinstance(event := self._next(), yaml.SequenceEndEvent):
-            found.lines[len(found)] = event.start_mark.line + 1
+            found.lines[len(found)] = _start_line(event)
             found.append(self._value(event, depth))
         return found
 
-    def _mapping(self, start: t.Any, depth: int) -> _Mapping:
-        found, inherited = _Mapping(self._name, start.start_mark.line + 1), []
+    def _mapping(self, start: yaml.CollectionStartEvent, depth: int) -> _Mapping:
+        found = _Mapping(self._name, _start_line(start))
+        inherited: list[_Mapping] = []
         while not isinstance(event := self._next(), yaml.MappingEndEvent):
-            key, line = self._value(event, depth, is_key=True), event.start_mark.line + 1
+            key, line = self._value(event, depth, is_key=True), _start_line(event)
             if not isinstance(key, str):
                 raise self._error(
                     event, "a key must be text, and {{ ... }} is not templated here: write the literal value."
@@ -214,11 +223,13 @@ class _Builder:
                 raise _duplicate(self._name, key, found.lines[key], line)
             value = self._value(self._next(), depth)
             if key == "<<":
-                inherited += value if isinstance(value, list) else [value]
-                if not all(isinstance(one, dict) for one in inherited):
+                sources = value if isinstance(value, list) else [value]
+                mappings = [one for one in sources if isinstance(one, _Mapping)]
+                if len(mappings) < len(sources):
                     raise self._error(
                         event, "`<<` can merge only mappings: write `<<: *name` or `<<: [*first, *second]`."
                     )
+                inherited += mappings
             else:
                 found[key], found.lines[key] = value, line
         for other in inherited:  # the mapping's own keys win, then those of the earlier source

@@ -10,10 +10,13 @@ import difflib
 import typing as t
 
 from .declarations import PREFIX, SETTINGS, SHORT_NAMES, as_text
+from .declared import BoolName, FloatName, IntName, ListName, OptionalFloatName, OptionalIntName, TextName
 
 EMPTY = (None, "", "None")
 SHOWN = 100  # characters of a value
 UNSET = {"Boolean": bool, "List": list, "Text": str, "One of": str}  # without a default; a number is None then
+
+_Default = t.TypeVar("_Default")
 
 
 class Public:
@@ -24,7 +27,7 @@ class Public:
     """
 
     def __init__(
-        self, values: t.Mapping[str, t.Any], known: t.Collection[str] = (), said: t.Collection[str] = ()
+        self, values: t.Mapping[str, object], known: t.Collection[str] = (), said: t.Collection[str] = ()
     ) -> None:
         self._values = {name: value for name, value in values.items() if value not in EMPTY}
         # Somebody else's group variables may be called services or profile, so short names count only with -e.
@@ -33,16 +36,38 @@ class Public:
                 self._values[name] = self._values[short]
         self.errors: list[str] = list(_misspelt(values, known, said)) if known else []
 
-    def given(self, name: str) -> t.Any:
+    def given(self, name: str) -> object:
         """The value as it was written, or None if it is missing or empty."""
         return self._values.get(PREFIX + name)
 
-    def get(self, name: str, default: t.Any = None, **limits: t.Any) -> t.Any:
-        """The value in its declared type. ``default`` and ``limits`` replace declared ones that depend on the case."""
+    @t.overload
+    def get(self, name: BoolName, default: bool | None = None) -> bool: ...
+    @t.overload
+    def get(self, name: TextName, default: str | None = None) -> str: ...
+    @t.overload
+    def get(self, name: ListName) -> list[str]: ...
+    @t.overload
+    def get(
+        self, name: IntName, default: _Default | None = None, *, maximum: float | None = None
+    ) -> int | _Default: ...
+    @t.overload
+    def get(self, name: OptionalIntName) -> int | None: ...
+    @t.overload
+    def get(self, name: OptionalIntName, default: _Default) -> int | _Default: ...
+    @t.overload
+    def get(self, name: FloatName, default: _Default | None = None) -> float | _Default: ...
+    @t.overload
+    def get(self, name: OptionalFloatName) -> float | None: ...
+    @t.overload
+    def get(self, name: OptionalFloatName, default: _Default) -> float | _Default: ...
+    @t.overload
+    def get(self, name: str, default: object = None) -> object: ...
+    def get(self, name: str, default: object = None, *, maximum: float | None = None) -> object:
+        """The value in its declared type. ``default`` and ``maximum`` replace declared ones that depend on the case."""
         setting, value = SETTINGS[name], self.given(name)
         if value is not None:
             try:
-                return (dataclasses.replace(setting, **limits) if limits else setting).parse(value)
+                return (setting if maximum is None else dataclasses.replace(setting, maximum=maximum)).parse(value)
             except ValueError as error:
                 self.refuse(name, value, str(error))
         default = setting.default if default is None else default
@@ -50,12 +75,12 @@ class Public:
             return UNSET[setting.kind]() if setting.kind in UNSET else None
         return setting.parse(default) if setting.kind == "List" else default
 
-    def refuse(self, name: str, value: t.Any, remedy: str) -> None:
+    def refuse(self, name: str, value: object, remedy: str) -> None:
         """Add the sentence that says what a setting is, and what it must be."""
         self.errors.append(f"{PREFIX}{name} is {shown(value)!r}: {remedy}.")
 
 
-def shown(value: t.Any) -> str:
+def shown(value: object) -> str:
     """A value for a message."""
     text = as_text(value)
     return text if len(text) <= SHOWN else f"{text[:SHOWN]}…"

@@ -1,0 +1,32 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Types for the variables that Ansible passes to a plugin. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+from collections.abc import Mapping
+
+Variables = Mapping[str, object]
+
+
+class MagicVariables(t.TypedDict, total=False):
+    """The variables that Ansible sets itself. A syntax check and a play's `hosts` line have only some of them."""
+
+    inventory_hostname: str
+    groups: dict[str, list[str]]
+    hostvars: Mapping[str, Variables]
+    ansible_inventory_sources: list[str]
+    ansible_play_batch: list[str]
+    ansible_playbook_python: str
+
+
+def magic(variables: Variables | None) -> MagicVariables:
+    """Return ``variables``, typed for reading Ansible's magic variables."""
+    return t.cast("MagicVariables", variables or {})
+
+
+def inventory_sources(variables: Variables | None) -> list[str]:
+    """Return the absolute paths of the inventories that Ansible was given."""
+    return [str(source) for source in magic(variables).get("ansible_inventory_sources") or []]
