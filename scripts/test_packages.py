@@ -15,7 +15,7 @@ from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
 from ansible_collections.warren.load.tests.support.loopback_http import package_index
-from ansible_collections.warren.load.tests.unit.plugins.plugin_utils.test_wheels import make_wheel
+from ansible_collections.warren.load.tests.unit.plugins.plugin_utils.deploy.test_wheels import make_wheel
 
 
 def test_variables_of_pip_win_over_its_files() -> None:

@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.services_file
 )
 
 NGINX, PAUSE = "docker.io/library/nginx:alpine", "registry.k8s.io/pause:3.9"
-EXAMPLE = Path(__file__).parents[8] / "examples/services.yml"
+EXAMPLE = Path(__file__).parents[9] / "examples/services.yml"
 
 
 def kinds(text, **more):

@@ -25,7 +25,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_hosts impor
 )
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.limactl import Limactl, LimactlError
 
-STUB = Path(__file__).resolve().parents[3] / "support/stub_limactl.py"
+STUB = Path(__file__).resolve().parents[4] / "support/stub_limactl.py"
 DEFINITION = {"images": [{"location": "/srv/x.img"}], "cpus": 1, "memory": "1GiB", "disk": "8GiB", "plain": True}
 WRITES = ("create", "start", "stop", "delete", "clone")
 
@@ -200,7 +200,7 @@ def test_one_that_ran_before_is_never_made_again(lima: Lima) -> None:
     assert sentence.startswith("VM warren-manager-1 does not start: `limactl start ")
 
 
-RECORDED = Path(__file__).parents[2] / "fixtures/limactl/v2.2.0"
+RECORDED = Path(__file__).parents[3] / "fixtures/limactl/v2.2.0"
 EMULATED = {"level": "debug", "msg": "qemu[stderr]: qemu-system-x86_64: warning: TCG doesn't support requested feature"}
 NO_LEASE = {
     "level": "info",

@@ -18,7 +18,7 @@ from pathlib import Path
 import ansible
 import pytest
 
-COLLECTION = Path(__file__).resolve().parents[4]
+COLLECTION = Path(__file__).resolve().parents[5]
 # What Ansible's developer guide and its own plugins offer to plugins.
 PUBLIC = re.compile(
     r"ansible\.(constants|context|errors|module_utils|plugins|release|template|utils\.(color|display))(\.|$)"
@@ -76,7 +76,7 @@ def violations(source):
 def test_no_other_file_uses_private_names():
     files = [*COLLECTION.glob("plugins/**/*.py"), *COLLECTION.parents[3].glob("plugins/**/*.py")]
     found = {str(file): violations(file.read_text(encoding="utf-8")) for file in files}
-    assert found.pop(str(COLLECTION / "plugins/plugin_utils/actions/ansible_compat.py"))
+    assert found.pop(str(COLLECTION / "plugins/plugin_utils/_common/ansible_compat.py"))
     assert {file: names for file, names in found.items() if names} == {}
 
 
@@ -100,7 +100,7 @@ def test_private_use_is_found(source):
 
 
 ACTION = """
-from ansible_collections.warren.load.plugins.plugin_utils.actions import ansible_compat as compat
+from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat as compat
 
 class ActionModule(compat.QuotedAsyncPython):
     _supports_async = True

@@ -16,7 +16,7 @@ from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_records as records
 
-RECORDED = Path(__file__).resolve().parents[2] / "fixtures/limactl"
+RECORDED = Path(__file__).resolve().parents[3] / "fixtures/limactl"
 VERSIONS = ("v1.0.7", "v1.2.2", "v2.0.3", "v2.2.0")
 LOOPBACK_ARGS = (
     "-F none -o IdentitiesOnly=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR"

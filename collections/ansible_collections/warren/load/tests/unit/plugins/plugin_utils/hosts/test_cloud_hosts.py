@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.hosts import cloud_hos
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SHORT_NAMES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
-ROOT = Path(__file__).resolve().parents[8]
+ROOT = Path(__file__).resolve().parents[9]
 NOW = dt.datetime(2026, 11, 23, 12, 0, tzinfo=dt.UTC)
 KEY = "/home/me/.ssh/id_ed25519.pub"
 LACKING: frozenset[str] = frozenset()

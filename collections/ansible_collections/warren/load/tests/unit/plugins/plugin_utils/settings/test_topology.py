@@ -1,0 +1,226 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The nodes and addresses that follow from the settings and the inventory."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from .derived import MANAGERS, facts, manager
+
+
+@pytest.mark.parametrize(
+    ("scale", "managers", "workers", "dialect", "tls"),
+    [
+        ("small", 1, 2, "containers", "tls"),
+        ("medium", 3, 5, "tasks", "plaintext"),
+        ("large", 3, 10, "tasks", "plaintext"),
+        ("massive", 3, 100, "tasks", "plaintext"),
+    ],
+)
+def test_sandbox_follows_the_scale(scale: str, managers: int, workers: int, dialect: str, tls: str) -> None:
+    found = facts({"scale": scale})
+    assert found["errors"] == []
+    assert [len(found["manager_hosts"]), found["hollow_workers"], found["dialect"], found["tls"]] == [
+        managers,
+        workers,
+        dialect,
+        tls,
+    ]
+
+
+def test_every_node_has_its_ports() -> None:
+    found = facts({"warren_load_managers": 3, "warren_load_port_base": "18000"}, host="manager-2")
+    assert found["me"]["api_address"] == "127.0.0.1:18010"
+    assert [row["raft_address"] for row in found["managers"]] == [
+        "127.0.0.1:18001",
+        "127.0.0.1:18011",
+        "127.0.0.1:18021",
+    ]
+    assert found["raft_map"].startswith("127.0.0.1:18001=127.0.0.1:18000,")
+    assert found["node_dir"] == "/home/me/.local/state/warren-load/sandbox/manager-2"
+
+
+def test_the_ca_is_the_first_managers_own() -> None:
+    assert facts()["ca_file"].endswith("/sandbox/manager-1/home/.warren/certs/manager-manager-1/ca.crt")
+    assert facts({"scale": "medium"})["ca_file"] == ""
+    assert facts({"warren_load_ca_file": "/x.crt"})["connection"]["ca_file"] == "/x.crt"
+
+
+def test_what_runs_decides_where_nothing_is_asked_for() -> None:
+    running = [
+        manager({"managers": "3", "dialect": "tasks", "port_base": "19000"}),
+        {"node": "hollow-workers", "name": "h", "pid": 8, "labels": {"workers": "7"}},
+    ]
+    found = facts(running=running)
+    assert found["errors"] == []
+    assert len(found["managers"]) == 3
+    assert found["managers"][0]["api_address"] == "127.0.0.1:19000"
+    assert [found["dialect"], found["hollow_workers"], found["running_managers"]] == ["tasks", 7, ["manager-1"]]
+
+
+def test_a_setting_that_contradicts_what_runs_is_refused() -> None:
+    running = [manager({"managers": "1", "dialect": "containers", "costs": "ideal", "clock_factor": "1.0"})]
+    assert facts({"warren_load_clock_factor": "1"}, running=running)["errors"] == []
+    (sentence,) = facts({"warren_load_costs": "measured"}, running=running)["errors"]
+    assert "warren_load_costs is measured" in sentence
+    assert "cluster-down" in sentence
+
+
+def test_three_managers_in_containers_are_refused() -> None:
+    (sentence,) = facts({"warren_load_managers": 3, "warren_load_dialect": "containers"})["errors"]
+    assert "manager join" in sentence
+    real = {"manager-1": {"binary_program": {"dialect": "containers"}}}
+    for managers, errors in ((3, [sentence]), (1, [])):
+        values = {"warren_load_managers": managers, "warren_load_binary": "/warren"}
+        assert facts(values, host_vars=real, files=("/warren",))["errors"] == errors
+
+
+def test_an_endpoint_is_used_and_never_ours() -> None:
+    found = facts({"warren_load_endpoint": "10.0.0.1:8080"})
+    assert found["errors"] == []
+    assert [found["sandbox"], found["ours"], found["hollow_workers"], found["dialect"]] == [False, False, 0, "auto"]
+    assert found["connection"]["managers"] == [
+        {"name": "10.0.0.1:8080", "api_address": "10.0.0.1:8080", "raft_address": None}
+    ]
+    assert found["manager_hosts"] == []
+    assert found["name"] == "10.0.0.1_8080"
+
+
+def test_a_static_inventory_has_warrens_ports() -> None:
+    found = facts(
+        {"warren_load_sandbox": False},
+        groups={"managers": ["a", "b"], "generators": []},
+        host_vars={
+            "a": {"ansible_host": "h", "warren_load_node_address": "10.0.0.1"},
+            "b": {"warren_load_raft_address": "10.0.0.9:1"},
+        },
+    )
+    assert found["errors"] == []
+    assert found["managers"][0] == {
+        "name": "a",
+        "api_address": "10.0.0.1:8080",
+        "raft_address": "10.0.0.1:7946",
+        "http_address": "127.0.0.1:9090",
+    }
+    assert found["managers"][1]["raft_address"] == "10.0.0.9:1"
+    assert [found["ours"], found["generator"], found["hollow_prefix"]] == [False, "localhost", "wl-hollow-"]
+
+
+def test_hosts_may_have_ipv6_alone() -> None:
+    host_vars = {"a": {"ansible_host": "fd00::5"}, "b": {"warren_load_api_address": "[fd00::6]:9000"}}
+    found = facts({"warren_load_sandbox": False}, groups={"managers": ["a", "b"]}, host_vars=host_vars)
+    assert found["errors"] == []
+    assert [row["api_address"] for row in found["managers"]] == ["[fd00::5]:8080", "[fd00::6]:9000"]
+    assert found["managers"][0]["raft_address"] == "[fd00::5]:7946"
+
+
+def test_a_managers_address_has_a_port_that_there_is() -> None:
+    host_vars = {"a": {"warren_load_api_address": "10.0.0.1", "warren_load_http_address": "127.0.0.1:99999"}}
+    errors = facts({"warren_load_sandbox": False}, groups={"managers": ["a"]}, host_vars=host_vars)["errors"]
+    assert errors == [
+        "warren_load_api_address of a is '10.0.0.1': give host:port, with a port from 1 to 65535.",
+        "warren_load_http_address of a is '127.0.0.1:99999': give host:port, with a port from 1 to 65535.",
+    ]
+
+
+def test_no_cluster_is_an_error_with_its_remedy() -> None:
+    (sentence,) = facts({"warren_load_sandbox": False}, groups={"managers": []})["errors"]
+    assert "warren_load_endpoint=host:port" in sentence
+
+
+def test_an_inventory_of_a_provider_without_hosts_says_how_to_make_them() -> None:
+    (sentence,) = facts({"warren_load_sandbox": False, "warren_load_provider": "lima"}, groups={"managers": []})[
+        "errors"
+    ]
+    assert sentence.startswith("None of this inventory's managers exists: create the hosts with hosts-up")
+
+
+def test_a_sandbox_for_faults_has_somebody_to_take_over():
+    found = facts({"warren_load_fault_target": "leader"})
+    assert (len(found["manager_hosts"]), found["dialect"], found["workers_apart"]) == (3, "tasks", [])
+    assert [row["name"] for row in found["fault"]["candidates"]] == ["manager-1", "manager-2", "manager-3"]
+    assert found["create_rate"] == 1.0
+    assert found["create_concurrency"] == 16
+    found = facts({"warren_load_fault_target": "worker"})
+    assert found["workers_apart"] == ["worker-1", "worker-2"]
+    assert [row["name"] for row in found["fault"]["candidates"]] == ["worker-1", "worker-2"]
+    assert facts()["fault"] == {}
+    assert facts({"warren_load_fault_target": "the boss"})["errors"][0].endswith(
+        "choose one of leader, follower, worker."
+    )
+
+
+def test_one_process_of_all_workers_cannot_lose_one():
+    fleet = {"node": "hollow-workers", "name": "hollow-workers", "labels": {"workers": "2"}}
+    found = facts({"warren_load_fault_target": "worker"}, running=[fleet])
+    assert found["workers_apart"] == []
+    assert any(error.startswith("All workers of the running sandbox share one process") for error in found["errors"])
+    apart = [{**fleet, "node": f"worker-{n}", "labels": {"workers": "2", "workers_apart": "yes"}} for n in (1, 2)]
+    found = facts({}, running=apart)  # as cluster-down finds them
+    assert found["workers_apart"] == ["worker-1", "worker-2"]
+    assert facts({"warren_load_fault_target": "worker"}, running=apart)["errors"] == []
+
+
+def spread(total: int, hosts: list[str], **more: Any) -> dict[str, Any]:
+    groups = {"managers": ["m"], "hollow_workers": hosts, "generators": ["g"]}
+    groups["all"] = ["m", "g", *hosts]
+    return facts({"warren_load_sandbox": False, "warren_load_workers": total}, groups=groups, **more)
+
+
+@given(st.integers(0, 2000), st.integers(1, 9))
+def test_hosts_share_the_hollow_workers_evenly_and_no_number_twice(total: int, hosts: int) -> None:
+    fleets = spread(total, [f"h{number}" for number in range(hosts)])["fleets"].values()
+    assert [one["first"] + index for one in fleets for index in range(one["count"])] == list(range(1, total + 1))
+    assert {one["count"] for one in fleets} <= {total // hosts, total // hosts + 1} - {0}
+
+
+def test_each_fleet_is_sampled_on_its_host_and_the_generator_has_none() -> None:
+    found = spread(5, ["a", "m"], host="g")
+    sampled = {
+        one["host"]: [row["name"] for row in one["processes"] if "stats_file" in row] for one in found["samplers"]
+    }
+    assert sampled == {"a": ["a-hollow-workers"], "m": ["m-hollow-workers"], "g": []}
+    assert found["fleet"]["count"] == 0
+
+
+def test_without_the_group_and_in_the_sandbox_the_generator_has_all_hollow_workers() -> None:
+    assert spread(5, [])["fleets"] == {"g": {"name": "hollow-workers", "first": 1, "count": 5}}
+    groups = {"managers": MANAGERS, "hollow_workers": ["a"], "generators": ["g"]}
+    assert list(facts(groups=groups)["fleets"]) == ["g"]
+
+
+@pytest.mark.parametrize(("endpoint", "sending"), [("10.0.0.1:8080", 3), ("127.0.0.1:8080", 2)])
+def test_generators_on_other_machines_never_load_their_own_loopback(endpoint: str, sending: int) -> None:
+    names = ["localhost", "alias", "far"]
+    groups = {"generators": [*names, "probes"], "warren_load_companions": ["probes"], "all": [*names, "probes"]}
+    found = facts(
+        {"warren_load_endpoint": endpoint}, groups=groups, host_vars={"alias": {"ansible_connection": "local"}}
+    )
+    assert found["generators"] == names[:sending]
+    assert found["generators_beside_managers"] == ([] if sending == 3 else names[:2])
+
+
+def test_hollow_workers_see_the_files_of_a_generator_in_a_namespace() -> None:
+    groups = {"managers": ["m"], "workers": ["w"], "generators": ["g1", "g2"], "all": ["m", "w", "g1", "g2"]}
+    host_vars = {
+        name: {"ansible_connection": "warren.load.netns", "ansible_host": f"10.213.0.{number}"}
+        for number, name in enumerate(groups["all"], 1)
+    }
+    values = {"warren_load_sandbox": False, "warren_load_binary": "simulator"}
+    worker, first = (facts(values, groups=groups, host_vars=host_vars, host=name, local=False) for name in ("w", "g1"))
+    assert worker["ca_file"] == first["ca_file"] == f"{first['controller_dir']}/ca.crt"
+    assert not first["libraries_dir"].startswith(first["state_dir"])
+    assert first["generators_beside_managers"] == ["g1", "g2"]
+
+
+@pytest.mark.parametrize(("listed", "sending"), [(["g1", "m1", "g2"], ["g1", "g2"]), (["m1", "m2"], ["m1", "m2"])])
+def test_a_manager_sends_no_load_beside_a_dedicated_generator(listed: list[str], sending: list[str]) -> None:
+    groups = {"managers": ["m1", "m2"], "generators": listed, "all": ["m1", "m2", "g1", "g2"]}
+    assert facts({"warren_load_sandbox": False}, groups=groups)["generators"] == sending
