@@ -60,7 +60,7 @@ import_redirection:
   ansible_collections.warren.load.plugins.plugin_utils.anatomy: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.anatomy}
   ansible_collections.warren.load.plugins.plugin_utils.banner: {redirect: ansible_collections.warren.load.plugins.plugin_utils.report.banner}
   ansible_collections.warren.load.plugins.plugin_utils.columns: {redirect: ansible_collections.warren.load.plugins.plugin_utils._common.columns}
-  ansible_collections.warren.load.plugins.plugin_utils.comparison: {redirect: ansible_collections.warren.load.plugins.plugin_utils.comparing.two_runs}
+  ansible_collections.warren.load.plugins.plugin_utils.comparison: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.comparison}
   ansible_collections.warren.load.plugins.plugin_utils.container_lives: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.container_lives}
   ansible_collections.warren.load.plugins.plugin_utils.controlling: {redirect: ansible_collections.warren.load.plugins.plugin_utils.actions.controlling}
   ansible_collections.warren.load.plugins.plugin_utils.delegation: {redirect: ansible_collections.warren.load.plugins.plugin_utils.actions.delegation}
@@ -87,7 +87,7 @@ import_redirection:
     redirect: ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables
   ansible_collections.warren.load.plugins.plugin_utils.redaction: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.redaction}
   ansible_collections.warren.load.plugins.plugin_utils.report.columns: {redirect: ansible_collections.warren.load.plugins.plugin_utils._common.columns}
-  ansible_collections.warren.load.plugins.plugin_utils.report.comparison: {redirect: ansible_collections.warren.load.plugins.plugin_utils.comparing.two_runs}
+  ansible_collections.warren.load.plugins.plugin_utils.report.comparison: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.comparison}
   ansible_collections.warren.load.plugins.plugin_utils.reports: {redirect: ansible_collections.warren.load.plugins.plugin_utils.report.reports}
   ansible_collections.warren.load.plugins.plugin_utils.results.document: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.document}
   ansible_collections.warren.load.plugins.plugin_utils.results.outcome: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.outcome}

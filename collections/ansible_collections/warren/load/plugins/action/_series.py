@@ -23,8 +23,11 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.wording import
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.comparing import formats, gate, one_set, two_sets
+from ansible_collections.warren.load.plugins.plugin_utils.comparing import gate, one_set, two_sets
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.set_report import SetReport, write_all
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import report_lines
+from ansible_collections.warren.load.plugins.plugin_utils.report.reports import PAGE
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, whole, write
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
@@ -38,8 +41,6 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variab
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
-
-    from ansible_collections.warren.load.plugins.plugin_utils.comparing.sheet import Sheet
 
 
 class ActionModule(ControllerAction):
@@ -101,7 +102,7 @@ class ActionModule(ControllerAction):
                 start(supervisor.CLEANUP, base, series.folder / "cleanup.log", lambda _line: None)
             stopped = Driver(series, programs, play, display.say).run()
         with whole(series.folder):
-            return _report(series, _sheet(series, threshold, stopped))
+            return _publish(series, _build_report(series, threshold, stopped))
 
 
 def _series(kind: str, cluster: Settings, runs: int | None, identity: dict[str, t.Any]) -> Series:
@@ -144,19 +145,18 @@ def _only_one(series: Series, display: SeriesDisplay) -> Iterator[int]:
         os.close(lock)
 
 
-def _sheet(series: Series, threshold: float, stopped: str) -> Sheet:
+def _build_report(series: Series, threshold: float, stopped: str) -> SetReport:
     if series.kind == "repeat":
-        return one_set.sheet(series.results(""), error=stopped)
-    sheet = two_sets.sheet(series.results("base"), series.results("new"), threshold, error=stopped, same_settings=True)
-    if sheet.verdict == "not enough runs":
-        sheet.notes.append(f"To add runs, repeat the command with -e resume={series.folder.name} and a higher -e runs.")
-    return sheet
+        return one_set.report(series.results(""), error=stopped)
+    base, new = series.results("base"), series.results("new")
+    return two_sets.report(base, new, threshold, error=stopped, same_settings=True, series=series.folder.name)
 
 
-def _report(series: Series, sheet: Sheet) -> dict[str, t.Any]:
-    show(formats.screen_lines(sheet, series.folder))
-    formats.write_all(sheet, series.folder)
+def _publish(series: Series, report: SetReport) -> dict[str, t.Any]:
+    """Print and write the report, and return the task's result."""
+    show(report_lines(report, shown(series.folder / PAGE)))
+    write_all(report, series.folder)
     if not (junit.MISSING or junit.callback_writes()):
-        write(series.folder.parent / "junit.xml", formats.junit_xml(sheet))
-    found = {"verdict": sheet.verdict, "green": sheet.green, "summary": sheet.sentence, "path": str(series.folder)}
-    return {"changed": True, **found, "cases": [dataclasses.asdict(case) for case in sheet.cases]}
+        write(series.folder.parent / "junit.xml", junit.render(report.suite))
+    found = {"verdict": report.verdict, "green": report.green, "summary": report.sentence, "path": str(series.folder)}
+    return {"changed": True, **found, "cases": [dataclasses.asdict(case) for case in report.suite.cases]}

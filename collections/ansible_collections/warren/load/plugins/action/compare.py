@@ -12,11 +12,13 @@ import typing as t
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import results_home
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.comparing import formats, two_sets
+from ansible_collections.warren.load.plugins.plugin_utils.comparing import set_report, two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import threshold_of
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import find_set, read_set
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.two_runs import compare, markdown, screen_lines
-from ansible_collections.warren.load.plugins.plugin_utils.report.reports import shown
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.two_runs import compare, report
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import report_lines
+from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import report_markdown
+from ansible_collections.warren.load.plugins.plugin_utils.report.reports import PAGE, shown
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     ResultsError,
@@ -46,19 +48,19 @@ class ActionModule(ControllerAction):
             raise ResultsError(f"Run {both[0].parent.name} is in both `base` and `new`: name it on one side only.")
         folder = new[-1].parent / f"compare-{base[0].parent.name}"
         with whole(base[0].parent.parent, new[0].parent.parent):
-            sheet = two_sets.sheet(read_set(base), read_set(new), threshold)
-            show(formats.screen_lines(sheet, None if self._task.check_mode else folder))
+            found = two_sets.report(read_set(base), read_set(new), threshold)
+            show(report_lines(found, "" if self._task.check_mode else shown(folder / PAGE)))
             if not self._task.check_mode:
-                formats.write_all(sheet, folder)
+                set_report.write_all(found, folder)
         return {
             "changed": not self._task.check_mode,
-            "comparable": not sheet.data["differences"],
-            "differences": sheet.data["differences"],
+            "comparable": not found.summary["differences"],
+            "differences": found.summary["differences"],
             "path": str(folder / "report.md"),
-            "verdict": sheet.verdict,
-            "green": sheet.green,
-            "summary": sheet.sentence,
-            "changes": sheet.data["changes"],
+            "verdict": found.verdict,
+            "green": found.green,
+            "summary": found.sentence,
+            "changes": found.summary["changes"],
         }
 
     def _two_runs(self, paths: list[Path]) -> dict[str, t.Any]:
@@ -68,8 +70,9 @@ class ActionModule(ControllerAction):
         target = paths[1].parent / f"compare-{run_id(documents[0]['run'])}.md"
         with whole(*paths):
             found = compare(*documents)
-            text = markdown(found)
-            lines = screen_lines(found, "" if self._task.check_mode else shown(target))
+            content = report(found)
+            text = report_markdown(content)
+            lines = report_lines(content, "" if self._task.check_mode else shown(target), "As Markdown:")
         show(lines)
         if not self._task.check_mode:
             write(target, text.encode("utf-8", "replace"))

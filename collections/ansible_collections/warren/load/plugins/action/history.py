@@ -15,10 +15,11 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.exports import write_records
 from ansible_collections.warren.load.plugins.plugin_utils.history import wording
+from ansible_collections.warren.load.plugins.plugin_utils.history.content import full_report, short_report
 from ansible_collections.warren.load.plugins.plugin_utils.history.folder import read_runs
 from ansible_collections.warren.load.plugins.plugin_utils.history.groups import Change, groups
-from ansible_collections.warren.load.plugins.plugin_utils.history.page import render
-from ansible_collections.warren.load.plugins.plugin_utils.history.summary import summary
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import report_lines
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import report_page
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, run_folder, write
 
@@ -41,10 +42,10 @@ class ActionModule(ControllerAction):
         try:
             if not self._task.check_mode:
                 exports = write_records(page.parent, runs.records)
-                write(page, render(runs, found, page.parent))
+                write(page, report_page(full_report(runs, found), page.parent))
                 files = [page, *exports]
         finally:  # a folder that is read-only still has a history
-            show(summary(runs, found, shown(page) if files else ""))
+            show(report_lines(short_report(runs, found), shown(page) if files else "", "Charts:"))
         return {
             "changed": bool(files),
             "runs": len(runs.records),

@@ -26,8 +26,8 @@ import yaml
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
+from ansible_collections.warren.load.plugins.plugin_utils._released.comparison import compare, markdown, screen_lines
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.two_runs import compare, markdown, screen_lines
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets

@@ -45,7 +45,7 @@ def test_the_playbook_finds_a_regression_and_its_page_draws_it_offline(sandbox, 
         assert (len(dots["y"]), medians["x"][1], medians["y"][:2]) == (20, 9.5, [2.1, 3.1])
         page.locator(".chart .point").nth(15).hover(force=True)
         assert "</script><img src=x" in page.locator(".hovertext").text_content()
-        assert page.locator(".changes a").evaluate("link => link.href") == report.as_uri()
+        assert page.locator(".panel > .scroll a").evaluate("link => link.href") == report.as_uri()
         assert page.evaluate("document.documentElement.scrollWidth") <= 390
         assert [one["id"] for one in Axe().run(page).response["violations"]] == []
     assert problems == []

@@ -13,11 +13,11 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.stats.shifts import mean
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import Case, objective_case
 
 from .conditions import edited
-from .sheet import Line, Sheet, described, load_fact, programs, remarks, unlike
-from .two_sets import GATE
+from .set_report import GATE, SetReport, programs, remarks, set_report, unlike
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -30,8 +30,8 @@ METHOD = "Values are geometric means of the runs, with a 95 % interval. Spread i
 _WORST_FIRST = ("error", "fail", "invalid", "inconclusive", "not judged", "pass")
 
 
-def sheet(runs: RunSet, *, error: str = "") -> Sheet:
-    """The verdict is the worst of the runs."""
+def report(runs: RunSet, *, error: str = "") -> SetReport:
+    """Return the report on repeated runs. Its verdict is that of the worst run."""
     error = error or edited(runs.documents)
     if not error and len(programs(runs)) > 1:
         error = "The program changed between the runs: start a new series."
@@ -44,19 +44,21 @@ def sheet(runs: RunSet, *, error: str = "") -> Sheet:
     values = runs.values()
     rows = [_row(measure, found) for measure, found in values.items()]
     state = "passed" if green else "error" if verdict == "error" else "failure"
-    return Sheet(
-        title="Warren Load Test, Repeated",
-        verdict=verdict,
-        green=green,
-        sentence=sentence,
-        facts=[("Runs", described(runs)), *load_fact(runs.documents)],
-        heads=("", "Value", "95 % interval", "Spread", "Range"),
-        lines=[Line(_cells(row), "", {"run": row["values"]}) for row in rows],
-        method=METHOD,
+    table = Table(
+        ("", "Value", "95 % interval", "Spread", "Range"),
+        [_cells(row) for row in rows],
+        labeled=True,
+        numeric=(1, 2, 3),
+        plots=[{"run": row["values"]} for row in rows],
+    )
+    return set_report(
+        "Warren Load Test, Repeated",
+        (verdict, green, sentence),
+        {"run": runs},
+        [Section("measurements", "Measurements", tables=[table], footnote=METHOD)] if rows else [],
         notes=[*unlike(runs.documents), *remarks({"": runs})],
         cases=[*_objective_cases(runs), Case(GATE, "Every run passes", state, kind=verdict, message=sentence)],
         data={"measurements": rows},
-        runs={"run": runs},
     )
 
 

@@ -4,7 +4,7 @@
 
 """Two runs side by side: values, change, verdicts, and what differs so that they cannot be compared.
 
-The plain form: two single runs, no statistics. It never says that a change means anything.
+PRIVATE to the collection. Single runs allow no statistics, so the report never calls a change significant.
 """
 
 from __future__ import annotations
@@ -14,8 +14,9 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import VERDICTS, audit_reasons
 from ansible_collections.warren.load.plugins.module_utils.units import convert, number, quantity
-from ansible_collections.warren.load.plugins.plugin_utils._common.columns import WIDTH, Line, clean, pad, width, wrapped
-from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import escaped
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section, Table
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import Report
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import SIGNS, program_text, value_text
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, value_of
 
@@ -29,6 +30,7 @@ CHANCE = (
     "With one run per side, any change here may be noise (≈ marks a change within the intervals of both values). For "
     "a verdict, repeat the runs with ab.yml."
 )
+UNLIKE = "These runs had different test conditions, so their values cannot be compared"
 LEGEND = ", ".join(f"{SIGNS[verdict]} {verdict}" for verdict in VERDICTS)
 _GONE = "·"  # the objective is not in that run
 
@@ -77,50 +79,28 @@ def compare(base: dict[str, t.Any], new: dict[str, t.Any]) -> Comparison:
     ], list(_remarks(base, new)))  # fmt: skip
 
 
-def screen_lines(found: Comparison, written: str = "") -> list[Line]:
-    """The comparison for a terminal of 80 columns. ``written`` is the file that it was written to."""
-    rule: Line = [("━" * WIDTH, "title")]
-    lines: list[Line] = [rule, [("  Warren Load Test Comparison", "title")], rule, []]
+def report(found: Comparison) -> Report:
+    """Return the report on two runs, which has no verdict."""
+    runs = []
     for name, document in (("Base", found.base), ("New", found.new)):
         verdict = document["judgement"]["verdict"]
-        lines.append(
-            [(f"  {name + ':':<6}{clean(document['run']['id'])}  ", ""), (f"{SIGNS[verdict]} {verdict}", verdict)]
-        )
-        lines += wrapped(program_text(document["environment"]), " " * 8)
-    lines.append([])
-    if found.differences:
-        lines += wrapped(
-            "These runs had different test conditions, so their values cannot be compared:", "", style="warning"
-        )
-        for sentence in found.differences:
-            lines += wrapped(sentence, "  - ", style="warning")
-        lines.append([])
-    lines += [*_table(found.rows), []]
-    for sentence in (found.program, *found.remarks, CHANCE):
-        lines += wrapped(sentence, "")
-    if written:
-        lines.append([(f"As Markdown: {clean(written)}", "dim")])
-    return [*lines, rule]
-
-
-def markdown(found: Comparison) -> str:
-    """The comparison as GitHub Markdown."""
-    base, new = found.base, found.new
-    lines = [f"### Warren load test: {escaped(base['run']['id'])} and {escaped(new['run']['id'])}", ""]
-    for name, document in (("Base", base), ("New", new)):
-        lines.append(
-            f"- {name}: **{document['judgement']['verdict']}**, {escaped(program_text(document['environment']))}"
-        )
-    lines.append("")
-    if found.differences:
-        lines += ["**These runs had different test conditions, so their values cannot be compared:**", ""]
-        lines += [*(f"- {escaped(sentence)}" for sentence in found.differences), ""]
-    lines += ["| | Base | New | Change | % | Verdict |", "|---|--:|--:|--:|--:|---|"]
-    for row in found.rows:
-        cells = (row.label, row.base, row.new, row.change, row.percent, row.verdicts)
-        lines.append(f"| {' | '.join(escaped(cell, 100) for cell in cells)} |")
-    lines += ["", f"Verdicts: {LEGEND}.", "", escaped(found.program), *map(escaped, found.remarks), CHANCE, ""]
-    return "\n".join(lines)
+        runs.append(Fact(name, f"{document['run']['id']}, {SIGNS[verdict]} {verdict}", verdict))
+        runs.append(Fact("  Program", program_text(document["environment"])))
+    differing = [Note(sentence, "warning") for sentence in found.differences]
+    rows = [
+        (row.label, row.base, row.new, row.change, row.percent, Note(row.verdicts, row.style)) for row in found.rows
+    ]
+    table = Table(("", "Base", "New", "Change", "%", "Verdict"), rows, labeled=True, numeric=(1, 2, 3, 4))
+    return Report(
+        title=f"Warren load test: {found.base['run']['id']} and {found.new['run']['id']}",
+        terminal_title="Warren Load Test Comparison",
+        sections=[
+            Section("runs", "Runs", runs),
+            *([Section("differences", UNLIKE, items=differing)] if differing else []),
+            Section("measurements", "Measurements", tables=[table], footnote=f"Verdicts: {LEGEND}."),
+            Section("notes", "Notes", items=[Note(text) for text in (found.program, *found.remarks, CHANCE)]),
+        ],
+    )
 
 
 def _objectives(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[Row]:
@@ -215,16 +195,3 @@ def _remarks(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[str]:
         if lookup(measured, "throughput.limit.of") not in (None, "server"):
             because = lookup(measured, "throughput.limit.because")
             yield f"The highest call rate of the {name} may not be the server's limit: {clean(because)}."
-
-
-def _table(rows: list[Row]) -> Iterator[Line]:
-    cells = [(row.base, row.new, row.change, row.percent) for row in rows]
-    heads = ("Base", "New", "Change", "%")
-    wide = [max(map(width, column)) for column in zip(heads, *cells, strict=True)]
-    label = max(min(max([9, *(width(row.label) for row in rows)]), WIDTH - 2 - sum(wide) - 2 * len(wide) - 2 - 7), 10)
-    head = "".join(f"  {pad(text, size, right=True)}" for text, size in zip(heads, wide, strict=True))
-    yield [(f"  {pad('', label)}{head}  Verdict", "dim")]
-    for row, texts in zip(rows, cells, strict=True):
-        body = "".join(f"  {pad(text, size, right=True)}" for text, size in zip(texts, wide, strict=True))
-        yield [(f"  {pad(row.label, label)}{body}  ", ""), (row.verdicts, row.style)]
-    yield [(f"  {LEGEND}", "dim")]

@@ -11,20 +11,21 @@ import statistics
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import Case
 
 from .changes import FASTER, FEWEST, MOST, NO_CHANGE, SLOWER, UNKNOWN, Change
 from .conditions import edited
 from .gate import Gate, bound_text, decide, fails, percent_text
-from .profile_gains import profile_gains
-from .sheet import Line, Sheet, described, load_fact, programs, remarks, unlike
+from .profile_gains import Gains, profile_gains
+from .set_report import GATE, SetReport, programs, remarks, set_report, unlike
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
     from .sets import RunSet
 
-CHANGES, GATE = "warren.load.changes", "warren.load.gate"
+CHANGES = "warren.load.changes"
 METHOD = (
     "Values are geometric means. Changes in API p50 and CPU are adjusted for the host's speed. The 95 % confidence "
     "applies to all intervals jointly. (+N) means that about N more runs per side are needed."
@@ -33,11 +34,18 @@ APART = (
     "The two sides ran at different times, so a busier machine can look like a slower program. ab.yml alternates the "
     "runs to avoid this."
 )
+NO_GAIN = "No function gained more CPU or allocations than chance explains."
 _TIMES = ("ms", "s", "1/s", "1/min")
 
 
-def sheet(base: RunSet, new: RunSet, threshold: float, *, error: str = "", same_settings: bool = False) -> Sheet:
-    """``same_settings``: one command made all runs, so whatever else differs is an effect of the programs."""
+def report(
+    base: RunSet, new: RunSet, threshold: float, *, error: str = "", same_settings: bool = False, series: str = ""
+) -> SetReport:
+    """Return the report on two sets of runs.
+
+    With ``same_settings``, one command made all runs, so any differing condition is an effect of the programs.
+    ``series`` is the id of the series that can be resumed to add runs.
+    """
     documents = [*base.documents, *new.documents]
     differing = unlike(documents)
     sides = {"base": base, "new": new}
@@ -49,28 +57,42 @@ def sheet(base: RunSet, new: RunSet, threshold: float, *, error: str = "", same_
     error = error or (edited(documents) if same_settings else "")
     gate = decide(base, new, threshold, error)
     notes = [*differing, *remarks(sides), *([] if same_settings or _alternate(base, new) else [APART])]
-    found = Sheet(
-        title="Warren A/B Comparison",
-        verdict=gate.verdict,
-        green=gate.green,
-        sentence=gate.sentence,
-        facts=[("Base", described(base)), ("New", described(new)), *load_fact(documents)],
-        heads=("", "Base", "New", "Change, %", "Verdict"),
-        lines=[_line(change, threshold) for change in gate.changes],
-        method=f"{METHOD} The comparison fails if a measurement is worse by {number(threshold)} % or more.",
-        notes=notes,
-        cases=[*(_case(change, threshold) for change in gate.changes), _gate_case(gate)],
-        data={"threshold": threshold, "differences": differing, "changes": list(map(_data, gate.changes))},
-        runs=sides,
-    )
+    sections = [_measurements(gate.changes, threshold)] if gate.changes else []
+    data = {"threshold": threshold, "differences": differing, "changes": list(map(_data, gate.changes))}
+    pages: dict[str, str] = {}
     if any(document["run"].get("profiling") for document in documents):
         gains = profile_gains(base.folders, new.folders)
-        found.functions, found.pages = [gain.sentence for gain in gains.gains], gains.pages
-        found.data["functions"] = [{"function": gain.function, "kind": gain.kind} for gain in gains.gains]
-        found.notes += gains.notes
+        pages = gains.pages
+        sections += [_functions(gains)] if gains.gains or pages else []
+        data["functions"] = [{"function": gain.function, "kind": gain.kind} for gain in gains.gains]
+        notes += gains.notes
     elif gate.verdict == SLOWER:
-        found.notes.append("To see which functions gained CPU or allocations, run both sides with -e profile=true.")
-    return found
+        notes.append("To see which functions gained CPU or allocations, run both sides with -e profile=true.")
+    if series and gate.verdict == UNKNOWN:
+        notes.append(f"To add runs, repeat the command with -e resume={series} and a higher -e runs.")
+    cases = [*(_case(change, threshold) for change in gate.changes), _gate_case(gate)]
+    outcome = gate.verdict, gate.green, gate.sentence
+    return set_report(
+        "Warren A/B Comparison", outcome, sides, sections, notes=notes, cases=cases, data=data, pages=pages
+    )
+
+
+def _measurements(changes: Sequence[Change], threshold: float) -> Section:
+    table = Table(
+        ("", "Base", "New", "Change, %", "Verdict"),
+        [_row(change, threshold) for change in changes],
+        labeled=True,
+        numeric=(1, 2, 3),
+        plots=[{"base": change.base, "new": change.new} for change in changes],
+    )
+    method = f"{METHOD} The comparison fails if a measurement is worse by {number(threshold)} % or more."
+    return Section("measurements", "Measurements", tables=[table], footnote=method)
+
+
+def _functions(gains: Gains) -> Section:
+    texts = [gain.sentence for gain in gains.gains] or [NO_GAIN]
+    pages = Section("flame-graphs", "Differential flame graphs", items=[Note(name, link=name) for name in gains.pages])
+    return Section("functions", "Functions that gained", items=[Note(text) for text in texts], details=[pages])
 
 
 def verdict_text(change: Change) -> str:
@@ -101,16 +123,16 @@ def _change_text(change: Change) -> str:
     return f"{percent_text(change.percent)} ({percent_text(change.low)} to {percent_text(change.high)})"
 
 
-def _line(change: Change, threshold: float) -> Line:
+def _row(change: Change, threshold: float) -> tuple[str | Note, ...]:
     measure = change.measure
     style = {SLOWER: "inconclusive", FASTER: "pass", NO_CHANGE: "", UNKNOWN: "not judged"}[change.verdict]
     means = (_mean_text(values, measure.unit) for values in (change.base, change.new))
-    cells = (measure.label, *means, _change_text(change), verdict_text(change))
-    return Line(cells, "fail" if fails(change, threshold) else style, {"base": change.base, "new": change.new})
+    verdict = Note(verdict_text(change), "fail" if fails(change, threshold) else style)
+    return measure.label, *means, _change_text(change), verdict
 
 
 def _case(change: Change, threshold: float) -> Case:
-    label, base, new, moved, verdict = _line(change, threshold).cells
+    label, base, new, moved, verdict = _row(change, threshold)
     text = f"{label}: {base}, now {new}{f', change in % {moved}' if moved else ''}: {verdict}"
     state = "failure" if fails(change, threshold) else "skipped" if change.verdict == UNKNOWN else "passed"
     name = f"{change.measure.id}: not worse than the base"

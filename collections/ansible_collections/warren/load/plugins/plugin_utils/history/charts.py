@@ -9,6 +9,8 @@ from __future__ import annotations
 import statistics
 import typing as t
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import measures_of
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts_base import BLUE, GRAY, GREEN, RED, label
 
 from .groups import new_programs
@@ -19,17 +21,30 @@ if t.TYPE_CHECKING:
 
     from .groups import Group
 
+LEGEND = (
+    "Each dot is a run, oldest first, and the gray line is the median. A dotted line marks a new build. A red or green "
+    "line marks a change point, and the shading shows its uncertainty."
+)
 _TICKS = 4
 _MOST_PROGRAMS = 20  # with more, their lines would cover the chart
 _WIDE = 20  # the ratio of the largest value to the smallest from which on the axis is logarithmic
 
 
-def hover_texts(group: Group) -> list[str]:
-    """What the pointer shows of each run."""
-    return [f"{label(run.id)}, {label(run.verdict)}<br>{label(run.program, 80)}" for run in group.runs]
+def charts(group: Group) -> list[Chart]:
+    """Return a chart for each measure of a group."""
+    hover = [f"{label(run.id)}, {label(run.verdict)}<br>{label(run.program, 80)}" for run in group.runs]
+    return [
+        Chart(f"{group.id}-{index}", measure.label, _summary(measure), _figure(group, measure, hover))
+        for index, measure in enumerate(measures_of(group.runs))
+    ]
 
 
-def figure(group: Group, measure: Measure, texts: list[str]) -> dict[str, t.Any]:
+def _summary(measure: Measure) -> str:
+    unit = "" if measure.unit == "1" else f"in {measure.unit}, "
+    return f"{unit}{'higher' if measure.higher_is_better else 'lower'} is better"
+
+
+def _figure(group: Group, measure: Measure, texts: list[str]) -> dict[str, t.Any]:
     """Plotly JSON. Runs are evenly spaced: on a time axis, those of one afternoon would cover each other."""
     runs = group.runs
     values = {x: run.readings[measure] for x, run in enumerate(runs) if measure in run.readings}

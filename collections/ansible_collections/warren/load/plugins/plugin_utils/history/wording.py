@@ -39,10 +39,11 @@ def left_out(runs: Runs) -> str:
 
 
 def title(group: Group) -> str:
-    """``load, small: 40 runs, 2026-11-01 to 2026-12-10``"""
+    """``load, small: 40 runs, 2026-11-01 to 2026-12-10 (group 9be0ea31)``"""
     first, last = group.runs[0], group.runs[-1]
     days = " to ".join(dict.fromkeys((day(first), day(last))))
-    return f"{', '.join(filter(None, (first.scenario, first.scale)))}: {many(len(group.runs), 'run')}, {days}"
+    load = ", ".join(filter(None, (first.scenario, first.scale)))
+    return f"{load}: {many(len(group.runs), 'run')}, {days} (group {group.id})"
 
 
 def outcome(group: Group) -> str:

@@ -13,6 +13,7 @@ import itertools
 import shlex
 import typing as t
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Section
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import WIDTH, Line, clean, pad, width, wrapped
 from ansible_collections.warren.load.plugins.plugin_utils._phases import await_containers
 
@@ -22,7 +23,7 @@ from .wording import FINDING_SIGNS, MARK_SENTENCES
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Section, Table
+    from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Table
 
     from .model import Objective, Report
 
@@ -53,26 +54,38 @@ _SHORT_MARKS = {"simulator": "sim"}
 
 
 def banner(document: dict[str, t.Any], folder: str = "") -> list[Line]:
-    """The whole banner. ``folder`` is where the results lie, as it is to be shown."""
-    report = content(document)
+    """Return the full text report of a run. ``folder`` is the results folder, as it should be printed."""
+    return report_lines(content(document), folder, "Everything is in")
+
+
+def report_lines(report: Report, path: str = "", label: str = "Report:") -> list[Line]:
+    """Return any report as styled lines. If ``path`` is given, the last line shows it after ``label``."""
     rule: Line = [("━" * WIDTH, "title")]
-    incomplete = report.trust.incomplete
     blocks = [
-        [line for mark in report.trust.marks for line in wrapped(mark.text, "  ", style="mark")],
-        wrapped(f"INCOMPLETE: {incomplete}.", "  ", style="error") if incomplete else [],
-        *(list(section_lines(section)) for section in report.sections),
-        *(list(block(report)) for block in _BLOCKS),
-        [[("Repeat the Run:", "")], *_command(report.command)],
+        _caveats(report),
+        *map(section_lines, (*report.sections, *report.figures)),
+        *(block(report) for block in _BLOCKS),
+        _command(report.command),
+        _verdict(report, path, label),
     ]
-    lines: list[Line] = [rule, [("  Warren Load Test Results", "title")], rule, []]
-    for block in filter(None, blocks):
-        lines += [*block, []]
-    return [*lines, *_verdict(report, folder), rule]
+    lines = [rule, *wrapped(report.terminal_title or report.title, "  ", style="title"), rule]
+    for block in filter(None, map(list, blocks)):
+        lines += [[], *block]
+    return [*lines, rule]
+
+
+def _caveats(report: Report) -> Iterator[Line]:
+    if trust := report.trust:
+        for mark in trust.marks:
+            yield from wrapped(mark.text, "  ", style="mark")
+        if trust.incomplete:
+            yield from [[]] if trust.marks else []
+            yield from wrapped(f"INCOMPLETE: {trust.incomplete}.", "  ", style="error")
 
 
 def figure_lines(document: dict[str, t.Any]) -> list[Line]:
     """What was measured, without what it is worth."""
-    return [line for one in content(document).sections if one.id != "configuration" for line in section_lines(one)]
+    return [line for one in content(document).figures if one.id != "configuration" for line in section_lines(one)]
 
 
 def render(lines: list[Line], paint: Callable[[str, str], str] | None = None) -> str:
@@ -96,14 +109,22 @@ def plan_lines(facts: list[tuple[str, str]], notes: list[str], marks: list[str],
 
 
 def section_lines(section: Section) -> Iterator[Line]:
-    """A section's title, facts, tables and notes."""
-    yield [(f"{section.title}:", "")]
+    """Yield the lines of a section, without its charts and details."""
+    if section.title:
+        title = f"{section.title}:"
+        yield from wrapped(title, "", "  ") if width(title) > EDGE else [[(title, "")]]
+    for paragraph in section.paragraphs:
+        yield from wrapped(paragraph.text, "  ", style=paragraph.style)
     for fact in section.facts:
         yield from _fact(fact)
     for table in section.tables:
-        yield from _table(table)
+        yield from _fixed_table(table) if table.widths else _fitted_table(table)
     for note in section.notes:
         yield [(note.text, note.style)]
+    for item in section.items:
+        yield from wrapped(item.text, "  - ", style=item.style)
+    if section.footnote:
+        yield from wrapped(section.footnote, "  ", style="dim")
 
 
 def _fact(fact: Fact) -> list[Line]:
@@ -114,14 +135,32 @@ def _fact(fact: Fact) -> list[Line]:
     return wrapped(f"{name}: {fact.text}", lead, style=fact.style, below=f"{lead}  ")
 
 
-def _table(table: Table) -> Iterator[Line]:
+def _fixed_table(table: Table) -> Iterator[Line]:
     for row in (table.columns, *table.rows):
         if len(row) == 1:
             yield [(f"  {clean(row[0])}", "dim")]
             continue
         # A name that is too long goes over the edge rather than be cut.
-        cells = (cell.rjust(size) if size else f" {cell}" for cell, size in zip(row, table.widths, strict=True))
+        cells = (str(cell).rjust(size) if size else f" {cell}" for cell, size in zip(row, table.widths, strict=True))
         yield [("  " + " ".join(cells), "dim" if row is table.columns else "")]
+
+
+def _fitted_table(table: Table) -> Iterator[Line]:
+    """Yield a table of labels, right-aligned numbers and a styled last column, fitted into EDGE columns."""
+    rows = [[clean(cell) for cell in row] for row in (table.columns, *table.rows)]
+    styles = ["dim", *(row[-1].style if isinstance(row[-1], Note) else "" for row in table.rows)]
+    label, *numbers, last = (max(map(width, column)) for column in zip(*rows, strict=True))
+    roomy = label + sum(numbers) + last + 2 * (len(numbers) + 2) <= EDGE
+    indent, gap = ("  ", "  ") if roomy else ("", " ")
+    room = EDGE - sum(numbers) - len(numbers)
+    label = min(label, max(room - last - 1, min(room, 24), 10))
+    for (name, *cells, outcome), style in zip(rows, styles, strict=True):
+        padded = (pad(cell, size, right=True) for cell, size in zip(cells, numbers, strict=True))
+        start = indent + gap.join([pad(name, label), *padded, ""])
+        if outcome and width(start + outcome) > EDGE:
+            yield [(start.rstrip(), "")]
+            start = " " * (EDGE - width(outcome))
+        yield [(start, "dim" if style == "dim" else ""), (outcome, style)]
 
 
 def _objectives(report: Report) -> Iterator[Line]:
@@ -193,13 +232,15 @@ def _findings(report: Report) -> Iterator[Line]:
 
 
 def _environment(report: Report) -> Iterator[Line]:
-    yield [("Environment:", "")]
-    for fact in report.environment:
-        yield from _fact(fact)
+    if report.environment:
+        yield from section_lines(Section("environment", "Environment", report.environment))
 
 
 def _command(command: str) -> Iterator[Line]:
     """A shell command, continued between its options. A long option is not broken, so that it can be copied."""
+    if not command:
+        return
+    yield [("Repeat the Run:", "")]
     words = shlex.split(clean(command))
     line = f"  {words[0]}"
     for before, word in itertools.pairwise(map(shlex.quote, words)):
@@ -213,20 +254,21 @@ def _command(command: str) -> Iterator[Line]:
     yield [(line, "")]
 
 
-def _verdict(report: Report, folder: str) -> Iterator[Line]:
-    yield [("Verdict: ", ""), (report.headline, report.verdict)]
-    yield from wrapped(report.sentence, "  ")
-    if folder:
-        # A path that is too long is not broken, so that it can be copied.
-        lead = "  Everything is in "
-        if width(lead + clean(folder)) > EDGE:
+def _verdict(report: Report, path: str, label: str) -> Iterator[Line]:
+    if report.headline:
+        yield [("Verdict: ", ""), (report.headline, report.style)]
+        yield from wrapped(report.sentence, "  ")
+    if path:
+        # A long path is never wrapped, so that it can be copied.
+        lead = f"  {label} "
+        if width(lead + clean(path)) > EDGE:
             yield [(lead.rstrip(), "dim")]
             lead = "  "
-        yield [(lead + clean(folder), "dim")]
+        yield [(lead + clean(path), "dim")]
 
 
 def _figures(report: Report) -> Iterator[Line]:
-    for section in report.sections:
+    for section in report.figures:
         yield from section_lines(section)
 
 

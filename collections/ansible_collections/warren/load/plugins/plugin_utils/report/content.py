@@ -29,10 +29,19 @@ def content(document: dict[str, t.Any]) -> Report:
     run, judgement = document["run"], document["judgement"]
     findings = tuple(_finding(one) for one in document["findings"])
     headline, sentence = wording.verdict_parts(document)
+    figures, standalone = sections(t.cast("Results", document)), standalone_phase(document)
+    own = [section for section in figures if standalone and section.id in standalone.sections]
+    started = str(run.get("started") or "")
     return Report(
+        title="Warren load test",
+        terminal_title="Warren Load Test Results",
         run_id=str(run.get("id")),
-        subject=_subject(run, sized=not standalone_phase(document)),
-        started=str(run.get("started") or ""),
+        subject=_subject(run, sized=not standalone),
+        started=started,
+        footer=(f"Started {started}. " if started else "")
+        + "Every figure is in results.json, and the raw data in samples/.",
+        answer=Fact(own[0].title, own[0].facts[0].text) if own else None,
+        style=judgement["verdict"],
         verdict=judgement["verdict"],
         green=bool(judgement.get("green")),
         headline=headline,
@@ -41,7 +50,7 @@ def content(document: dict[str, t.Any]) -> Report:
         problems=problems(document, findings),
         objectives=tuple(_objective(entry) for entry in judgement["objectives"]),
         findings=findings,
-        sections=sections(t.cast("Results", document)),
+        figures=figures,
         anatomy=_anatomy(document.get("anatomy") or []),
         slowest=_slowest((document["measurements"].get("latency") or {}).get("slowest") or []),
         environment=tuple(
@@ -119,7 +128,7 @@ def _anatomy(steps: t.Sequence[t.Mapping[str, t.Any]]) -> Table | None:
         )
         for row in steps
     )
-    return Table(("Step", "", "Takes", "Timer"), rows, ()) if rows else None
+    return Table(("Step", "", "Takes", "Timer"), rows) if rows else None
 
 
 def _slowest(calls: t.Sequence[t.Mapping[str, t.Any]]) -> Table | None:
@@ -133,4 +142,4 @@ def _slowest(calls: t.Sequence[t.Mapping[str, t.Any]]) -> Table | None:
         )
         for call in calls
     )
-    return Table(("Due, by the generator's clock", "Call", "Took", "Error"), rows, ()) if rows else None
+    return Table(("Due, by the generator's clock", "Call", "Took", "Error"), rows) if rows else None

@@ -13,7 +13,9 @@ judged or not decided. Names are the same in every run: no numbers, no run id.
 from __future__ import annotations
 
 import dataclasses
+import datetime
 import os
+import platform
 import re
 import sys
 import typing as t
@@ -24,6 +26,8 @@ from ansible import constants as C  # noqa: N812, Ansible's own name for it
 
 from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
 
+from .model import Case as Case  # noqa: PLC0414, released under this name
+from .model import Suite
 from .wording import audit_text
 
 try:
@@ -54,21 +58,6 @@ _STATE_OF_VERDICT = {
     "inconclusive": "skipped",
     "not judged": "skipped",
 }
-
-
-@dataclasses.dataclass
-class Case:
-    """One test case. ``kind`` is the type attribute of a failure or error, ``properties`` are left out if strict."""
-
-    classname: str
-    name: str
-    state: str = "passed"
-    seconds: float = 0.0
-    kind: str = ""
-    message: str = ""
-    text: str = ""
-    output: str = ""
-    properties: dict[str, str] = dataclasses.field(default_factory=dict)
 
 
 class StrictSuite(TestSuite):
@@ -121,6 +110,30 @@ def build(
     root.append(element)
     ET.indent(root)
     return b'<?xml version="1.0" encoding="utf-8"?>\n' + ET.tostring(root, encoding="utf-8") + b"\n"
+
+
+def render(suite: Suite) -> bytes:
+    """Return the XML of a report's suite. Raises RuntimeError without junit-xml."""
+    return build(
+        suite.cases, name=suite.name, timestamp=suite.timestamp, hostname=suite.hostname, properties=suite.properties
+    )
+
+
+def run_suite(document: t.Mapping[str, t.Any], folder: str) -> Suite:
+    """Return the suite of the run whose results are in ``folder``."""
+    return Suite(
+        suite_name(document["run"]),
+        document_cases(document, folder),
+        str(document["run"].get("started") or "")[:19],
+        str((document["environment"].get("controller") or {}).get("host") or ""),
+        suite_properties(document, folder),
+    )
+
+
+def current_suite(cases: t.Sequence[Case], **properties: str) -> Suite:
+    """Return a suite with the current time and the name of this host."""
+    now = datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%S")
+    return Suite("warren.load", cases, now, platform.node(), properties)
 
 
 def suite_name(run: t.Mapping[str, t.Any]) -> str:

@@ -9,13 +9,14 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 
 from .banner import render, section_lines
 from .content import content
 
 if t.TYPE_CHECKING:
-    from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Table
+    from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Section, Table
 
     from .model import Finding, Objective, Problem, Report
 
@@ -35,21 +36,29 @@ _VERDICT_SIGNS = {"pass": "✅", "fail": "❌", "inconclusive": "❔", "invalid"
 
 
 def markdown(document: dict[str, t.Any]) -> str:
-    """The report: verdict, problems, objectives, findings, and folded away the figures and the environment."""
-    report = content(document)
+    """Return the Markdown report of a run."""
+    return report_markdown(content(document))
+
+
+def report_markdown(report: Report) -> str:
+    """Return any report as Markdown. The figures and the environment of a run are collapsed."""
     lines = [*_head(report), *_problems(report.problems), *_objectives(report.objectives), *_findings(report.findings)]
+    for section in report.sections:
+        lines += _section(section)
     if report.anatomy:
         lines += ["**Where the time goes** from a create until its containers are seen running, on average", ""]
-        lines += _table(report.anatomy, "|---|---|--:|--:|")
-    figures = [line for one in report.sections if one.id != "configuration" for line in section_lines(one)]
-    lines += _folded("Figures", _fenced(render(figures)[:_MOST_FIGURES], "text"))
+        lines += _table(report.anatomy, (2, 3))
+    if report.figures:
+        figures = [line for one in report.figures if one.id != "configuration" for line in section_lines(one)]
+        lines += _folded("Figures", _fenced(render(figures)[:_MOST_FIGURES], "text"))
     if report.slowest:
-        lines += _folded("Slowest calls", _table(report.slowest, "|---|---|--:|---|"))
-    facts = [f"| {escaped(fact.name)} | {escaped(fact.text)} |" for fact in report.environment]
-    if report.started:
-        facts.append(f"| Started | {escaped(report.started)} |")
-    lines += _folded("Repeat the run", _fenced(clean(report.command)[:_LONGEST_COMMAND], "sh"))
-    return "\n".join([*lines, *_folded("Environment", ["| | |", "|---|---|", *facts, ""])])
+        lines += _folded("Slowest calls", _table(report.slowest, (2,)))
+    if report.command:
+        lines += _folded("Repeat the run", _fenced(clean(report.command)[:_LONGEST_COMMAND], "sh"))
+    if facts := [f"| {escaped(fact.name)} | {escaped(fact.text)} |" for fact in report.environment]:
+        facts += [f"| Started | {escaped(report.started)} |"] if report.started else []
+        lines += _folded("Environment", ["| | |", "|---|---|", *facts, ""])
+    return "\n".join(lines)
 
 
 def escaped(text: t.Any, longest: int = _LONGEST) -> str:
@@ -62,9 +71,13 @@ def escaped(text: t.Any, longest: int = _LONGEST) -> str:
 
 
 def _head(report: Report) -> list[str]:
-    trust, sign = report.trust, _VERDICT_SIGNS.get(report.verdict, "➖")
-    lines = [f"### {sign} Warren load test: {escaped(report.headline.partition(' ')[2])}", ""]
+    if not report.headline:
+        return [f"### {escaped(report.title)}", ""]
+    trust, sign = report.trust, _VERDICT_SIGNS.get(report.style, "➖")
+    lines = [f"### {sign} {escaped(report.title)}: {escaped(report.headline.partition(' ')[2])}", ""]
     lines += [f"**{escaped(report.sentence)}**", ""]
+    if not trust:
+        return lines
     if trust.incomplete:
         lines += [f"> **Incomplete**: {escaped(trust.incomplete)}.", ""]
     lines += [f"Run `{clean(report.run_id).replace('`', '')}`: {escaped(report.subject)}.", ""]
@@ -83,12 +96,30 @@ def _fenced(text: str, language: str) -> list[str]:
     return [f"```{language}", re.sub(r"`{3,}", "", text), "```", ""]
 
 
-def _row(cells: t.Iterable[str]) -> str:
-    return f"| {' | '.join(escaped(cell, 200) for cell in cells)} |"
+def _row(cells: t.Iterable[str | Note], *, bold: bool = False) -> str:
+    texts = (escaped(cell, 200) for cell in cells)
+    return f"| {' | '.join(f'**{text}**' if text and bold else text for text in texts)} |"
 
 
-def _table(table: Table, alignment: str) -> list[str]:
-    return [_row(table.columns).replace("|  |", "| |"), alignment, *map(_row, table.rows), ""]
+def _table(table: Table, numeric: tuple[int, ...]) -> list[str]:
+    """Return a table whose ``numeric`` columns are right-aligned. Failing rows are bold."""
+    alignment = "".join("--:|" if index in numeric else "---|" for index in range(len(table.columns)))
+    rows = (_row(row, bold=any(isinstance(cell, Note) and cell.style == "fail" for cell in row)) for row in table.rows)
+    return [_row(table.columns).replace("|  |", "| |"), f"|{alignment}", *rows, ""]
+
+
+def _section(section: Section) -> list[str]:
+    lines = [line for note in (*section.paragraphs, *section.notes) for line in (escaped(note), "")]
+    for table in section.tables:
+        lines += _table(table, table.numeric)
+    items = [f"{'  ' * fact.name.startswith(' ')}- {escaped(f'{fact.name}: {fact.text}')}" for fact in section.facts]
+    items += [f"- {escaped(item)}" for item in section.items]
+    lines += [*items, ""] if items else []
+    if section.footnote:
+        lines += [f"<sub>{escaped(section.footnote)}</sub>", ""]
+    if section.folded:
+        return _folded(escaped(section.title), lines)
+    return [f"**{escaped(section.title)}**", "", *lines] if section.title else lines
 
 
 def _problems(problems: t.Sequence[Problem]) -> list[str]:

@@ -2,16 +2,17 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a report says, whatever its format. PRIVATE to the collection.
+"""The format-independent content of a report on a run, a comparison or a history.
 
-Every text is plain and may come from a server or a user: renderers escape it.
+PRIVATE to the collection. Texts are plain and may come from a server or a user, so renderers escape them.
 """
 
 from __future__ import annotations
 
 import dataclasses
+from collections.abc import Mapping, Sequence
 
-from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Section, Table
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart, Fact, Note, Section, Table
 
 
 @dataclasses.dataclass(frozen=True)
@@ -78,25 +79,72 @@ class Trust:
     incomplete: str
 
 
+@dataclasses.dataclass
+class Case:
+    """One test case. ``kind`` is the type attribute of a failure or error, ``properties`` are left out if strict."""
+
+    classname: str
+    name: str
+    state: str = "passed"
+    seconds: float = 0.0
+    kind: str = ""
+    message: str = ""
+    text: str = ""
+    output: str = ""
+    properties: dict[str, str] = dataclasses.field(default_factory=dict)
+
+
 @dataclasses.dataclass(frozen=True)
+class Suite:
+    """The JUnit test suite of a report."""
+
+    name: str = ""
+    cases: Sequence[Case] = ()
+    timestamp: str = ""
+    hostname: str = ""
+    properties: Mapping[str, str] = dataclasses.field(default_factory=dict)
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
 class Report:
-    run_id: str
-    subject: str
-    """``scale small, 50 services of 3, 109 s``."""
-    started: str
-    verdict: str
-    green: bool
-    headline: str
-    """``✓ PASS``."""
-    sentence: str
-    trust: Trust
-    problems: tuple[Problem, ...]
-    objectives: tuple[Objective, ...]
-    findings: tuple[Finding, ...]
-    sections: tuple[Section, ...]
-    anatomy: Table | None
-    slowest: Table | None
-    environment: tuple[Fact, ...]
-    command: str
-    command_recorded: bool
+    """The content of a report on a run, a comparison or a history. Renderers skip the fields that are empty."""
+
+    title: str
+    terminal_title: str = ""
+    """Replaces the title in a terminal."""
+    subject: str = ""
+    """One line on what the report covers, such as ``scale small, 50 services of 3, 109 s``."""
+    verdict: str = ""
+    green: bool = False
+    style: str = ""
+    """The objective verdict whose sign and color the headline uses."""
+    headline: str = ""
+    """The verdict with its sign, such as ``✓ PASS``."""
+    sentence: str = ""
+    """The reason for the verdict."""
+    sections: Sequence[Section] = ()
+    links: Sequence[Note] = ()
+    """The navigation links of the HTML page."""
+    chart_legend: str = ""
+    playbook: str = "report"
+    """The playbook that renders the HTML page again."""
+    footer: str = ""
+    suite: Suite = dataclasses.field(default_factory=Suite)
+
+    # Only the report of a single run has these.
+    run_id: str = ""
+    started: str = ""
+    answer: Fact | None = None
+    """The main result of a standalone phase, shown next to the verdict."""
+    trust: Trust | None = None
+    problems: tuple[Problem, ...] = ()
+    objectives: tuple[Objective, ...] = ()
+    findings: tuple[Finding, ...] = ()
+    figures: tuple[Section, ...] = ()
+    charts: Sequence[Chart] = ()
+    anatomy: Table | None = None
+    slowest: Table | None = None
+    environment: tuple[Fact, ...] = ()
+    command: str = ""
+    command_recorded: bool = False
     """False if the command was derived from the results, and may lack the inventory and settings."""

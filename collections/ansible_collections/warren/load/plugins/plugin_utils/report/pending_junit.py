@@ -10,8 +10,6 @@ PRIVATE to the collection.
 from __future__ import annotations
 
 import contextlib
-import datetime
-import platform
 import typing as t
 from pathlib import Path
 
@@ -19,7 +17,7 @@ from ansible import context
 
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
 
-from .junit import MISSING, PLAYBOOK, Case, build, callback_writes
+from .junit import MISSING, PLAYBOOK, Case, callback_writes, current_suite, render
 
 PENDING = "interrupted"
 REGISTERED = "load_junit"
@@ -52,8 +50,7 @@ def _write(path: Path, kind: str, text: str) -> None:
     playbook = Path(next(iter(context.CLIARGS.get("args") or ()), "playbook")).name
     name = playbook.removesuffix(".yml").removesuffix(".yaml").removeprefix("warren.load.").replace("_", "-")
     case = Case(PLAYBOOK, f"{name} runs to its end", "error", kind=kind, message=" ".join(text.split()), text=text)
-    now = datetime.datetime.now(datetime.UTC).strftime("%Y-%m-%dT%H:%M:%S")
     # An unwritable results folder is refused by `beforehand`, with the remedy.
     with contextlib.suppress(OSError):
         path.parent.mkdir(parents=True, exist_ok=True)
-        write_whole(path, build([case], name="warren.load", timestamp=now, hostname=platform.node()))
+        write_whole(path, render(current_suite([case])))

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 from pathlib import Path
 
@@ -19,15 +20,17 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 from .banner import banner, render
 from .content import content
 from .html import page
-from .junit import MISSING, build, document_cases, suite_name, suite_properties
-from .markdown import markdown
+from .junit import MISSING, run_suite
+from .junit import render as render_junit
+from .markdown import report_markdown
+from .model import Report
 from .screen import COLUMNS, verbose, warn
 from .summary import summary
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line
 
-__all__ = ["files", "printed_lines", "screen_lines", "shown", "write_all"]
+__all__ = ["files", "printed_lines", "screen_lines", "shown", "text_files", "write_all"]
 
 PAGE = "report.html"
 
@@ -46,18 +49,19 @@ def printed_lines(document: dict[str, t.Any], folder: Path, written: t.Sequence[
 
 
 def files(document: dict[str, t.Any], folder: Path, *, junit: bool = True) -> dict[str, bytes]:
-    """Name -> content of every report; without ``junit``, or without junit-xml, of all but junit.xml."""
-    texts = {"report.txt": render(screen_lines(document, folder)) + "\n", "report.md": markdown(document)}
+    """Return the content of each report of a run by file name. junit.xml needs ``junit`` and the junit-xml package."""
+    report = content(document)
+    if junit:
+        report = dataclasses.replace(report, suite=run_suite(document, str(folder)))
+    text = render(screen_lines(document, folder))
+    return text_files(report, text) | {PAGE: _page(document, folder, f"{text}\n")}
+
+
+def text_files(report: Report, text: str) -> dict[str, bytes]:
+    """Return report.txt with ``text``, report.md, and junit.xml if the report has cases and junit-xml is installed."""
+    texts = {"report.txt": f"{text}\n", "report.md": report_markdown(report)}
     made = {name: text.encode("utf-8", "replace") for name, text in texts.items()}
-    if junit and not MISSING:
-        made["junit.xml"] = build(
-            document_cases(document, str(folder)),
-            name=suite_name(document["run"]),
-            timestamp=str(document["run"].get("started") or "")[:19],
-            hostname=str((document["environment"].get("controller") or {}).get("host") or ""),
-            properties=suite_properties(document, str(folder)),
-        )
-    return made | {PAGE: _page(document, folder, texts["report.txt"])}
+    return made | ({"junit.xml": render_junit(report.suite)} if report.suite.cases and not MISSING else {})
 
 
 def write_all(folder: Path, made: dict[str, bytes], write: t.Callable[[Path, bytes], None]) -> t.Iterator[str]:

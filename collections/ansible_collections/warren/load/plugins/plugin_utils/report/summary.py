@@ -24,7 +24,6 @@ SCREEN = 40  # lines
 MOST_EVIDENCE = 4
 MOST_STEPS = 4
 CELL = (WIDTH - 2) // 2  # columns for an objective's label, value and limit
-_TITLE = "Warren Load Test Results"
 # By section: the facts of the guide's sample output, and a scenario's main figures if there is room.
 _GUIDE: dict[str, tuple[str, ...]] = {
     "configuration": ("",),
@@ -43,9 +42,9 @@ def summary(report: Report, path: str = "", columns: int = WIDTH) -> list[Line]:
 
 
 def _summary(report: Report, path: str, columns: int, wanted: dict[str, tuple[str, ...]]) -> list[Line]:
-    title: list[Line] = [[(f"━━ {_TITLE} ".ljust(columns, "━"), "title")]]
+    title: list[Line] = [[(f"━━ {report.terminal_title} ".ljust(columns, "━"), "title")]]
     problems = [list(_problem(problem, columns)) for problem in report.problems]
-    if report.trust.incomplete:
+    if report.trust and report.trust.incomplete:
         problems.insert(0, _text(f"INCOMPLETE: {report.trust.incomplete}.", "", columns, "error"))
     facts = list(_facts(report, columns, wanted))
     before = [*problems, list(_trust(report, columns)), facts, _objectives(report, columns)]
@@ -81,6 +80,8 @@ def _problem(problem: Problem, columns: int) -> Iterator[Line]:
 
 
 def _trust(report: Report, columns: int) -> Iterator[Line]:
+    if not report.trust:
+        return
     starred = {mark for row in report.objectives if row.kind == "judged" for mark in row.marks}
     for mark in report.trust.marks:
         yield from _text(mark.text, "* " if mark.name in starred else "  ", columns, "mark")
@@ -89,7 +90,7 @@ def _trust(report: Report, columns: int) -> Iterator[Line]:
 
 
 def _facts(report: Report, columns: int, wanted: dict[str, tuple[str, ...]]) -> Iterator[Line]:
-    for section in report.sections:
+    for section in report.figures:
         facts = [fact for fact in section.facts if fact.name.startswith(wanted.get(section.id, ()))]
         if facts:
             yield [(f"{section.title}:", "")]

@@ -30,7 +30,7 @@ def compare(tmp_path):
         for side, documents in (("base", base), ("new", new)):
             stored_runs.store(tmp_path / side, *documents)
             sets.append(read_set(sorted((tmp_path / side).glob("*/results.json"))))
-        return two_sets.sheet(*sets, THRESHOLD, same_settings=True)
+        return two_sets.report(*sets, THRESHOLD, same_settings=True)
 
     return run
 
@@ -46,8 +46,8 @@ def random_splits(factors, runs):
 
 
 def test_an_unchanged_program_is_green(compare):
-    sheet = compare(*recorded_runs())
-    assert (sheet.verdict, sheet.green) == ("no change", True)
+    report = compare(*recorded_runs())
+    assert (report.verdict, report.green) == ("no change", True)
 
 
 @known_fault("runs that broke off are dropped")

@@ -12,9 +12,10 @@ import random
 
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import CATALOG
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import record
+from ansible_collections.warren.load.plugins.plugin_utils.history.content import short_report
 from ansible_collections.warren.load.plugins.plugin_utils.history.folder import read_runs
 from ansible_collections.warren.load.plugins.plugin_utils.history.groups import groups
-from ansible_collections.warren.load.plugins.plugin_utils.history.summary import summary
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import report_lines
 from ansible_collections.warren.load.tests.support import stored_runs
 from ansible_collections.warren.load.tests.support.decisions import known_fault, recorded_runs
 
@@ -34,7 +35,7 @@ def test_three_failed_nights_that_are_100_times_as_slow(tmp_path):
         stored_runs.store(tmp_path, run)
     runs = read_runs(tmp_path)
     found = groups(runs.records)
-    text = " ".join(part for line in summary(runs, found, "") for part, _style in line)
+    text = " ".join(part for line in report_lines(short_report(runs, found)) for part, _style in line)
     assert found[0].changes or "fail" in text
 
 

@@ -11,14 +11,14 @@ import json
 import typing as t
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
+
 from . import charts_calls, charts_capacity, charts_cluster, charts_processes, flame
-from .charts_base import Chart, Table
 from .series import MALFORMED, Run
 
 if t.TYPE_CHECKING:
     import os
 
-__all__ = ["Chart", "Table", "charts"]
 
 # In page order. Those on the time axis stand together, so that they line up.
 BUILDERS = (

@@ -2,15 +2,15 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What all charts share: the Chart type, colors, escaping and the time axis. PRIVATE to the collection."""
+"""What all charts share: colors, escaping and the time axis. PRIVATE to the collection."""
 
 from __future__ import annotations
 
-import dataclasses
 import html
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import number
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Table
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean, clip
 
 if t.TYPE_CHECKING:
@@ -24,24 +24,6 @@ BLUE, ORANGE, GREEN, PURPLE, TEAL, PINK, BROWN = PALETTE = (
 )
 RED, GRAY = "#e5383b", "#858e9b"
 TABLE_ROWS = 12
-
-
-class Table(t.NamedTuple):
-    """The text alternative of a chart. Cells are plain text."""
-
-    header: list[str]
-    rows: list[list[str]]
-
-
-@dataclasses.dataclass(frozen=True)
-class Chart:
-    """One chart. ``title`` and ``summary`` are plain text; ``figure`` is Plotly JSON, with its height in the layout."""
-
-    id: str
-    title: str
-    summary: str
-    figure: dict[str, t.Any]
-    table: Table
 
 
 def label(text: object, most: int = 60) -> str:

@@ -15,9 +15,9 @@ from collections import defaultdict
 
 from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import quantile
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
 
 from . import charts_base as base
-from .charts_base import Chart
 from .series import without_round
 
 if t.TYPE_CHECKING:

@@ -10,10 +10,10 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.capacity.answer import PREDICTED, fits
 from ansible_collections.warren.load.plugins.module_utils.capacity.search import DIMENSIONS
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
 from ansible_collections.warren.load.plugins.plugin_utils._phases.capacity import exponent_text, outcome
 
 from . import charts_base as base
-from .charts_base import Chart
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator

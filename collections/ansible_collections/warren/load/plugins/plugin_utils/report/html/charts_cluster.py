@@ -14,11 +14,11 @@ import typing as t
 from collections import Counter, defaultdict
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
 from ansible_collections.warren.load.plugins.plugin_utils._phases import standalone_phase
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import MEANING
 
 from . import charts_base as base
-from .charts_base import Chart
 from .series import MALFORMED, NODES, finite, rows, without_round
 
 if t.TYPE_CHECKING:

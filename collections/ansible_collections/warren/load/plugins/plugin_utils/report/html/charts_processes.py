@@ -14,10 +14,10 @@ import typing as t
 from collections import Counter, defaultdict
 
 from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 
 from . import charts_base as base
-from .charts_base import Chart
 from .series import RAFT, Process, host_label
 
 if t.TYPE_CHECKING:
@@ -106,7 +106,19 @@ def _band(run: Run, what: str, curves: list[Curve]) -> list[Row]:
     ]
 
 
-def _by_node(run: Run, key: str, title: str, what: str, unit: str, curves: dict[Process, Curve]) -> Iterator[Chart]:
+def _by_node(
+    run: Run,
+    key: str,
+    title: str,
+    what: str,
+    unit: str,
+    curves: dict[Process, Curve],
+    *,
+    height: int = 270,
+    yaxis: Row | None = None,
+    shapes: t.Sequence[Row] = (),
+    connect_gaps: bool = False,
+) -> Iterator[Chart]:
     """A line for each process. Many workers or hosts become a band, with lines for the outliers."""
     curves = {one: curve for one, curve in curves.items() if any(value is not None for value in curve)}
     if not curves:
@@ -131,6 +143,8 @@ def _by_node(run: Run, key: str, title: str, what: str, unit: str, curves: dict[
     rows = [(names[one], peaks[one], curves[one].index(peaks[one]) * run.width) for one in ranked]
     top = next((row for one, row in zip(ranked, rows, strict=True) if kinds[one] != "other"), rows[0])
     summary = f"{what}; {top[0]} peaked at {quantity(top[1], unit)} after {top[2]} s"
+    traces = [trace | {"connectgaps": True} if connect_gaps else trace for trace in bands + lines]
+    axis = base.axis(unit or title.lower(), hoverformat=",.1~f") | (yaxis or {})
     yield Chart(
         key,
         title if key == "host-cpu" else base.marked(run, title, "simulator"),
@@ -140,7 +154,7 @@ def _by_node(run: Run, key: str, title: str, what: str, unit: str, curves: dict[
             if bands
             else "."
         ),
-        base.over_time(run, bands + lines, base.axis(unit or title.lower(), hoverformat=",.1~f")),
+        base.over_time(run, traces, axis, height, shapes=list(shapes)),
         base.table(["Name", f"Peak ({unit})" if unit else "Peak", "At (s)"], rows),
     )
 
@@ -166,10 +180,7 @@ def host_cpu(run: Run) -> Iterator[Chart]:
     if any(saturated.values()):
         host = max(saturated, key=saturated.__getitem__)
         what += f"; {clean(host)} reached {SATURATED} % in {saturated[host]} of {len(run.centers)} intervals"
-    for chart in _by_node(run, "host-cpu", "CPU by host", what, "%", curves):
-        chart.figure["layout"]["height"] = 230
-        chart.figure["layout"]["yaxis"]["range"] = [0, 105]
-        yield chart
+    yield from _by_node(run, "host-cpu", "CPU by host", what, "%", curves, height=230, yaxis={"range": [0, 105]})
 
 
 def memory(run: Run) -> Iterator[Chart]:
@@ -178,15 +189,13 @@ def memory(run: Run) -> Iterator[Chart]:
     sizes = {one: _held(run, one, own[gauge]) for one, own in run.metrics.items() if gauge in own}
     sizes |= {one: own["rss_bytes"] for one, own in run.usage.items() if own["rss_bytes"]}
     curves = {one: _peaks(run, points, 1 / MEGABYTE) for one, points in sizes.items()}
-    for chart in _by_node(run, "memory", "Memory", "Resident memory", "MB", curves):
-        for one in run.get("judgement.objectives") or []:
-            # A limit far above the curves would flatten them.
-            if (
-                one["id"] in ("manager-memory", "worker-memory")
-                and (one["value"] or 0) > (one["limit"] or math.inf) / 2
-            ):
-                chart.figure["layout"]["shapes"].append(base.limit(f"{one['label']} limit", one["limit"]))
-        yield chart
+    limits = [
+        base.limit(f"{one['label']} limit", one["limit"])
+        for one in run.get("judgement.objectives") or []
+        # A limit far above the curves would flatten them.
+        if one["id"] in ("manager-memory", "worker-memory") and one["limit"] and (one["value"] or 0) > one["limit"] / 2
+    ]
+    yield from _by_node(run, "memory", "Memory", "Resident memory", "MB", curves, shapes=limits)
 
 
 def goroutines(run: Run) -> Iterator[Chart]:
@@ -211,11 +220,7 @@ def raft(run: Run) -> Iterator[Chart]:
         means = [(at, (s1 - s0) / (n1 - n0)) for (_at, n0, s0), (at, n1, s1) in itertools.pairwise(scrapes) if n1 > n0]
         curves[process] = [max(one) * 1e3 if one else None for one in run.binned(p for p in means if p[1] >= 0)]
     what = "Mean time of a Raft commit, averaged between two metrics scrapes"
-    for chart in _by_node(run, "raft", "Raft commit time", what, "ms", curves):
-        chart.figure["layout"]["height"] = 230
-        for trace in chart.figure["data"]:
-            trace["connectgaps"] = True
-        yield chart
+    yield from _by_node(run, "raft", "Raft commit time", what, "ms", curves, height=230, connect_gaps=True)
 
 
 def soak(run: Run) -> Iterator[Chart]:
@@ -241,8 +246,8 @@ def soak(run: Run) -> Iterator[Chart]:
         rate = run.get(f"measurements.resources.{key}_growth")
         if rate:
             what += f"; the fastest sustained growth is {_interval(rate)} {unit or 'files'} per minute"
-        for chart in _by_node(run, f"soak-{key.replace('_', '-')}", f"Soak trend: {title}", what, unit, curves):
-            chart.figure["layout"]["yaxis"]["title"]["text"] = f"change ({unit or 'files'})"
+        name, yaxis = f"soak-{key.replace('_', '-')}", base.axis(f"change ({unit or 'files'})")
+        for chart in _by_node(run, name, f"Soak trend: {title}", what, unit, curves, yaxis=yaxis):
             yield dataclasses.replace(chart, summary=f"{what}.")
 
 

@@ -16,11 +16,11 @@ from ansible_collections.warren.load.plugins.module_utils.pprof import reading
 from ansible_collections.warren.load.plugins.module_utils.pprof.flame import Node
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError
 from ansible_collections.warren.load.plugins.module_utils.pprof.views import origin, shortened
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.summary import MODULE
 
 from . import charts_base as base
-from .charts_base import Chart
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator

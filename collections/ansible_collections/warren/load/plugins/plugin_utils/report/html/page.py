@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Render report.html: one file that opens offline. PRIVATE to the collection.
+"""Render a report as one HTML file that opens offline. PRIVATE to the collection.
 
 This folder has no __init__.py, so that it cannot shadow the standard library's ``html``.
 """
@@ -10,10 +10,12 @@ This folder has no __init__.py, so that it cannot shadow the standard library's 
 from __future__ import annotations
 
 import base64
+import dataclasses
 import functools
 import hashlib
 import json
 import os
+import statistics
 import typing as t
 import urllib.parse
 from pathlib import Path
@@ -22,6 +24,7 @@ import jinja2
 from markupsafe import Markup
 
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
+from ansible_collections.warren.load.plugins.module_utils.units import number
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import Objective, Report, content
 
@@ -37,49 +40,62 @@ _HEADLINE = (
     "containers-running",
     "manager-memory",
 )
+_MIN_SPAN = 0.2  # of the middle value, so that a dot plot does not magnify tiny differences
 _JSON_ESCAPES = str.maketrans({"<": "\\u003c"})  # only "<" can end a script element
 
 
 def render(document: dict[str, t.Any], folder: Path) -> bytes:
-    """The page of a run whose samples are in ``folder``."""
-    report = content(document)
+    """Return the page of the run whose samples are in ``folder``."""
+    return report_page(dataclasses.replace(content(document), charts=charts.charts(document, folder)), folder)
+
+
+def report_page(report: Report, folder: Path) -> bytes:
+    """Return any report as a page that will be stored in ``folder``."""
     # Chart text also comes from sample files, which an older release may have stored unmasked.
-    masked = functools.cache(Secrets().out_of)
-    found = charts.charts(document, folder)
-    return with_charts(
-        "page.html.j2",
-        _mapped({chart.id: chart.figure for chart in found}, masked),
-        report=report,
-        headline=_headline(report),
-        charts=[
-            {
-                "id": chart.id,
-                **_mapped({"title": chart.title, "summary": chart.summary, **chart.table._asdict()}, masked),
-            }
-            for chart in found
-        ],
-    )
-
-
-def with_charts(template: str, figures: dict[str, t.Any], **values: t.Any) -> bytes:
-    """A page whose template gets ``values``, the style sheet, and the scripts that draw Plotly ``figures``."""
+    mask = functools.cache(Secrets().out_of)
+    figures = {chart.id: _map_strings(chart.figure, mask) for chart in report.charts}
+    figures |= {chart.id: chart.figure for section in report.sections for chart in section.charts}
     plotly = plotly_js.bundle() if figures else None
     script = _read("charts.js") + _read("loader.js")
-    page = _template(template).render(
-        **values,
+    page = _template().render(
+        report=report,
+        headline=_headline(report),
+        mask=lambda value: _map_strings(value, mask),
+        href=functools.partial(_href, folder),
+        plot=_dot_plot,
         plotly=plotly,
         policy=_policy([script, plotly.source] if plotly else []),
-        style=Markup(_read("page.css")),
+        style=Markup(_read("page.css") + (_read("sections.css") if report.sections else "")),
         script=Markup(script),
         figures=Markup(json.dumps(figures, separators=(",", ":"), allow_nan=False).translate(_JSON_ESCAPES)),
     )
     return page.encode("utf-8", "replace")
 
 
-def report_link(run: Path, folder: Path) -> str:
-    """The link from a page in ``folder`` to the report in the folder ``run``; empty if that has none."""
-    report = run / "report.html"
+def _href(folder: Path, link: Path | str) -> str:
+    """Return the URL of a note's link, as seen from ``folder``. Empty if the linked run has no report."""
+    if isinstance(link, str):
+        return link
+    report = link / "report.html"
     return urllib.parse.quote(os.fsencode(os.path.relpath(report, folder))) if os.path.isfile(report) else ""
+
+
+def _dot_plot(sides: t.Mapping[str, t.Sequence[float]]) -> dict[str, object]:
+    """Return the positions of each run's dot and each side's mean, in percent of an axis from ``low`` to ``high``."""
+    values = [value for side in sides.values() for value in side]
+    middle = (min(values) + max(values)) / 2
+    span = max(max(values) - min(values), _MIN_SPAN * middle)
+    low = middle - span / 2
+
+    def x(value: float) -> str:
+        return f"{100 * (value - low) / span:.1f}%"
+
+    rows = [
+        {"side": name, "mean": x(statistics.geometric_mean(side)), "dots": [(x(one), number(one)) for one in side]}
+        for name, side in sides.items()
+        if side
+    ]
+    return {"low": number(low), "high": number(low + span), "rows": rows}
 
 
 def _headline(report: Report) -> list[Objective]:
@@ -99,12 +115,12 @@ def _policy(scripts: t.Sequence[str]) -> str:
     )
 
 
-def _mapped(value: t.Any, change: t.Callable[[str], str]) -> t.Any:
+def _map_strings(value: t.Any, change: t.Callable[[str], str]) -> t.Any:
     """A copy of JSON data with ``change`` applied to each string value."""
     if isinstance(value, dict):
-        return {key: _mapped(entry, change) for key, entry in value.items()}
+        return {key: _map_strings(entry, change) for key, entry in value.items()}
     if isinstance(value, (list, tuple)):
-        return [_mapped(entry, change) for entry in value]
+        return [_map_strings(entry, change) for entry in value]
     return change(value) if isinstance(value, str) else value
 
 
@@ -113,7 +129,7 @@ def _read(name: str) -> str:
 
 
 @functools.cache
-def _template(name: str) -> jinja2.Template:
+def _template() -> jinja2.Template:
     environment = jinja2.Environment(
         loader=jinja2.FileSystemLoader(_TEMPLATES),
         autoescape=True,
@@ -122,4 +138,4 @@ def _template(name: str) -> jinja2.Template:
         trim_blocks=True,
         lstrip_blocks=True,
     )
-    return environment.get_template(name)
+    return environment.get_template("page.html.j2")

@@ -187,7 +187,7 @@ def test_check_mode_writes_nothing(shown, tmp_path):
     store(tmp_path, run(0))
     assert act(tmp_path, check=True)["files"] == []
     assert not (tmp_path / "history").exists()
-    assert printed(shown).startswith("History: 1 run in 1 group of comparable runs.")
+    assert "History: 1 run in 1 group of comparable runs." in printed(shown)
 
 
 def test_a_folder_that_cannot_be_written_still_gets_its_summary(shown, tmp_path):

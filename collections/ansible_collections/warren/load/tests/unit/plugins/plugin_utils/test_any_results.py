@@ -16,10 +16,10 @@ from hypothesis import strategies as st
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCALES, load_rows
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import width
+from ansible_collections.warren.load.plugins.plugin_utils._released.comparison import compare
+from ansible_collections.warren.load.plugins.plugin_utils._released.comparison import markdown as comparison_markdown
+from ansible_collections.warren.load.plugins.plugin_utils._released.comparison import screen_lines as comparison_lines
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.two_runs import compare
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.two_runs import markdown as comparison_markdown
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.two_runs import screen_lines as comparison_lines
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import LIMIT as COMMENT
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import files, printed_lines, screen_lines

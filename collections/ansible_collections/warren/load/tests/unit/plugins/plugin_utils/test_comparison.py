@@ -10,13 +10,13 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.phases.await_report import by_ticks
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import width
-from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.two_runs import (
+from ansible_collections.warren.load.plugins.plugin_utils._released.comparison import (
     CHANCE,
     compare,
     markdown,
     screen_lines,
 )
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 
 

@@ -24,8 +24,8 @@ from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED
 from ansible_collections.warren.load.plugins.module_utils.node import evidence as on_node
 from ansible_collections.warren.load.plugins.module_utils.node import supervision
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import log_lines
+from ansible_collections.warren.load.plugins.plugin_utils._released.comparison import compare, markdown
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.two_runs import compare, markdown
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import cleared, encode, load
 from ansible_collections.warren.load.tests.support.secret_forms import DIGEST, FORMS, PACKED, SECRET

@@ -8,17 +8,19 @@ import json
 import random
 import xml.etree.ElementTree as ET
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import width
-from ansible_collections.warren.load.plugins.plugin_utils.comparing import formats, one_set, two_sets
+from ansible_collections.warren.load.plugins.plugin_utils.comparing import one_set, set_report, two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import changes
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.conditions import conditions, differences
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import conclude, threshold_of
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import GAUGE, readings
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.profile_gains import Gains
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, find_set, read_set
-from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render, report_lines
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, load
 from ansible_collections.warren.load.tests.support.stored_runs import HOSTILE, RELEASED, objective, run, store
@@ -126,37 +128,37 @@ def test_a_faster_program_fails_if_only_it_misses_an_objective(name, in_base, in
     base, new = sides(0.5)
     fail(base.documents[:in_base], name)
     fail(new.documents[:in_new], name)
-    sheet = two_sets.sheet(base, new, 5)
-    assert (sheet.verdict, sheet.green) == (verdict, verdict == "faster")
-    assert any(note.startswith("Objectives that failed in new runs") for note in sheet.notes)
+    report = two_sets.report(base, new, 5)
+    assert (report.verdict, report.green) == (verdict, verdict == "faster")
+    assert any(note.startswith("Objectives that failed in new runs") for note in report.summary["notes"])
 
 
 @pytest.mark.parametrize(("errors", "verdict"), [(1, "no change"), (8, "fails")])
 def test_errors_of_the_new_program(errors, verdict):
     base, new = sides()
     new.errors = ["the manager died"] * errors
-    sheet = two_sets.sheet(base, new, 5)
-    assert sheet.verdict == verdict
-    assert "the manager died" in " ".join(sheet.notes)
+    report = two_sets.report(base, new, 5)
+    assert report.verdict == verdict
+    assert "the manager died" in " ".join(report.summary["notes"])
 
 
 def test_unlike_runs_cannot_be_compared_unless_the_program_made_them_so():
     base, new = sides()
     new.documents[3]["run"]["dialect"] = "tasks"
-    sheet = two_sets.sheet(base, new, 5)
-    assert (sheet.verdict, sheet.green, sheet.notes[0]) == (
+    report = two_sets.report(base, new, 5)
+    assert (report.verdict, report.green, report.summary["notes"][0]) == (
         "error",
         False,
         "Not the same dialect: containers, now tasks.",
     )
-    assert two_sets.sheet(base, new, 5, same_settings=True).verdict == "no change"
+    assert two_sets.report(base, new, 5, same_settings=True).verdict == "no change"
 
 
 def test_runs_from_different_times_are_marked():
     base, new = sides()
-    assert two_sets.APART not in two_sets.sheet(base, new, 5).notes
-    base.documents, new.documents = base.documents[:2], new.documents[3:]
-    assert two_sets.APART in two_sets.sheet(base, new, 5).notes
+    assert two_sets.APART not in two_sets.report(base, new, 5).summary["notes"]
+    base, new = RunSet(base.documents[:2], base.folders[:2]), RunSet(new.documents[3:], new.folders[3:])
+    assert two_sets.APART in two_sets.report(base, new, 5).summary["notes"]
 
 
 def test_every_setting_that_differs_is_named_once():
@@ -200,23 +202,26 @@ def test_an_edit_during_a_series_is_an_error(edited):
     base, new = sides()
     for document in (*base.documents, *new.documents):
         document["run"] |= {"settings": {"seed": document["run"]["id"]}, "digests": {"scenario_file": "aa"}}
-    assert two_sets.sheet(base, new, 5, same_settings=True).verdict == "no change"
-    assert one_set.sheet(new).verdict == "pass"
+    assert two_sets.report(base, new, 5, same_settings=True).verdict == "no change"
+    assert one_set.report(new).verdict == "pass"
     new.documents[-1]["run"] |= edited
-    for sheet in (two_sets.sheet(base, new, 5, same_settings=True), one_set.sheet(new)):
-        assert (sheet.verdict, sheet.green) == ("error", False)
-        assert "changed between the runs" in sheet.sentence
+    for report in (two_sets.report(base, new, 5, same_settings=True), one_set.report(new)):
+        assert (report.verdict, report.green) == ("error", False)
+        assert "changed between the runs" in report.sentence
 
 
 def test_a_required_objective_without_a_value_is_named():
     base, new = sides()
     objective(new.documents[0], "lookups", None, "ms", required=True, verdict="not judged", limits={})
-    assert "Required objectives that were not judged in some new runs: lookups." in two_sets.sheet(base, new, 5).notes
+    assert (
+        "Required objectives that were not judged in some new runs: lookups."
+        in two_sets.report(base, new, 5).summary["notes"]
+    )
 
 
 def test_repeated_runs_of_two_programs_are_an_error():
     base, new = sides()
-    assert one_set.sheet(RunSet(base.documents + new.documents, base.folders + new.folders)).verdict == "error"
+    assert one_set.report(RunSet(base.documents + new.documents, base.folders + new.folders)).verdict == "error"
 
 
 def test_own_objectives_and_single_steps_are_compared():
@@ -258,15 +263,17 @@ def test_a_threshold_as_people_write_it():
 
 
 def test_all_formats_say_the_same(tmp_path):
-    sheet = two_sets.sheet(*sides(1.5), 5)
-    formats.write_all(sheet, tmp_path)
+    report = two_sets.report(*sides(1.5), 5)
+    set_report.write_all(report, tmp_path)
     for name in ("report.txt", "report.md", "report.html", "junit.xml", "summary.json"):
         assert "API latency p50 +50 %" in (tmp_path / name).read_text(encoding="utf-8").replace("\\", "")
     red = [case.get("name") for case in ET.parse(tmp_path / "junit.xml").iter("testcase") if case.findall("failure")]
     assert red == ["api-latency-p50: not worse than the base", "The new program passes"]
     change = json.loads((tmp_path / "summary.json").read_bytes())["changes"][0]
     assert change["low"] < change["percent"] == 50 < change["high"]
-    assert (tmp_path / "report.html").read_text(encoding="utf-8").count("<circle") == 10 * len(sheet.lines)
+    assert (tmp_path / "report.html").read_text(encoding="utf-8").count("<circle") == 10 * len(
+        report.summary["changes"]
+    )
 
 
 @pytest.mark.parametrize("count", [0, 1, 2, 5])
@@ -276,38 +283,54 @@ def test_any_number_of_runs_and_any_text(tmp_path, count):
     for document in new.documents:
         document["environment"]["program"]["version"] = HOSTILE
         objective(document, "own", 1, "s", label=HOSTILE, verdict="pass", limits={}, sentence=HOSTILE)
-    sheet = two_sets.sheet(base, new, 5)
-    formats.write_all(sheet, tmp_path)
-    assert not sheet.green
-    assert max(map(width, render(formats.screen_lines(sheet, None)).splitlines())) <= 80
+    report = two_sets.report(base, new, 5)
+    set_report.write_all(report, tmp_path)
+    assert not report.green
+    assert max(map(width, render(report_lines(report)).splitlines())) <= 80
     for name in ("report.html", "report.md"):
         assert "<img" not in (tmp_path / name).read_text(encoding="utf-8").replace("\\<", "")
     assert "\x1b" not in (tmp_path / "report.txt").read_text(encoding="utf-8")
-    assert ET.parse(tmp_path / "junit.xml").getroot().get("tests") == str(len(sheet.cases))
+    assert ET.parse(tmp_path / "junit.xml").getroot().get("tests") == str(len(report.suite.cases))
 
 
 @pytest.mark.parametrize("release", ["2c78807", "7f81323"])
 def test_runs_of_every_release(tmp_path, release):
     path = RELEASED / release / "results/results.json"
     runs = RunSet([load(path)] * 2, [path.parent] * 2)
-    for sheet in (two_sets.sheet(runs, runs, 5), one_set.sheet(runs)):
-        formats.write_all(sheet, tmp_path)
-        assert sheet.green
-        assert sheet.lines[0].cells[0] == "API latency p50"
+    for report in (two_sets.report(runs, runs, 5), one_set.report(runs)):
+        set_report.write_all(report, tmp_path)
+        assert report.green
+        assert report.sections[0].tables[0].rows[0][0] == "API latency p50"
 
 
 def test_repeated_runs_give_an_interval_and_the_worst_verdict():
     runs, _new = sides()
-    sheet = one_set.sheet(runs)
-    row = sheet.data["measurements"][0]
+    report = one_set.report(runs)
+    row = report.summary["measurements"][0]
     assert (row["low"], row["value"], row["high"]) == pytest.approx((0.9902, 1, 1.0098), abs=1e-4)
-    assert (sheet.green, sheet.sentence) == (True, "5 of 5 runs passed.")
+    assert (report.green, report.sentence) == (True, "5 of 5 runs passed.")
     fail(runs.documents[2:3], "api-latency-p99")
     runs.documents[2]["judgement"] |= {"verdict": "fail", "green": False}
-    sheet = one_set.sheet(runs)
-    assert (sheet.verdict, sheet.green) == ("fail", False)
-    assert [case.name.split(":")[0] for case in sheet.cases if case.state == "failure"] == [
+    report = one_set.report(runs)
+    assert (report.verdict, report.green) == ("fail", False)
+    assert [case.name.split(":")[0] for case in report.suite.cases if case.state == "failure"] == [
         "api-latency-p99",
         "Every run passes",
     ]
-    assert one_set.sheet(RunSet()).verdict == "error"
+    assert one_set.report(RunSet()).verdict == "error"
+
+
+@pytest.mark.parametrize("sentences", [["ListServices uses 1 ms more CPU per call."], []])
+def test_functions_that_gained_are_in_every_report_and_the_page_links_their_graph(tmp_path, monkeypatch, sentences):
+    gains = [Mock(sentence=sentence, function="ListServices", kind="CPU") for sentence in sentences]
+    monkeypatch.setattr(two_sets, "profile_gains", lambda *_sides: Gains(gains, {"cpu-change.html": "graph"}, []))
+    set_report.write_all(two_sets.report(*sides(), 5), tmp_path)
+    for name in ("report.txt", "report.md", "report.html"):
+        assert "".join(sentences or two_sets.NO_GAIN) in (tmp_path / name).read_text(encoding="utf-8")
+    assert '<a href="cpu-change.html">' in (tmp_path / "report.html").read_text(encoding="utf-8")
+    assert (tmp_path / "cpu-change.html").read_text(encoding="utf-8") == "graph"
+
+
+def test_an_undecided_series_says_how_to_add_runs():
+    assert "-e resume=ab-1 " in two_sets.report(*sides(count=1), 5, series="ab-1").summary["notes"][-1]
+    assert "resume" not in " ".join(two_sets.report(*sides(), 5, series="ab-1").summary["notes"])

@@ -52,7 +52,7 @@ def test_a_scenario_s_figures_give_way_on_a_full_screen(small):
     report = content(assemble(small))
     for count in (1, 30):
         faults = Section("faults", "Faults", (Fact("New Leader", "manager-2"),) * count)
-        lines = lines_of(dataclasses.replace(report, sections=(*report.sections, faults)))
+        lines = lines_of(dataclasses.replace(report, figures=(*report.figures, faults)))
         assert len(lines) <= 40
         assert ("Faults:" in lines) == (count == 1)
 

@@ -1,0 +1,135 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The parts that the reports on one set and on two sets of runs share. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
+from ansible_collections.warren.load.plugins.plugin_utils.report import reports
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render, report_lines
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import report_page
+from ansible_collections.warren.load.plugins.plugin_utils.report.junit import current_suite
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case, Report
+from ansible_collections.warren.load.plugins.plugin_utils.report.wording import MARK_SENTENCES, SIGNS, program_text
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import encode, prepare, write
+
+from .conditions import differences
+from .exports import write_exports
+from .gate import failed_objectives
+from .sets import Document, RunSet
+
+SCHEMA = 1  # of summary.json
+GATE = "warren.load.gate"  # the JUnit class of the case that holds the verdict
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class SetReport(Report):
+    """A report on sets of runs, with the data for the files that are written next to it."""
+
+    summary: Mapping[str, object]
+    """The content of summary.json."""
+    documents: Sequence[Document]
+    pages: Mapping[str, str]
+    """Differential flame graphs by file name."""
+
+
+def set_report(
+    title: str,
+    outcome: tuple[str, bool, str],
+    sides: Mapping[str, RunSet],
+    sections: Sequence[Section],
+    *,
+    notes: Sequence[str],
+    cases: Sequence[Case],
+    data: Mapping[str, object],
+    pages: Mapping[str, str] | None = None,
+) -> SetReport:
+    """Return a report with ``sections``, the runs and the notes. ``outcome`` is (verdict, green, sentence)."""
+    verdict, green, sentence = outcome
+    doubtful = verdict in ("slower", "not enough runs", "inconclusive")
+    style = "fail" if not green else "inconclusive" if doubtful else "pass"
+    listed = [Section("notes", "Notes", items=[Note(text) for text in notes], folded=True)] if notes else []
+    head = {"schema": SCHEMA, "verdict": verdict, "green": green, "summary": sentence}
+    ids = {side: [document["run"]["id"] for document in runs.documents] for side, runs in sides.items()}
+    return SetReport(
+        title=title,
+        verdict=verdict,
+        green=green,
+        style=style,
+        headline=f"{SIGNS[style]} {verdict.upper()}",
+        sentence=sentence,
+        sections=[*sections, _runs_section(sides), *listed],
+        suite=current_suite(cases, verdict=verdict),
+        summary={**head, **data, "notes": notes, "runs": ids},
+        documents=[document for runs in sides.values() for document in runs.documents],
+        pages=pages or {},
+    )
+
+
+def write_all(report: SetReport, folder: Path) -> None:
+    """Write the report in every format, and the exports of its runs. Raises ResultsError."""
+    files = reports.text_files(report, render(report_lines(report, shown(folder / reports.PAGE))))
+    files |= {name: page.encode("utf-8", "replace") for name, page in report.pages.items()}
+    files |= {"summary.json": encode(dict(report.summary)), reports.PAGE: report_page(report, folder)}
+    prepare(folder)
+    for name, content in files.items():
+        write(folder / name, content)
+    write_exports(folder, report.documents)
+
+
+def _runs_section(sides: Mapping[str, RunSet]) -> Section:
+    """Return the section with the programs, the load, and a link to each run."""
+    two = len(sides) > 1
+    facts = [Fact(side.capitalize() if two else "Runs", _describe(runs)) for side, runs in sides.items()]
+    if run := next((document["run"] for runs in sides.values() for document in runs.documents), None):
+        size = f"{run.get('services')} services of {run.get('replicas')} replicas"
+        facts.append(Fact("Load", f"scenario {run.get('scenario')}, {size}"))
+    links = [
+        Note(str(document["run"]["id"]), link=folder, detail=f"{side}, " * two + document["judgement"]["verdict"])
+        for side, runs in sides.items()
+        for document, folder in zip(runs.documents, runs.folders, strict=True)
+    ]
+    details = [Section("each-run", "Each run", items=sorted(links, key=str))] if links else []
+    return Section("runs", "Runs" if two else "Series", facts, details=details, folded=True)
+
+
+def programs(runs: RunSet) -> list[str]:
+    """Each program that the runs tested."""
+    return list(dict.fromkeys(program_text(document["environment"]) for document in runs.documents))
+
+
+def _describe(runs: RunSet) -> str:
+    """``warren v1.6.0, sha256 9f86d081884c; 10 runs: 9 pass, 1 error``."""
+    counts = collections.Counter(str(document["judgement"]["verdict"]) for document in runs.documents)
+    counts.update(["error"] * len(runs.errors))
+    verdicts = ", ".join(f"{count} {verdict}" for verdict, count in counts.most_common())
+    return "; ".join([*programs(runs), many(runs.attempts, "run") + (f": {verdicts}" if verdicts else "")])
+
+
+def unlike(documents: Sequence[Document]) -> list[str]:
+    """Every condition in which a run differs from the first."""
+    return list(dict.fromkeys(text for other in documents[1:] for text in differences(documents[0], other)))
+
+
+def remarks(sides: Mapping[str, RunSet]) -> Iterator[str]:
+    """Runs that were left out, objectives that failed or got no value, and what was simulated."""
+    for side, runs in sides.items():
+        kind = f"{side} run".strip()
+        if runs.errors:
+            reasons = some([error.rstrip(".") for error in runs.errors], 2, "; ")
+            yield f"Skipped {many(len(runs.errors), kind)} that ended with an error: {reasons}."
+        if failed := [f"{label} ({count})" for (label, _exact), count in failed_objectives(runs).most_common()]:
+            yield f"Objectives that failed in {kind}s, and how often: {some(failed)}."
+        entries = (entry for one in runs.documents for entry in one["judgement"]["objectives"])
+        if missing := {str(one["label"]) for one in entries if one.get("required") and one["verdict"] == "not judged"}:
+            yield f"Required objectives that were not judged in some {kind}s: {some(sorted(missing))}."
+    marks = {mark for runs in sides.values() for one in runs.documents for mark in one["run"].get("marks") or ()}
+    yield from (text for mark, text in MARK_SENTENCES.items() if mark in marks)

@@ -1,0 +1,121 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Build the full report and the short report of a history. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Sequence
+
+from ansible_collections.warren.load.plugins.module_utils.units import many, quantity, some
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section, Table
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clip
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import measures_of
+from ansible_collections.warren.load.plugins.plugin_utils.report.model import Report
+
+from . import charts, wording
+from .folder import Runs
+from .groups import Change, Group, ranked
+
+MOST = 5  # in the short report: groups, change points per group, and skipped files
+MOST_CHARTED = 8  # groups, so that the page loads quickly
+MOST_LISTED = 50  # runs in the table of a group
+_MOST_PROGRAMS = 8  # candidate programs named for a change point
+_EXPORTS = {"CSV": "runs.csv", "Go benchmarks": "benchmarks.txt", "OpenMetrics": "openmetrics.txt"}
+
+
+def full_report(runs: Runs, groups: Sequence[Group]) -> Report:
+    """Return the report with every group, its charts and its runs."""
+    charted = [group.id for group in ranked(groups) if len(group.runs) > 1][:MOST_CHARTED]
+    sections = [_full_section(group, groups, runs, charted=group.id in charted) for group in ranked(groups)]
+    links = [Note(name, link=file) for name, file in _EXPORTS.items()]
+    unfinished = [f"{wording.left_out(runs)}: {', '.join(runs.unfinished)}."] if runs.unfinished else []
+    if left_out := [*unfinished, *runs.skipped]:
+        sections.append(Section("left-out", "Left out", items=[Note(text) for text in left_out]))
+        links.append(Note(f"{len(runs.unfinished) + len(runs.skipped)} left out", link="#left-out"))
+    return Report(
+        title="History of Warren load tests",
+        subject=wording.overview(runs, groups),
+        sections=sections,
+        links=links,
+        chart_legend=charts.LEGEND,
+        playbook="history",
+        footer="Dates are in UTC.",
+    )
+
+
+def short_report(runs: Runs, groups: Sequence[Group]) -> Report:
+    """Return the report with only the first few groups and change points. Groups with changes come first."""
+    omitted = [Fact("Not shown", f"{many(len(groups) - MOST, 'more group')}.")] if groups[MOST:] else []
+    if runs.unfinished:
+        omitted.append(Fact("Left out", f"{wording.left_out(runs)}."))
+    more = [f"{many(len(runs.skipped) - MOST, 'more file')}."] if runs.skipped[MOST:] else []
+    omitted += [Fact("Skipped", sentence, "warning") for sentence in (*runs.skipped[:MOST], *more)]
+    sections = [_short_section(group, groups) for group in ranked(groups)[:MOST]]
+    return Report(
+        title=f"History: {wording.overview(runs, groups)}", sections=[*sections, Section("left-out", "", omitted)]
+    )
+
+
+def _introduction(group: Group, differences: str) -> list[Note]:
+    texts = [f"With {differences}"] if differences else []
+    return [Note(text) for text in (texts if group.changes else [*texts, wording.outcome(group)])]
+
+
+def _short_section(group: Group, groups: Sequence[Group]) -> Section:
+    facts = []
+    points = [list(same) for _key, same in itertools.groupby(group.changes, lambda one: (one.run.id, one.previous.id))]
+    for changes in points[:MOST]:
+        facts += [Fact(f"From run {changes[0].run.id} on", ""), Fact("  Program", wording.programs(changes[0]))]
+        for change in changes:
+            text, leeway = f"{wording.levels(change)}, {wording.size(change)}", wording.leeway(change)
+            facts.append(Fact(f"  {change.measure.label}", f"{text} (or {leeway})" if leeway else text, change.style))
+    if earlier := sum(map(len, points[MOST:])):
+        facts.append(Fact("Not shown", f"{many(earlier, 'earlier change point')}."))
+    differences = some([clip(text, 60) for text in wording.differences(group, groups)], 2, "; ")
+    return Section(f"group-{group.id}", wording.title(group), facts, paragraphs=_introduction(group, differences))
+
+
+def _full_section(group: Group, groups: Sequence[Group], runs: Runs, *, charted: bool) -> Section:
+    columns = ("From run", "Measurement", "Change", "Median", "Program")
+    changes = Table(columns, [_change_row(change, runs) for change in group.changes], labeled=True)
+    conditions = [Fact(name, value or "none") for name, value in group.runs[0].conditions.items()]
+    return Section(
+        f"group-{group.id}",
+        wording.title(group),
+        paragraphs=_introduction(group, "; ".join(wording.differences(group, groups))),
+        tables=[changes] if group.changes else [],
+        charts=charts.charts(group) if charted else [],
+        details=[_runs_section(group, runs), Section("conditions", "Conditions", conditions)],
+    )
+
+
+def _change_row(change: Change, runs: Runs) -> tuple[str | Note, ...]:
+    named = (change.previous.program, change.run.program)
+    programs = {run.program.identity: run.program for run in change.possible}
+    others = some([str(program) for program in programs.values() if program not in named], _MOST_PROGRAMS)
+    leeway = wording.leeway(change)
+    return (
+        Note(change.run.id, link=runs.folders[change.run.id], detail=leeway and f"or {leeway}"),
+        change.measure.label,
+        Note(wording.size(change), change.style),
+        wording.levels(change),
+        Note(wording.programs(change), detail=others and f"or {others}"),
+    )
+
+
+def _runs_section(group: Group, runs: Runs) -> Section:
+    measures = measures_of(group.runs)
+    rows: list[tuple[str | Note, ...]] = [
+        (
+            Note(run.id, link=runs.folders[run.id]),
+            str(run.program),
+            run.verdict,
+            *(quantity(run.readings[one], one.unit) if one in run.readings else "–" for one in measures),
+        )
+        for run in group.runs[::-1][:MOST_LISTED]
+    ]
+    title = "Runs" if len(rows) == len(group.runs) else f"The newest {len(rows)} runs; runs.csv has all"
+    table = Table(("Run", "Program", "Verdict", *(measure.label for measure in measures)), rows, labeled=True)
+    return Section("runs", title, tables=[table])
