@@ -2,29 +2,29 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Text in columns of a terminal, where a character may take no column, one or two."""
+"""Lay out text in terminal columns, where a character can be zero, one or two columns wide."""
 
 from __future__ import annotations
 
 import re
 import unicodedata
 
-WIDTH = 78  # columns of prose
+WIDTH = 78  # the width at which text is wrapped
 Line = list[tuple[str, str]]
-"""Pieces of one line: text and style ("" for none)."""
+"""One line as (text, style) pieces. The style "" is plain."""
 
 _ESCAPES = re.compile(r"\x1b\[[0-9;?]*[ -/]*[@-~]")
 
 
 def width(text: str) -> int:
-    """The columns that a text takes."""
+    """Return the number of terminal columns that the text takes."""
     if text.isascii():
         return len(text)
     return sum(_columns(character) for character in text)
 
 
 def clean(text: object) -> str:
-    """One line without colours and control characters: what others wrote must not move the cursor."""
+    """Return the text as one line without colors or control characters, so that it cannot move the cursor."""
     bare = str(text)
     if bare.isprintable():
         return bare
@@ -33,7 +33,7 @@ def clean(text: object) -> str:
 
 
 def clip(text: str, columns: int) -> str:
-    """A text that takes at most so many columns; a cut is shown."""
+    """Truncate the text to at most ``columns``, marking the cut with an ellipsis."""
     if width(text) <= columns:
         return text
     head, _rest = _split(text, columns - 1)
@@ -41,14 +41,14 @@ def clip(text: str, columns: int) -> str:
 
 
 def pad(text: str, columns: int, *, right: bool = False) -> str:
-    """A text that takes exactly so many columns, cut or filled with blanks; ``right`` aligns it there."""
+    """Truncate or pad the text to exactly ``columns``. With ``right``, align it to the right."""
     text = clip(text, columns)
     blank = " " * (columns - width(text))
     return blank + text if right else text + blank
 
 
 def wrap(text: str, columns: int, lead: str = "", below: str | None = None) -> list[str]:
-    """A text as lines of at most so many columns: the first behind ``lead``, others behind ``below`` (or blanks)."""
+    """Wrap text to ``columns``. The first line starts with ``lead``, and the others with ``below`` or spaces."""
     below = " " * width(lead) if below is None else below
     lines: list[str] = []
     line, used = lead, width(lead)
@@ -68,7 +68,7 @@ def wrap(text: str, columns: int, lead: str = "", below: str | None = None) -> l
 
 
 def wrapped(text: object, lead: str, below: str | None = None, style: str = "") -> list[Line]:
-    """wrap() to WIDTH, as lines of one style."""
+    """Wrap text to WIDTH, and return it as lines of one style."""
     return [[(part, style)] for part in wrap(str(text), WIDTH, lead, below)]
 
 
@@ -79,7 +79,7 @@ def _columns(character: str) -> int:
 
 
 def _split(text: str, columns: int) -> tuple[str, str]:
-    """The longest beginning that fits (one character at least), and the rest."""
+    """Split text into the longest prefix that fits, which is at least one character, and the rest."""
     used = 0
     for position, character in enumerate(text):
         used += _columns(character)

@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import number
 
 
 def shown(folder: Path) -> str:
-    """A folder as it is best typed: relative to the current directory if it lies below."""
+    """Format a path for display: relative to the current directory if it is inside it."""
     try:
         return str(folder.relative_to(Path.cwd()))
     except (ValueError, OSError):
@@ -21,7 +21,7 @@ def shown(folder: Path) -> str:
 
 
 def rate_text(arrivals: t.Any, rate: float) -> str:
-    """When planned calls come: ``at 16.7/s (Poisson)``, ``at 0 to 33.3/s (ramp)``; ``rate`` is the highest."""
+    """Describe a call schedule with the peak ``rate``, such as ``at 16.7/s (Poisson)`` or ``at 0 to 33.3/s (ramp)``."""
     shown = number(rate)
     return {
         "constant": f"at {shown}/s (constant)",
@@ -39,7 +39,7 @@ _LIMITS = {
 
 
 def highest_rate_text(throughput: t.Mapping[str, t.Any]) -> str:
-    """``4312 calls/s (4100 to 4500), the limit of the server: 40 outstanding calls gave no more``."""
+    """Describe the highest rate and its cause, such as ``4312 calls/s (4100 to 4500), the limit of the server: …``."""
     rate, limit = throughput["highest_rate"], throughput["limit"]
     ends = "" if rate["low"] is None else f" ({rate['low']:.0f} to {rate['high']:.0f})"
     return f"{rate['value']:.0f} calls/s{ends}, {_LIMITS[limit['of']]}: {limit['because']}"

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Render a report in full as text: report.txt, and what a run prints with -v.
+"""Render a report as terminal text, for report.txt and for a run with -v.
 
-Lines are lists of (text, style) pairs, so that the same lines make the coloured banner and the plain report.txt.
+A line is a list of (text, style) pairs, so the same lines give both the colored and the plain output.
 """
 
 from __future__ import annotations
@@ -28,10 +28,10 @@ if t.TYPE_CHECKING:
     from .model import Objective, Report
 
 MOST_TICKS = await_containers.MOST_TICKS
-EDGE = 80  # columns that a table may take
+EDGE = 80  # maximum width of a table, in columns
 
 STYLES = {
-    # The guide's colours: target green, acceptable yellow, critical red. Missed is what its table leaves open.
+    # Warren's load testing guide colors target, acceptable and critical. It has no name for the level "missed".
     "target": "green",
     "acceptable": "yellow",
     "missed": "magenta",
@@ -84,25 +84,25 @@ def _caveats(report: Report) -> Iterator[Line]:
 
 
 def figure_lines(document: dict[str, t.Any]) -> list[Line]:
-    """What was measured, without what it is worth."""
+    """Return the measured figures of a run, without the objectives and the verdict."""
     return [line for one in content(document).figures if one.id != "configuration" for line in section_lines(one)]
 
 
 def render(lines: list[Line], paint: Callable[[str, str], str] | None = None) -> str:
-    """Lines as text. ``paint(text, style)`` colours a piece; without it the text is plain."""
+    """Join lines into text. ``paint(text, style)`` colors each piece; without it the text is plain."""
     return "\n".join(
         "".join(paint(text, style) if paint and style else text for text, style in line).rstrip() for line in lines
     )
 
 
 def plan_lines(facts: list[tuple[str, str]], notes: list[str], marks: list[str], title: str) -> list[Line]:
-    """The plan: a title, names with texts in two columns, notes below."""
+    """Return the lines of a plan: the title, the caveats, the facts in two columns, and the notes."""
     lines: list[Line] = [[(title, "title")]]
     for mark in marks:
         lines += wrapped(MARK_SENTENCES.get(mark, mark), "  ", style="mark")
-    broad = max((width(name) for name, _text in facts), default=0) + 2
+    name_width = max((width(name) for name, _text in facts), default=0) + 2
     for name, text in facts:
-        lines += wrapped(text, f"  {pad(name + ':', broad)}")
+        lines += wrapped(text, f"  {pad(name + ':', name_width)}")
     for note in notes:
         lines += wrapped(note, "  - ", style="")
     return lines
@@ -140,7 +140,7 @@ def _fixed_table(table: Table) -> Iterator[Line]:
         if len(row) == 1:
             yield [(f"  {clean(row[0])}", "dim")]
             continue
-        # A name that is too long goes over the edge rather than be cut.
+        # A cell that is too long overflows its column, and is not truncated.
         cells = (str(cell).rjust(size) if size else f" {cell}" for cell, size in zip(row, table.widths, strict=True))
         yield [("  " + " ".join(cells), "dim" if row is table.columns else "")]
 
@@ -170,7 +170,7 @@ def _objectives(report: Report) -> Iterator[Line]:
     shown = [row for row in rows if row.kind == "judged"]
     marks = ["+".join(row.marks) for row in shown]
     cells = [(clean(row.label), row.value, row.target, row.acceptable) for row in shown]
-    # As wide as it takes, and at least as wide as always, so that runs look alike.
+    # Columns fit their content but have a minimum width, so that different runs look alike.
     label, value, target, accept = (
         max([least, *(width(row[column]) for row in cells)]) for column, least in enumerate((22, 8, 7, 7))
     )
@@ -193,7 +193,7 @@ def _objectives(report: Report) -> Iterator[Line]:
         if row.detail:
             yield from wrapped(f"{row.detail}: {row.decided}", "    ", style="dim")
         if row.verdict != "pass" and (row.verdict != "fail" or row.note):
-            # What voids one row voids others in the same words: once is enough to read.
+            # One cause often invalidates several rows with the same note, so print each note only once.
             note = "as above" if row.note and row.note in notes else row.note
             notes.add(row.note)
             yield from wrapped(f"{row.verdict}: {note}", "    ", style=row.verdict)
@@ -204,7 +204,7 @@ def _objectives(report: Report) -> Iterator[Line]:
 
 
 def _advice(report: Report) -> Iterator[Line]:
-    """The guide's "If above target" of every missed objective, once for those that share it."""
+    """Yield the advice for each missed objective. Objectives with the same advice are listed together."""
     shared: dict[tuple[str, ...], list[Objective]] = {}
     for row in report.objectives:
         if row.advice:
@@ -237,7 +237,7 @@ def _environment(report: Report) -> Iterator[Line]:
 
 
 def _command(command: str) -> Iterator[Line]:
-    """A shell command, continued between its options. A long option is not broken, so that it can be copied."""
+    """Yield a shell command, wrapped between options. A long option is never split, so that it can be copied."""
     if not command:
         return
     yield [("Repeat the Run:", "")]
@@ -272,10 +272,10 @@ def _figures(report: Report) -> Iterator[Line]:
         yield from section_lines(section)
 
 
-def _of_document(block: Callable[[Report], Iterator[Line]]) -> Callable[[dict[str, t.Any]], Iterator[Line]]:
+def _for_document(block: Callable[[Report], Iterator[Line]]) -> Callable[[dict[str, t.Any]], Iterator[Line]]:
     return lambda document: block(content(document))
 
 
 _BLOCKS = (_objectives, _advice, _findings, _environment)
-SECTIONS = tuple(map(_of_document, (_figures, *_BLOCKS)))
-"""The parts of the banner as functions of a results document, as earlier releases offered them."""
+SECTIONS = tuple(map(_for_document, (_figures, *_BLOCKS)))
+"""Kept for compatibility: the parts of the text report, each as a function of a results document."""

@@ -16,17 +16,17 @@ from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SHORT_NAMES
 
-_ONCE = ("resume", "confirm", "wipe")  # given for one run, and unsafe to repeat unseen
-_BARE = re.compile(r"[\w./:@+,-]+")
+_NOT_REPEATED = ("resume", "confirm", "wipe")  # settings that are unsafe to repeat without the user noticing
+_NEEDS_NO_QUOTES = re.compile(r"[\w./:@+,-]+")
 _SCALES = ("small", "medium", "large", "massive")
 
 
 def settings(extra_vars: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """The extra variables that configure a run, without secrets and vaulted values."""
+    """Return the extra variables that configure a run, without secrets and vaulted values."""
     found = {}
     for name, value in extra_vars.items():
         is_setting = name.startswith(PREFIX) or name in SHORT_NAMES
-        if is_setting and not is_secret(name) and name.removeprefix(PREFIX) not in _ONCE:
+        if is_setting and not is_secret(name) and name.removeprefix(PREFIX) not in _NOT_REPEATED:
             try:
                 found[str(name)] = json.loads(json.dumps(value))
             except (TypeError, ValueError):
@@ -35,8 +35,8 @@ def settings(extra_vars: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 
 
 def command(run: t.Mapping[str, t.Any]) -> str:
-    """A shell command from ``run.command``; without that, from what else the run says of itself."""
-    recorded = run.get("command") or _derived(run)
+    """Return the shell command that repeats a run. If the run recorded none, derive it from the run's fields."""
+    recorded = run.get("command") or _derive_command(run)
     words = ["ansible-playbook"]
     for inventory in recorded["inventory"]:
         words += ["-i", inventory]
@@ -45,12 +45,12 @@ def command(run: t.Mapping[str, t.Any]) -> str:
     if run.get("seed") not in (None, ""):
         given[f"{PREFIX}seed"] = run["seed"]
     for name, value in given.items():
-        bare = isinstance(value, (str, int, float)) and _BARE.fullmatch(str(value))
+        bare = isinstance(value, (str, int, float)) and _NEEDS_NO_QUOTES.fullmatch(str(value))
         words += ["-e", f"{name}={value}" if bare else json.dumps({name: value}, ensure_ascii=False)]
     return shlex.join(map(str, words))
 
 
-def _derived(run: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def _derive_command(run: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     scenario, scale = str(run.get("scenario") or "load").replace("_", "-"), run.get("scale")
     given = {name: run[name] for name in ("services", "replicas") if run.get(name)}
     if scenario == "load":

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Build what every report says from a results document. PRIVATE to the collection."""
+"""Build the Report of a run from its results document. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ __all__ = ["Fact", "Finding", "Note", "Objective", "Problem", "Report", "Section
 
 
 def content(document: dict[str, t.Any]) -> Report:
-    """The report of a run."""
+    """Return the report of a run."""
     run, judgement = document["run"], document["judgement"]
     findings = tuple(_finding(one) for one in document["findings"])
     headline, sentence = wording.verdict_parts(document)
@@ -85,7 +85,7 @@ def _trust(document: t.Mapping[str, t.Any]) -> Trust:
 
 def _finding(one: t.Mapping[str, t.Any]) -> Finding:
     name = str(one.get("id"))
-    # The shared host is a mark already. What the caller gave can be a lost file, whatever its severity.
+    # A shared host is already shown as a mark. Findings from the caller always count: they can report a lost file.
     needs_action = (one["severity"] != "note" and name != "shared-host") or name == "given"
     return Finding(name, one["severity"], one["sentence"], one["because"], needs_action)
 
@@ -103,7 +103,7 @@ def _objective(entry: t.Mapping[str, t.Any]) -> Objective:
         sign=wording.SIGNS.get(verdict, "–"),
         level=entry["level"] or "",
         value=wording.value_text(entry),
-        # An exact value can have bounds too, but they do not decide and are not shown.
+        # An exact value can have bounds too. They do not affect the verdict, so they are not shown.
         interval=interval if f"({interval}" in wording.worth_text(entry) else "",
         limit=deciding_limit(entry),
         target=wording.limit_text(entry, "target"),
@@ -118,7 +118,7 @@ def _objective(entry: t.Mapping[str, t.Any]) -> Objective:
 
 
 def _anatomy(steps: t.Sequence[t.Mapping[str, t.Any]]) -> Table | None:
-    """Where the time goes between a create and its running containers, on average."""
+    """Return the table of the mean time of each stage between a create call and its containers running."""
     rows = tuple(
         (
             row["step"],
@@ -132,7 +132,7 @@ def _anatomy(steps: t.Sequence[t.Mapping[str, t.Any]]) -> Table | None:
 
 
 def _slowest(calls: t.Sequence[t.Mapping[str, t.Any]]) -> Table | None:
-    """When the slowest calls were due, to be looked up in logs."""
+    """Return the table of the slowest calls, with their planned send times for searching the server's logs."""
     rows = tuple(
         (
             datetime.datetime.fromtimestamp(call["due"], datetime.UTC).isoformat(timespec="milliseconds"),

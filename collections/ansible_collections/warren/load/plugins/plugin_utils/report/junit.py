@@ -2,12 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""JUnit XML as CI servers read it, Jenkins' strict junit-10.xsd included.
+"""Render JUnit XML that CI servers accept, including Jenkins' strict junit-10.xsd.
 
-Of a run, one writes it: the callback where that is enabled, else module ``report``. Neither reads the other's.
-
-``failure`` is a missed objective, ``error`` something that could not be measured or done, ``skipped`` what was not
-judged or not decided. Names are the same in every run: no numbers, no run id.
+The junit callback writes a run's file if it is enabled, and module ``report`` does otherwise. Neither reads the
+other's file. ``failure`` is a missed objective, ``error`` is something that could not be measured or done, and
+``skipped`` is not judged or inconclusive. Case names are stable across runs: they contain no values and no run id.
 """
 
 from __future__ import annotations
@@ -44,7 +43,7 @@ else:
 CALLBACK = "warren.load.junit"
 PHASES, OBJECTIVES = "warren.load.phases", "warren.load.objectives"
 PLAYBOOK, TASKS, HOSTS = "warren.load.playbook", "warren.load.tasks", "warren.load.hosts"
-"""Classnames."""
+"""The JUnit class names."""
 ATTACHED = ("report.md", "report.txt", "results.json")
 STATES = ("passed", "skipped", "failure", "error")
 RED = ("failure", "error")
@@ -61,10 +60,10 @@ _STATE_OF_VERDICT = {
 
 
 class StrictSuite(TestSuite):
-    """A junit-xml suite without what junit-10.xsd refuses, and with a time on every case, which some readers need."""
+    """A junit-xml suite that is valid for junit-10.xsd and has a time on every case, which some readers need."""
 
     def build_xml_doc(self, encoding: str | None = None) -> ET.Element:
-        """The suite as an element."""
+        """Return the suite as an XML element."""
         element: ET.Element = super().build_xml_doc(encoding)
         element.attrib.pop("disabled", None)
         element.set("time", f"{sum(case.elapsed_sec or 0.0 for case in self.test_cases):.3f}")
@@ -74,7 +73,7 @@ class StrictSuite(TestSuite):
 
 
 def callback_writes() -> bool:
-    """Whether the callback of this playbook writes junit.xml: it alone sees tasks that fail and hosts that are away."""
+    """Return whether the junit callback writes junit.xml. Only the callback sees failed tasks and unreachable hosts."""
     return not MISSING and CALLBACK in C.CALLBACKS_ENABLED
 
 
@@ -87,15 +86,15 @@ def build(
     properties: t.Mapping[str, str] | None = None,
     case_properties: bool = False,
 ) -> bytes:
-    """The document. ``case_properties`` adds what junit-10.xsd refuses and newer readers show.
+    """Return the XML document. Raises RuntimeError if junit-xml is not installed.
 
-    RuntimeError (MISSING) without junit-xml.
+    ``case_properties`` adds properties to each case, which newer readers show but junit-10.xsd rejects.
     """
     if MISSING:
         raise RuntimeError(MISSING)
     suite = StrictSuite(
         _clean(name),
-        [_test_case(case) for case in _with_report(cases)],
+        [_test_case(case) for case in _attach_report(cases)],
         timestamp=_clean(timestamp) or None,
         hostname=_clean(hostname) or None,
         properties={_clean(key): _clean(value) for key, value in (properties or {}).items()} or None,
@@ -137,13 +136,13 @@ def current_suite(cases: t.Sequence[Case], **properties: str) -> Suite:
 
 
 def suite_name(run: t.Mapping[str, t.Any]) -> str:
-    """The suite of a run: its scenario, or its scale where it is the load test."""
+    """Return the suite name of a run: its scenario, or its scale for the default load test."""
     scenario = str(run.get("scenario") or "load")
     return f"warren.load.{run.get('scale') or 'custom'}" if scenario == "load" else f"warren.load.{scenario}"
 
 
 def suite_properties(document: t.Mapping[str, t.Any], folder: str = "") -> dict[str, str]:
-    """What the run was, for those who look at the suite: which program, how much, on what."""
+    """Return the suite properties that identify a run: the program, the load and the cluster."""
     run, environment = document["run"], document["environment"]
     program = environment.get("program")
     program = program if isinstance(program, dict) else {"name": program}
@@ -169,7 +168,7 @@ def suite_properties(document: t.Mapping[str, t.Any], folder: str = "") -> dict[
 
 
 def document_cases(document: t.Mapping[str, t.Any], folder: str = "") -> list[Case]:
-    """The cases of a results document: its phases, and its objectives."""
+    """Return the test cases of a run: one for each phase and one for each objective."""
     judgement = document["judgement"]
     cases = []
     for phase in document["run"]["phases"]:
@@ -189,13 +188,13 @@ def document_cases(document: t.Mapping[str, t.Any], folder: str = "") -> list[Ca
     judge = Case(PHASES, "judge")
     red = any(case.state in RED for case in (*cases, *objectives))
     if not objectives or not (red or judgement["green"]):
-        # A run that ends with exit code 2 is never green here either.
+        # A run that exits with code 2 must have at least one failing case.
         judge = Case(PHASES, "judge", "error", 0.0, judgement["verdict"], judgement["summary"])
     return [*cases, judge, Case(PHASES, "report", output=report_output(document, folder)), *objectives]
 
 
 def report_output(document: t.Mapping[str, t.Any], folder: str) -> str:
-    """What the case of the report prints: verdict, findings, and the reports as attachments."""
+    """Return the output of the "report" case: the verdict, the findings, and the report files as attachments."""
     lines = [str(document["judgement"]["summary"]), f"Generator: {audit_text(document)}"]
     lines += [str(finding["sentence"]) for finding in document["findings"]]
     if folder:
@@ -207,8 +206,8 @@ def report_output(document: t.Mapping[str, t.Any], folder: str) -> str:
     return "\n".join(lines)
 
 
-def _with_report(cases: t.Sequence[Case]) -> t.Sequence[Case]:
-    """Attach the report to every red case too: GitLab shows one attachment per case, and none of a passing case."""
+def _attach_report(cases: t.Sequence[Case]) -> t.Sequence[Case]:
+    """Attach the report to every failing case, because GitLab shows no attachments for passing cases."""
     report = _ATTACHMENT.search("\n".join(case.output for case in cases))
     if not report:
         return cases
@@ -221,7 +220,7 @@ def _with_report(cases: t.Sequence[Case]) -> t.Sequence[Case]:
 
 
 def objective_case(judgement: t.Mapping[str, t.Any]) -> Case:
-    """The case of a judgement: the numbers are in message and text, never in the name."""
+    """Return the test case of a judged objective. Values go into the message and the text, never into the name."""
     verdict = str(judgement.get("verdict"))
     state = _STATE_OF_VERDICT.get(verdict, "error")
     value, unit, limit = judgement.get("value"), str(judgement.get("unit", "")), judgement.get("limit")
@@ -267,7 +266,7 @@ def objective_case(judgement: t.Mapping[str, t.Any]) -> Case:
 
 
 def foreign_cases(content: bytes) -> list[Case]:
-    """Deprecated: the cases of a junit.xml that only the callback knows, which are its playbook, tasks and hosts."""
+    """Deprecated. Return the playbook, task and host cases of a junit.xml, which only the callback writes."""
     try:
         elements = list(ET.fromstring(content).iter("testcase"))
     except ET.ParseError:
@@ -319,5 +318,5 @@ def _add_properties(node: ET.Element, properties: t.Mapping[str, str]) -> None:
 
 
 def _clean(text: t.Any) -> str:
-    """Text without the characters that XML does not allow, and without colours."""
+    """Remove color codes and the characters that XML does not allow."""
     return _ILLEGAL.sub("", re.sub("\x1b\\[[0-9;]*m", "", str(text)))

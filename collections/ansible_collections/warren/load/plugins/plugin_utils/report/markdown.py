@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Render a results document as GitHub Markdown: short enough for a comment on a pull request."""
+"""Render a report as GitHub Markdown that is short enough for a pull request comment."""
 
 from __future__ import annotations
 
@@ -20,16 +20,16 @@ if t.TYPE_CHECKING:
 
     from .model import Finding, Objective, Problem, Report
 
-LIMIT = 60_000  # characters; GitHub takes 65536 in a comment
+LIMIT = 60_000  # characters; a GitHub comment can have 65536
 MOST_FINDINGS = 15
 MOST_PROBLEMS = 5
-_LONGEST = 600  # characters of one text
-_MOST_FIGURES = 10_000
-_LONGEST_COMMAND = 4000
+_MAX_TEXT = 600  # maximum characters in one escaped text
+_MAX_FIGURES_TEXT = 10_000
+_MAX_COMMAND = 4000
 _SPECIAL = re.compile(r"([\\`*_\[\]|~$])")
-# "@name" would tell a person, "#12" would point at an issue: a character that takes no room parts them.
+# "@name" would notify a user and "#12" would link to an issue. A zero-width space prevents both.
 _MENTION = re.compile(r"([@#])(?=\w)")
-# GitHub makes links of bare addresses, and pictures of :names:.
+# GitHub turns bare URLs into links and :names: into emoji.
 _AUTOLINK = re.compile(r"(:(?=//|[a-z+-][\w+-]*:)|\bwww(?=\.))", re.IGNORECASE)
 _SEVERITY_SIGNS = {"problem": "❌", "warning": "⚠️", "note": "ℹ️"}
 _VERDICT_SIGNS = {"pass": "✅", "fail": "❌", "inconclusive": "❔", "invalid": "⚠️", "not judged": "➖", "error": "❌"}
@@ -50,19 +50,19 @@ def report_markdown(report: Report) -> str:
         lines += _table(report.anatomy, (2, 3))
     if report.figures:
         figures = [line for one in report.figures if one.id != "configuration" for line in section_lines(one)]
-        lines += _folded("Figures", _fenced(render(figures)[:_MOST_FIGURES], "text"))
+        lines += _folded("Figures", _fenced(render(figures)[:_MAX_FIGURES_TEXT], "text"))
     if report.slowest:
         lines += _folded("Slowest calls", _table(report.slowest, (2,)))
     if report.command:
-        lines += _folded("Repeat the run", _fenced(clean(report.command)[:_LONGEST_COMMAND], "sh"))
+        lines += _folded("Repeat the run", _fenced(clean(report.command)[:_MAX_COMMAND], "sh"))
     if facts := [f"| {escaped(fact.name)} | {escaped(fact.text)} |" for fact in report.environment]:
         facts += [f"| Started | {escaped(report.started)} |"] if report.started else []
         lines += _folded("Environment", ["| | |", "|---|---|", *facts, ""])
     return "\n".join(lines)
 
 
-def escaped(text: t.Any, longest: int = _LONGEST) -> str:
-    """A text that Markdown shows as it is, in one line of at most ``longest`` characters."""
+def escaped(text: t.Any, longest: int = _MAX_TEXT) -> str:
+    """Escape text for Markdown, and truncate it to one line of at most ``longest`` characters."""
     bare = " ".join(clean(text).split())
     if len(bare) > longest:
         bare = bare[: longest - 1] + "…"
@@ -92,7 +92,7 @@ def _folded(title: str, lines: list[str]) -> list[str]:
 
 
 def _fenced(text: str, language: str) -> list[str]:
-    """A code block that its text cannot close."""
+    """Return a fenced code block. Fences are removed from the text, so that it cannot close the block."""
     return [f"```{language}", re.sub(r"`{3,}", "", text), "```", ""]
 
 

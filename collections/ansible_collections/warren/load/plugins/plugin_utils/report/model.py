@@ -29,13 +29,13 @@ class Objective:
     level: str
     value: str
     interval: str
-    """``1.72 to 1.78``, in the unit of the value; empty if it has none."""
+    """The value's interval in the same unit, such as ``1.72 to 1.78``. Empty if there is none."""
     limit: str
-    """The limit that decides: ``< 100``."""
+    """The limit that decides the verdict, such as ``< 100``."""
     target: str
     acceptable: str
     detail: str
-    """The value with its interval, sample count and coverage; empty if the value says it all."""
+    """The value with its interval, sample count and coverage; empty if the value has none of these."""
     decided: str
     note: str
     marks: tuple[str, ...]
@@ -54,12 +54,12 @@ class Finding:
 
 @dataclasses.dataclass(frozen=True)
 class Problem:
-    """One cause of a run that did not pass."""
+    """One reason why a run did not pass."""
 
     title: str
     verdict: str
     symptoms: tuple[str, ...]
-    """The other objectives that failed with it."""
+    """The other objectives that failed for the same reason."""
     evidence: tuple[str, ...]
     next_steps: tuple[str, ...]
     objectives: tuple[str, ...] = ()
@@ -68,20 +68,20 @@ class Problem:
 
 @dataclasses.dataclass(frozen=True)
 class Trust:
-    """Whether the figures can be trusted."""
+    """The evidence on whether a run's measurements can be trusted."""
 
     fit: bool | None
-    """Whether the generator was fit to measure; None if it was not audited."""
+    """Whether the load generator passed its audit. None if it was not audited."""
     audit: str
     calibration: str
     marks: tuple[Fact, ...]
-    """The name of each mark, with its sentence."""
+    """The run's caveats, such as ``simulator``, each with its explanation."""
     incomplete: str
 
 
 @dataclasses.dataclass
 class Case:
-    """One test case. ``kind`` is the type attribute of a failure or error, ``properties`` are left out if strict."""
+    """A JUnit test case. ``kind`` is the type attribute of a failure or error. Strict XML omits ``properties``."""
 
     classname: str
     name: str

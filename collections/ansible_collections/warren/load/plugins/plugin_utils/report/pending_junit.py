@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""results/junit.xml of a run that has no results yet, for when the junit callback is not enabled.
+"""Write a placeholder junit.xml for a run that has no results yet, unless the junit callback is enabled.
 
 PRIVATE to the collection.
 """
@@ -25,19 +25,19 @@ REGISTERED = "load_junit"
 
 
 def begin(path: Path) -> None:
-    """Write a report that is red until the run replaces it."""
+    """Write a failing report, which the run replaces when it has results."""
     _write(path, PENDING, "The run ended without a verdict, or is still running.")
 
 
 def refuse(path: Path, reason: str) -> None:
-    """Put the reason into a pending report. A report with results stays."""
+    """Write the reason for a refusal into the placeholder report. A report with real results is not changed."""
     with contextlib.suppress(OSError):
         if f'<error type="{PENDING}"'.encode() in path.read_bytes():
             _write(path, "refused", reason)
 
 
 def path_of(task_vars: t.Mapping[str, t.Any]) -> Path | None:
-    """The report that this playbook began, if any. Hosts added since then do not have the variable themselves."""
+    """Return the path of this playbook's placeholder report, if any. Hosts added later get it from localhost."""
     begun = task_vars.get(REGISTERED)
     if begun is None and "hostvars" in task_vars:
         begun = task_vars["hostvars"]["localhost"].get(REGISTERED)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Why a run did not pass: what failed, the evidence and what to try next, by cause. PRIVATE to the collection."""
+"""Explain why a run did not pass: for each cause, the failures, evidence and next steps. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from .model import Finding, Problem
 from .wording import limit_text, value_text
 
-# Prefixes of the ids of the findings that are evidence for a family of objectives.
+# For each family of objectives, the id prefixes of the findings that count as evidence.
 _EVIDENCE = {
     "crash": ("process-", "log-"),
     "replies": ("wrong-replies",),
@@ -31,8 +31,8 @@ _EVIDENCE = {
     "leaks": ("leak",),
     "cleanup": ("records-left", "records-stuck", "services-left", "left-on-hosts", "orphans"),
 }
-_DISTURBED = ("audit-void", "less-offered", "send-lag", "manager-disturbed", "host-floor")
-_NEXT = {
+_DISTURBANCE_EVIDENCE = ("audit-void", "less-offered", "send-lag", "manager-disturbed", "host-floor")
+_NEXT_STEPS = {
     "invalid": "Run again on an idle host, or give the generator a host of its own.",
     "inconclusive": (
         "Run again with more samples: raise warren_load_latency_calls for latency, or warren_load_hold for growth."
@@ -41,7 +41,7 @@ _NEXT = {
 
 
 def problems(document: t.Mapping[str, t.Any], findings: t.Sequence[Finding]) -> tuple[Problem, ...]:
-    """The problems of a run, the one to read first at the front. A run that passed has none."""
+    """Return the problems of a run, most important first. A run that passed has none."""
     judgement = document["judgement"]
     if judgement["verdict"] == "pass":
         return ()
@@ -50,7 +50,7 @@ def problems(document: t.Mapping[str, t.Any], findings: t.Sequence[Finding]) -> 
     found: dict[str, list[Problem]] = {}
     for verdict in ("fail", "invalid", "inconclusive"):
         for group in causes.grouped([entry for entry in rows if entry["verdict"] == verdict]):
-            problem = _of_objectives(group, left)
+            problem = _group_problem(group, left)
             left = [finding for finding in left if finding not in problem.findings]
             found.setdefault(verdict, []).append(problem)
     broken = [
@@ -67,14 +67,18 @@ def problems(document: t.Mapping[str, t.Any], findings: t.Sequence[Finding]) -> 
 
 
 def deciding_limit(entry: t.Mapping[str, t.Any]) -> str:
-    """The limit that decides an objective's verdict: ``< 100``."""
+    """Return the limit that decides an objective's verdict, such as ``< 100``."""
     return limit_text({**entry, "limits": {"deciding": entry.get("limit")}}, "deciding")
 
 
-def _of_objectives(group: t.Sequence[t.Mapping[str, t.Any]], findings: t.Sequence[Finding]) -> Problem:
+def _group_problem(group: t.Sequence[t.Mapping[str, t.Any]], findings: t.Sequence[Finding]) -> Problem:
     cause, verdict = group[0], group[0]["verdict"]
     families = dict.fromkeys(causes.family(entry) for entry in group)
-    prefixes = [prefix for name in families for prefix in _EVIDENCE.get(name, ())] if verdict == "fail" else _DISTURBED
+    prefixes = (
+        [prefix for name in families for prefix in _EVIDENCE.get(name, ())]
+        if verdict == "fail"
+        else _DISTURBANCE_EVIDENCE
+    )
     matching = dict.fromkeys(one for prefix in prefixes for one in findings if one.id.startswith(prefix))
     related = tuple(sorted(matching, key=lambda one: one.severity != "problem"))
     evidence = [f"{one.sentence} {one.because}".strip() for one in related]
@@ -85,14 +89,14 @@ def _of_objectives(group: t.Sequence[t.Mapping[str, t.Any]], findings: t.Sequenc
         evidence.append(f"Measured {cause['shown']}.")
     if verdict != "fail":
         advice = (PHASES[name].undecided_advice for name in families if name in PHASES)
-        steps = [next(filter(None, advice), _NEXT[verdict])]
+        steps = [next(filter(None, advice), _NEXT_STEPS[verdict])]
     else:
         advising = [cause] if causes.is_root(cause) else group
         steps = list(dict.fromkeys(line for entry in advising for line in entry["advice"]))
     return Problem(
-        title=_missed(cause),
+        title=_miss_text(cause),
         verdict=verdict,
-        symptoms=tuple(_missed(entry) for entry in group[1:]),
+        symptoms=tuple(_miss_text(entry) for entry in group[1:]),
         evidence=tuple(evidence),
         next_steps=tuple(steps),
         objectives=tuple(entry["id"] for entry in group),
@@ -100,5 +104,5 @@ def _of_objectives(group: t.Sequence[t.Mapping[str, t.Any]], findings: t.Sequenc
     )
 
 
-def _missed(entry: t.Mapping[str, t.Any]) -> str:
+def _miss_text(entry: t.Mapping[str, t.Any]) -> str:
     return f"{entry['label']}: {value_text(entry)} (limit {deciding_limit(entry)})"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""All reports of a run, from its results document."""
+"""Render and write all reports of a run from its results document."""
 
 from __future__ import annotations
 
@@ -36,12 +36,12 @@ PAGE = "report.html"
 
 
 def screen_lines(document: dict[str, t.Any], folder: Path) -> list[Line]:
-    """The banner of a run whose results lie in ``folder``."""
+    """Return the full text report of the run whose results are in ``folder``."""
     return banner(document, shown(folder))
 
 
 def printed_lines(document: dict[str, t.Any], folder: Path, written: t.Sequence[str]) -> list[Line]:
-    """What a run prints: its summary with the path of the best report that was ``written``, or with -v the banner."""
+    """Return the lines that a run prints: the summary with the path of a ``written`` report, or everything with -v."""
     if verbose():
         return screen_lines(document, folder)
     path = next((shown(folder / name) for name in (PAGE, "report.txt") if name in written), "")
@@ -65,7 +65,7 @@ def text_files(report: Report, text: str) -> dict[str, bytes]:
 
 
 def write_all(folder: Path, made: dict[str, bytes], write: t.Callable[[Path, bytes], None]) -> t.Iterator[str]:
-    """Write the reports and yield the name of each. Raises ResultsError, but only warns if the page does not fit."""
+    """Write the reports and yield each name. Raises ResultsError, but only warns if report.html cannot be written."""
     for name, data in made.items():
         try:
             write(folder / name, data)
@@ -78,10 +78,10 @@ def write_all(folder: Path, made: dict[str, bytes], write: t.Callable[[Path, byt
 
 
 def _page(document: dict[str, t.Any], folder: Path, text: str) -> bytes:
-    """report.html; if it cannot be drawn, a page with the reason and the text report."""
+    """Return report.html. If rendering fails, return a page with the error and the text report."""
     try:
         return page.render(document, folder)
-    except Exception as error:  # whatever it is, it must not cost the other reports or change the verdict
+    except Exception as error:  # no error here may block the other reports or change the verdict
         reason = f"{PAGE} has only the text report, because drawing it failed ({type(error).__name__}: {error})."
     reason = Secrets().out_of(clean(reason))
     warn(reason)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Show lines to the person who runs the playbook."""
+"""Print styled lines through Ansible's display."""
 
 from __future__ import annotations
 
@@ -19,12 +19,12 @@ from .banner import STYLES, render
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line
 
-# Read on import, in Ansible's main process: a worker has no terminal.
+# Read on import, in Ansible's main process: a forked worker has no terminal.
 COLUMNS = max(40, min(WIDTH, shutil.get_terminal_size().columns - 1))
 
 
 def verbose() -> bool:
-    """Whether the user asked for detail with -v."""
+    """Return whether the playbook runs with -v."""
     return bool(Display().verbosity)
 
 
@@ -34,7 +34,7 @@ def warn(text: str) -> None:
 
 
 def show(lines: list[Line]) -> None:
-    """Print lines. Coloured only where Ansible colours too: on a terminal, without NO_COLOR; never in the log file."""
+    """Print lines. They are colored only if Ansible's own output is, and never in Ansible's log file."""
     display = Display()
     if ANSIBLE_COLOR:
         display.display(render(lines, paint), screen_only=True)
@@ -44,6 +44,6 @@ def show(lines: list[Line]) -> None:
 
 
 def paint(text: str, style: str) -> str:
-    """Text in the colour of a style."""
+    """Return text in the color of a style."""
     color = STYLES.get(style, "")
     return str(stringc(text, color)) if color else text

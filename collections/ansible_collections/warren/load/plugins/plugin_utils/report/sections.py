@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a run measured, as sections of facts and tables. PRIVATE to the collection."""
+"""Turn the measurements of a run into sections of facts and tables. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -35,14 +35,14 @@ from .wording import audit_text, seconds_text, touching
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-STEP_FIGURES = ("created", "running", "deleted", "duration")  # of a phase; the user's tasks show all of theirs
+STEP_FIGURES = ("created", "running", "deleted", "duration")  # a step of user tasks shows all its figures
 
 
 def sections(document: Results) -> tuple[Section, ...]:
     """Return the sections that the run has figures for."""
     sources: dict[str, Callable[[Results], Iterator[Entry]]]
-    if alone := standalone_phase(document):  # its load has no single size
-        sources = {**alone.sections, "steps": _steps, "profiles": _profiles}
+    if standalone := standalone_phase(document):  # such a phase varies the load, so the usual sections do not apply
+        sources = {**standalone.sections, "steps": _steps, "profiles": _profiles}
     else:
         sources = {"configuration": _configuration, "results": _results, "steps": _steps}
         sources |= {name: source for phase in PHASES.values() for name, source in phase.sections.items()}
@@ -79,10 +79,10 @@ def _results(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
     duration = run.get("duration")
     yield fact("Total Duration", f"{duration:.0f}s" if duration is not None else "unknown")
     rate = value_at(measured, "create.rate")
-    told = f"{number(rate)} services/s" if rate is not None else "not measured"
+    detail = f"{number(rate)} services/s" if rate is not None else "not measured"
     if lookup(measured, "create.rate.capped"):
-        told += ", as capped"
-    yield fact("Service Creation Rate", told)
+        detail += ", as capped"
+    yield fact("Service Creation Rate", detail)
     failed = count_at(measured, "create.failed")
     yield fact("Failed Creations", failed if failed is not None else "not measured")
     if probes := tree_at(measured, "latency.probes") or tree_at(measured, "await.probes"):
@@ -94,7 +94,7 @@ def _results(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
     expected, running = count_at(measured, "await.expected"), count_at(measured, "await.running")
     if expected is not None and running is not None:
         first, last = value_at(measured, "create.first_sent"), value_at(measured, "await.last_running")
-        if running < expected:  # what came last says nothing about the others
+        if running < expected:  # the time of the last start would hide that some never started
             waited = value_at(measured, "await.duration")
             text = f" in the end, after {number(waited)}s of waiting" if waited else ""
         else:
@@ -107,13 +107,13 @@ def _results(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
     if within and worst and worst > 1.5 * within:
         title += f" (some {number(worst)}s)"
     yield from percentiles(title, lookup(measured, "await.create_to_running"))
-    yield from _time_goes(document)
-    looks, share = count_at(measured, "await.polls"), value_at(measured, "await.poll_share")
-    if looks is not None and share is not None:
-        text = f"{looks} polls" if looks != 1 else "1 poll"
-        text += f", {number(share)}% of the time" if looks > 1 else ""
+    yield from _start_time_breakdown(document)
+    polls, share = count_at(measured, "await.polls"), value_at(measured, "await.poll_share")
+    if polls is not None and share is not None:
+        text = f"{polls} polls" if polls != 1 else "1 poll"
+        text += f", {number(share)}% of the time" if polls > 1 else ""
         cost = value_at(measured, "await.poll_cpu_estimate") if "simulator" not in (run.get("marks") or []) else None
-        if cost is not None:  # a constant for each record: one digit is all that it is worth
+        if cost is not None:  # a rough estimate from a constant cost per record, so show only one digit
             text += f", about {float(format(1e3 * cost, '.1g')):g}ms CPU of the managers"
         if early := count_at(measured, "create.polls"):
             text += f"; {early} more while services were created"
@@ -144,7 +144,7 @@ def _results(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
 
 
 def _cost(measured: dict[str, t.Any]) -> Iterator[Entry]:
-    """What the managers spent on each measured call; nothing if neither figure is known."""
+    """Yield the managers' CPU time and allocations per measured call, unless both are unknown."""
     cpu, allocated = (value_at(measured, f"cost.{name}_per_call") for name in ("cpu", "allocated"))
     if cpu is None and allocated is None:
         return
@@ -155,8 +155,8 @@ def _cost(measured: dict[str, t.Any]) -> Iterator[Entry]:
     yield fact("Cost per Call", f"{', '.join(parts)} (with background work)")
 
 
-def _time_goes(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
-    """What a container waits for until it runs, on average and in one line; report.md has all steps."""
+def _start_time_breakdown(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
+    """Yield a one-line breakdown of a container's mean start time. report.md has every stage."""
     steps = {row["step"]: row for row in document.get("anatomy") or []}
     if not steps or steps["assignment"]["high"] is None:
         return
@@ -172,7 +172,10 @@ def _time_goes(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
 
 
 def _latency(measured: dict[str, t.Any]) -> Iterator[Entry]:
-    """Response times (of a closed loop service times) over all calls, and by method where there are several."""
+    """Yield the latency percentiles of all calls, and of each method if there are several.
+
+    A closed loop has no planned send times, so it reports service times instead of response times.
+    """
     methods = rows_at(measured, "latency.methods")
     names = [str(lookup(measured, "latency.method")), *(f"  {one['method']}" for one in methods)]
     closed = value_at(measured, "latency.rate_planned") is None
@@ -185,7 +188,7 @@ def _latency(measured: dict[str, t.Any]) -> Iterator[Entry]:
 
 
 def _steps(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
-    """The main figures of each step that has its own. Above, creates are added up and latency is the last step's."""
+    """Yield the main figures of each step. The Results section sums all creates and shows the last step's latency."""
     shown_apart = rollouts.rollouts(document["measurements"])
     steps = {key: one for key, one in (document["measurements"].get("steps") or {}).items() if key not in shown_apart}
     if steps:
@@ -219,8 +222,10 @@ def _memory(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
             any_shown = True
             rows = resources.get(f"{kind.lower()}s") or []
             several = f"{kind} (largest of {len(rows)})" if len(rows) > 1 else kind
-            told = f"{value:.0f}MB" + (f" ({mark})" if mark in marks else "")
-            yield fact(several, told + _used(max(rows, key=lambda row: value_at(row, "rss_peak") or 0.0, default={})))
+            detail = f"{value:.0f}MB" + (f" ({mark})" if mark in marks else "")
+            yield fact(
+                several, detail + _usage_text(max(rows, key=lambda row: value_at(row, "rss_peak") or 0.0, default={}))
+            )
     taken = value_at(resources, "container_memory")
     if taken is not None:
         count = resources["container_memory"]["n"]
@@ -237,7 +242,7 @@ def _memory(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
 
 
 def _profiles(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
-    """What each process used during the load, and what profiles there are."""
+    """Yield each process's resource use according to its profiles, and where the flame graphs are."""
     profiles = document["measurements"].get("profiles") or {}
     if not profiles.get("captures"):
         return
@@ -249,19 +254,19 @@ def _profiles(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
         yield fact("Flame Graphs", pages_text(pages, "profiles/"))
 
 
-def _used(row: dict[str, t.Any]) -> str:
-    """What else a process used: ``; 58MB at the end, CPU 4.4%, peak 21% of a core``."""
+def _usage_text(row: dict[str, t.Any]) -> str:
+    """Describe a process's other resource use, such as ``; 58MB at the end, CPU 4.4%, peak 21% of a core``."""
     end, mean, peak = (value_at(row, path) for path in ("rss", "cpu_share", "cpu_share_peak"))
     parts = [f"{end:.0f}MB at the end"] if end is not None else []
     if mean is not None:
         parts.append(f"CPU {number(mean)}%" + (f", peak {number(peak)}%" if peak is not None else "") + " of a core")
-        parts[-1] += _peak_place(row, "cpu_share")
-    if place := _peak_place(row, "goroutines"):
+        parts[-1] += _peak_time_text(row, "cpu_share")
+    if place := _peak_time_text(row, "goroutines"):
         parts.append(f"peak of {row['goroutines_peak']} goroutines{place}")
     return f"; {', '.join(parts)}" if parts else ""
 
 
-def _peak_place(row: dict[str, t.Any], name: str) -> str:
-    """When a peak came: `` (12s into latency)``; nothing where that was before the load."""
+def _peak_time_text(row: dict[str, t.Any], name: str) -> str:
+    """Describe when a peak occurred, such as `` (12s into latency)``. Empty if it was before the load began."""
     place = tree_at(row, f"peaks.{name}")
     return f" ({place['after']:.0f}s into {place['phase']})" if place else ""

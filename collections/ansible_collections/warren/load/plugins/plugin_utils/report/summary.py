@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Render a report as the summary that a run prints: one screen if it passed. PRIVATE to the collection."""
+"""Render the summary that a run prints, which fits one screen if the run passed. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -24,21 +24,23 @@ SCREEN = 40  # lines
 MOST_EVIDENCE = 4
 MOST_STEPS = 4
 CELL = (WIDTH - 2) // 2  # columns for an objective's label, value and limit
-# By section: the facts of the guide's sample output, and a scenario's main figures if there is room.
-_GUIDE: dict[str, tuple[str, ...]] = {
+# Prefixes of fact names, by section. The required facts are those in the sample output of Warren's load testing guide.
+_REQUIRED_FACTS: dict[str, tuple[str, ...]] = {
     "configuration": ("",),
     "results": ("Total Duration", "Service Creation Rate", "Failed Creations"),
     "memory": ("Manager", "Worker"),
     **{section: ("",) for phase in PHASES.values() if phase.standalone for section in phase.sections},
 }
-_FACTS = _GUIDE | {"profiles": ("Flame Graphs",)}
-_FACTS |= {section: prefixes for phase in PHASES.values() for section, prefixes in phase.main_facts.items()}
+_ALL_FACTS = _REQUIRED_FACTS | {"profiles": ("Flame Graphs",)}
+_ALL_FACTS |= {section: prefixes for phase in PHASES.values() for section, prefixes in phase.main_facts.items()}
 
 
 def summary(report: Report, path: str = "", columns: int = WIDTH) -> list[Line]:
-    """Problems, main figures, judged objectives, findings that need action, verdict, and the report's ``path``."""
-    lines = _summary(report, path, columns, _FACTS)
-    return _summary(report, path, columns, _GUIDE) if report.verdict == "pass" and len(lines) > SCREEN else lines
+    """Return the problems, main figures, judged objectives, urgent findings, verdict, and the report's ``path``."""
+    lines = _summary(report, path, columns, _ALL_FACTS)
+    return (
+        _summary(report, path, columns, _REQUIRED_FACTS) if report.verdict == "pass" and len(lines) > SCREEN else lines
+    )
 
 
 def _summary(report: Report, path: str, columns: int, wanted: dict[str, tuple[str, ...]]) -> list[Line]:
@@ -103,12 +105,12 @@ def _facts(report: Report, columns: int, wanted: dict[str, tuple[str, ...]]) -> 
 
 
 def _objectives(report: Report, columns: int) -> list[Line]:
-    """A line for each judged objective; two share one if they are on target and have no interval."""
+    """Return a line for each judged objective. Two objectives share a line if both are on target with no interval."""
     rows = [row for row in report.objectives if row.kind == "judged"]
     if not rows:
         return []
     plain = [row for row in rows if (row.verdict, row.level, row.interval) == ("pass", "target", "")]
-    short = [row for row in plain if columns >= WIDTH and width(_bare(row)) <= CELL]
+    short = [row for row in plain if columns >= WIDTH and width(_unpadded(row)) <= CELL]
     lines: list[Line] = [[("Objectives (value, limit, interval):", "")]]
     limits = max(width(row.limit) for row in rows)
     for row in rows:
@@ -124,14 +126,14 @@ def _label(row: Objective) -> str:
     return clean(row.label) + ("*" if row.marks else "")
 
 
-def _bare(row: Objective) -> str:
+def _unpadded(row: Objective) -> str:
     return f"{row.sign} {_label(row)} {row.value} {row.limit}"
 
 
 def _cell(row: Objective, limits: int) -> Line:
-    """Label, value and limit in CELL columns; the limits line up where the label leaves room."""
+    """Return the label, value and limit in CELL columns. The limits are aligned if the label leaves room."""
     label = _label(row)
-    spare = CELL - width(_bare(row))
+    spare = CELL - width(_unpadded(row))
     after = max(0, min(spare, limits - width(row.limit)))
     text = f"{label}{' ' * max(0, spare - after)} {row.value} {pad(row.limit, width(row.limit) + after)}"
     return [(f"{row.sign} ", row.verdict), (text, "")]
@@ -149,7 +151,7 @@ def _row(row: Objective, limits: int, columns: int) -> list[Line]:
 
 
 def _findings(report: Report, columns: int, room: int) -> list[Line]:
-    """The findings that need action and are not yet shown with a problem, as far as there is ``room``."""
+    """Return the findings that need action and were not shown with a problem, in at most ``room`` lines."""
     shown = [text for problem in report.problems for text in (problem.title, *problem.evidence[:MOST_EVIDENCE])]
     wanted = [one for one in report.findings if one.needs_action and not any(one.sentence in text for text in shown)]
     for count in range(len(wanted), 0, -1):

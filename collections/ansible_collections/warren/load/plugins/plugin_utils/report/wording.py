@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The words and numbers that banner, Markdown report and comparison share."""
+"""Phrases and number formats that all report formats and comparisons share."""
 
 from __future__ import annotations
 
@@ -19,18 +19,20 @@ MARK_SENTENCES = {
 }
 SIGNS = {"pass": "✓", "fail": "✗", "inconclusive": "?", "invalid": "!", "not judged": "–", "error": "✗"}
 FINDING_SIGNS = {"problem": "✗", "warning": "!", "note": "-"}
-CLOSE = 0.02  # part of a value within which two are one
-_HASH_SHOWN = 12  # hexadecimal digits of a program's hash that a person compares
+CLOSE = 0.02  # a range narrower than this fraction of its upper end is shown as a single value
+_HASH_SHOWN = 12  # hex digits of a program's hash to show
 
 
 def value_text(entry: t.Mapping[str, t.Any]) -> str:
-    """The value of a judgement with its unit, but for counts, whose label says what was counted."""
+    """Format an objective's value with its unit. Counts get no unit, because the label says what was counted."""
     value, unit = entry.get("value"), str(entry.get("unit", ""))
     if not isinstance(value, (int, float)):
         return "–"
     text = number(value) if _dimension(unit) == "count" else quantity(value, unit)
     for limit in (entry.get("limits") or {}).values():
-        if value != limit and number(value) == number(limit):  # "5 s" could not pass "< 5"
+        if value != limit and number(value) == number(
+            limit
+        ):  # add digits, or 4.999 s would read as "5 s" and pass "< 5"
             digits = next((digits for digits in range(1, 9) if round(value, digits) != round(limit, digits)), 9)
             text = text.replace(number(value), f"{value:.{digits}f}", 1)
             break
@@ -38,13 +40,13 @@ def value_text(entry: t.Mapping[str, t.Any]) -> str:
 
 
 def worth_text(entry: t.Mapping[str, t.Any]) -> str:
-    """A value with what it is worth: ``164 ms (96 to –, worth 102 calls)``. Empty for one that says all by itself."""
+    """Return a value with its uncertainty, such as ``164 ms (96 to –, worth 102 calls)``. Empty if it has none."""
     text = str(entry.get("shown") or "")
     return text if "(" in text else ""
 
 
 def decided_text(entry: t.Mapping[str, t.Any]) -> str:
-    """The verdict, and of a value that has an interval what decided: ``pass, judged by the whole interval``."""
+    """Return the verdict and, if the value has an interval, its basis: ``pass, judged by the whole interval``."""
     verdict = str(entry["verdict"])
     by = {"point": "the value alone", "interval": "the whole interval"}.get(str(entry.get("by")))
     sampled = entry.get("low") is not None or entry.get("high") is not None
@@ -52,7 +54,7 @@ def decided_text(entry: t.Mapping[str, t.Any]) -> str:
 
 
 def audit_text(document: t.Mapping[str, t.Any]) -> str:
-    """Whether the generator was fit to measure, in one line that every report has."""
+    """Describe the audit of the load generator in one line."""
     found = (document.get("audit") or {}).get("generator")
     if standalone_phase(dict(document)):
         return "audited at each size; the result of the search says if the generator was the limit"
@@ -65,26 +67,26 @@ def audit_text(document: t.Mapping[str, t.Any]) -> str:
         ("pressure {} %", "cpu_pressure_percent"),
         ("longest stall {} ms", "loop_stall_max_ms"),
     ]
-    told = [text.format(number(found[key])) for text, key in figures if isinstance(found.get(key), (int, float))]
+    parts = [text.format(number(found[key])) for text, key in figures if isinstance(found.get(key), (int, float))]
     less = ["sent less than planned"] if found.get("offered") is False else []
     fit = "fit to measure" if found.get("valid", True) else "not fit to measure"
-    return "; ".join([", ".join([fit, *less]), *([", ".join(told)] if told else [])])
+    return "; ".join([", ".join([fit, *less]), *([", ".join(parts)] if parts else [])])
 
 
 def calibration_text(document: t.Mapping[str, t.Any]) -> str:
-    """What the generator's host takes by itself, in one line; empty where that was not measured."""
+    """Describe the baseline latency and stalls of the generator's host in one line. Empty if not measured."""
     found = ((document.get("measurements") or {}).get("latency") or {}).get("calibration")
     if not isinstance(found, dict):
         return ""
     times = [(name, found["response_time"][name]["value"]) for name in ("p50", "p99")]
-    told = [f"{name} {number(value)} ms" for name, value in times if value is not None]
+    parts = [f"{name} {number(value)} ms" for name, value in times if value is not None]
     share, longest = (number(found[name]["value"]) for name in ("stalled", "stall_max"))
     stalls = f"the host stalled for {share} % of the time (longest stall {longest} ms)"
-    return "; ".join([", ".join(told), stalls]) if told else ""
+    return "; ".join([", ".join(parts), stalls]) if parts else ""
 
 
 def seconds_text(low: float | None, high: float | None) -> str:
-    """A time in s that lies between two: ``3.1 ms``, ``2.4 s``, ``0 to 3 s``; a dash where nobody knows."""
+    """Format a range of seconds, such as ``3.1 ms`` or ``0 to 3 s``. Return a dash if either end is unknown."""
     if low is None or high is None:
         return "–"
     factor, unit = (1e3, "ms") if high < 1 else (1.0, "s")
@@ -93,7 +95,7 @@ def seconds_text(low: float | None, high: float | None) -> str:
 
 
 def limit_text(entry: t.Mapping[str, t.Any], level: str) -> str:
-    """The limit of a level, in the unit of the value beside it; empty where the level has none."""
+    """Format an objective's limit for a level, without the unit. Empty if the level has no limit."""
     limit = entry["limits"].get(level)
     if limit is None:
         return ""
@@ -104,12 +106,12 @@ def limit_text(entry: t.Mapping[str, t.Any], level: str) -> str:
 
 
 def touching(entry: t.Mapping[str, t.Any]) -> list[str]:
-    """The marks to show beside a judgement; that the host is shared is said once, at the top."""
+    """Return the marks to show next to an objective. "shared-host" is omitted, because the header shows it."""
     return [mark for mark in entry["marks"] if mark != "shared-host"]
 
 
 def verdict_parts(document: t.Mapping[str, t.Any]) -> tuple[str, str]:
-    """The verdict in capitals with its sign, and why."""
+    """Return the headline, such as ``✓ PASS``, and the reason for the verdict."""
     judgement = document["judgement"]
     verdict, (head, _colon, rest) = judgement["verdict"], str(judgement["summary"]).partition(": ")
     more = head.removeprefix(verdict) if head.startswith(f"{verdict},") else ""
@@ -117,7 +119,7 @@ def verdict_parts(document: t.Mapping[str, t.Any]) -> tuple[str, str]:
 
 
 def program_text(environment: t.Mapping[str, t.Any]) -> str:
-    """Which program was tested: ``warren v1.6.0, sha256 9f86d081884c``."""
+    """Describe the tested program, such as ``warren v1.6.0, sha256 9f86d081884c``."""
     program = environment.get("program")
     if not isinstance(program, dict):
         return str(program or "unknown")
@@ -133,7 +135,7 @@ def program_text(environment: t.Mapping[str, t.Any]) -> str:
 
 
 def environment_facts(document: t.Mapping[str, t.Any]) -> list[tuple[str, str]]:
-    """What was tested on what, as names and texts."""
+    """Return (name, text) pairs that describe the program, the cluster, the hosts and the controller."""
     environment = document["environment"]
     facts = [("Program", program_text(environment))]
     managers = environment.get("managers")
@@ -144,21 +146,22 @@ def environment_facts(document: t.Mapping[str, t.Any]) -> list[tuple[str, str]]:
         hollow = environment.get("hollow_workers") or 0
         facts.append(("Workers", f"{environment['workers_ready']} ready" + (f", {hollow} hollow" if hollow else "")))
     facts += [
-        ("Host" if len(names) == 1 else "Hosts", f"{some(names, 4)}: {kind}") for kind, names in _kinds(environment)
+        ("Host" if len(names) == 1 else "Hosts", f"{some(names, 4)}: {kind}")
+        for kind, names in _hosts_by_description(environment)
     ]
     if environment.get("generator"):
         generators = environment.get("generators") or [environment["generator"]]
         facts.append(("Load sent from", ", ".join(map(str, generators))))
     controller = environment.get("controller") or {}
     versions = [("warren.load", "collection"), ("ansible-core", "ansible_core"), ("Python", "python")]
-    told = [f"{name} {controller[key]}" for name, key in versions if controller.get(key)]
-    if told:
-        facts.append(("Controller", ", ".join(told)))
+    parts = [f"{name} {controller[key]}" for name, key in versions if controller.get(key)]
+    if parts:
+        facts.append(("Controller", ", ".join(parts)))
     return facts
 
 
 def host_text(host: t.Mapping[str, t.Any]) -> str:
-    """What a host is: ``Debian GNU/Linux 12, kernel 6.1.0, 2 cores of AMD EPYC, 3915 MB``."""
+    """Describe a host, such as ``Debian GNU/Linux 12, kernel 6.1.0, 2 cores of AMD EPYC, 3915 MB``."""
     parts = []
     if host.get("os"):
         parts.append(str(host["os"]))
@@ -172,8 +175,8 @@ def host_text(host: t.Mapping[str, t.Any]) -> str:
     return ", ".join(parts) or "not known"
 
 
-def _kinds(environment: t.Mapping[str, t.Any]) -> list[tuple[str, list[str]]]:
-    """Hosts that are alike, together."""
+def _hosts_by_description(environment: t.Mapping[str, t.Any]) -> list[tuple[str, list[str]]]:
+    """Group the host names by their description."""
     found: dict[str, list[str]] = {}
     for host in environment.get("hosts") or []:
         found.setdefault(host_text(host), []).append(str(host.get("name")))

@@ -20,7 +20,7 @@ if t.TYPE_CHECKING:
     import os
 
 
-# In page order. Those on the time axis stand together, so that they line up.
+# In page order. Charts with a time axis are adjacent, so that their axes line up.
 BUILDERS = (
     charts_capacity.against_size,
     charts_cluster.timeline,
@@ -44,7 +44,7 @@ BUILDERS = (
 
 
 def charts(document: dict[str, t.Any], folder: str | os.PathLike[str]) -> list[Chart]:
-    """The charts for which the run in ``folder`` has data. Malformed data costs only the charts that need it."""
+    """Return the charts for which the run in ``folder`` has data. A chart whose data is malformed is skipped."""
     run = Run(document, Path(folder))
     found = []
     for build in BUILDERS:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What all charts share: colors, escaping and the time axis. PRIVATE to the collection."""
+"""Helpers for all charts: colors, escaping, tables and the time axis. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ if t.TYPE_CHECKING:
 
     from .series import Row, Run
 
-# Each has a contrast of about 3:1 or more on both a light and a dark page. Red is kept for faults and errors.
+# Each color has a contrast of about 3:1 or more on both a light and a dark page. Red is kept for faults and errors.
 BLUE, ORANGE, GREEN, PURPLE, TEAL, PINK, BROWN = PALETTE = (
     *("#3b82f6", "#d97706", "#16a34a", "#a855f7", "#0d9bb0", "#db5fa6", "#a1824a"),
 )
@@ -27,12 +27,12 @@ TABLE_ROWS = 12
 
 
 def label(text: object, most: int = 60) -> str:
-    """Text that Plotly shows as it is: it would interpret tags, entities and %{...}."""
+    """Escape text for Plotly, which would otherwise interpret tags, entities and %{...}."""
     return html.escape(clip(clean(text), most), quote=False).replace("%{", "&#37;{")
 
 
 def table(header: Sequence[str], rows: Iterable[Sequence[object]]) -> Table:
-    """A table of the first TABLE_ROWS rows, with formatted numbers."""
+    """Return a table of the first TABLE_ROWS rows, with formatted numbers."""
     cells = [[_cell(cell) for cell in row] for row in rows]
     if len(cells) > TABLE_ROWS:
         cells[TABLE_ROWS:] = [[f"and {len(cells) - TABLE_ROWS} more", *[""] * (len(header) - 1)]]
@@ -44,14 +44,14 @@ def _cell(cell: object) -> str:
 
 
 def marked(run: Run, title: str, *marks: str) -> str:
-    """The title, with those of the marks "simulator" and "hollow" that the run has."""
+    """Append the given ``marks`` ("simulator", "hollow") to a title, if the run has them."""
     words = {"simulator": "simulated", "hollow": "hollow workers"}
     own = [words[mark] for mark in marks if mark in (run.get("run.marks") or [])]
     return f"{title} ({', '.join(own)})" if own else title
 
 
 def line(name: str, x: Sequence[float], y: Sequence[float | None], color: str, **style: t.Any) -> Row:
-    """A line with gaps at None. ``style`` goes into Plotly's ``line``."""
+    """Return a line trace with a gap at each None. ``style`` is added to Plotly's ``line`` attribute."""
     shown = [None if value is None else round(value, 3) for value in y]
     trace: Row = {"type": "scatter", "mode": "lines", "name": label(name), "x": list(x), "y": shown}
     trace["line"] = {"color": color, "width": 1.8, **style}
@@ -66,7 +66,7 @@ def line(name: str, x: Sequence[float], y: Sequence[float | None], color: str, *
 
 
 def limit(name: str, value: float, color: str = RED) -> Row:
-    """A labeled horizontal line, as a shape."""
+    """Return a labeled horizontal line as a Plotly shape."""
     return {
         "type": "line",
         "xref": "paper",
@@ -80,14 +80,14 @@ def limit(name: str, value: float, color: str = RED) -> Row:
 
 
 def axis(title: str, **more: t.Any) -> Row:
-    """An axis with a title."""
+    """Return a Plotly axis with a title."""
     return {"title": {"text": title}, **more}
 
 
 def over_time(run: Run, data: list[Row], yaxis: Row, height: int = 270, **layout: t.Any) -> Row:
-    """A figure on the shared time axis, with steps, faults and write outages shaded.
+    """Return a figure on the shared time axis, with steps, faults and write outages shaded.
 
-    charts.js links the zoom of all figures with ``meta.time``, and names as many of ``meta.spans`` as fit.
+    charts.js links the zoom of all figures that set ``meta.time``, and labels as many of ``meta.spans`` as fit.
     """
     shapes, names = [], []
     steps = [span for span in run.spans if span.kind == "step"]

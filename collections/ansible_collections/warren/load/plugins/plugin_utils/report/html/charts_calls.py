@@ -41,7 +41,7 @@ def _failed(run: Run) -> list[tuple[float, float, str]]:
 
 
 def _log_axis(low: float, high: float) -> Row:
-    """A logarithmic axis of response times, from ``low`` to ``high`` ms."""
+    """Return a logarithmic axis for response times from ``low`` to ``high`` ms."""
     first, last = math.log10(max(low, FASTEST)) - 0.1, math.log10(max(high, FASTEST)) + 0.15
     steps = (1, 2, 5) if last - first < 2.5 else (1,)
     ticks = [step * 10.0**power for power in range(math.floor(first), math.ceil(last) + 1) for step in steps]
@@ -50,7 +50,7 @@ def _log_axis(low: float, high: float) -> Row:
 
 
 def _markers(run: Run, name: str, points: Points, color: str, symbol: str) -> list[Row]:
-    """The slowest call of each bin."""
+    """Return a trace that marks the slowest call in each time bin."""
     slowest = [(x, max(own)) for x, own in zip(run.centers, run.binned(points), strict=True) if own]
     trace: Row = {"type": "scatter", "mode": "markers", "name": name, "marker": {"color": color, "symbol": symbol}}
     trace |= {"x": [x for x, _y in slowest], "y": [round(max(y, FASTEST), 3) for _x, y in slowest]}
@@ -62,7 +62,7 @@ def _failures(run: Run) -> list[Row]:
 
 
 def _limits(run: Run) -> list[tuple[str, float]]:
-    """The limits on the API latency that the run was judged by: statistic and ms."""
+    """Return the run's API latency limits as (statistic, milliseconds)."""
     return [
         (one["statistic"], float(one["limit"]))
         for one in run.get("judgement.objectives") or []
@@ -71,7 +71,7 @@ def _limits(run: Run) -> list[tuple[str, float]]:
 
 
 def percentiles(run: Run) -> Iterator[Chart]:
-    """The median and the tail of the reads in each bin, beside the slowest write."""
+    """Chart the p50, p95 and p99 of the reads in each time bin, and the slowest write."""
     reads = _answered(run, "reads", "probes")
     bins = [sorted(own) for own in run.binned(reads)]
     data = []
@@ -107,7 +107,7 @@ def percentiles(run: Run) -> Iterator[Chart]:
 
 
 def heat_map(run: Run) -> Iterator[Chart]:
-    """How many calls of each bin took how long."""
+    """Chart the number of calls by time and response time."""
     calls = _answered(run, *COLORS)
     if not calls:
         return
@@ -163,7 +163,7 @@ def heat_map(run: Run) -> Iterator[Chart]:
 
 
 def throughput(run: Run) -> Iterator[Chart]:
-    """Calls per second by kind, and the failed ones with their most frequent error."""
+    """Chart the calls per second by kind, including failed calls. The table lists the errors."""
     failed = _failed(run)
     kinds = {kind: _answered(run, kind) for kind in COLORS} | {"failed": [call[:2] for call in failed]}
     data: list[Row] = [
@@ -205,7 +205,7 @@ def _name(calls: Calls) -> str:
 
 
 def distribution(run: Run) -> Iterator[Chart]:
-    """Response time by percentile, with the tail stretched as in HdrHistogram's plots."""
+    """Chart the response time by percentile, with the tail stretched as in HdrHistogram's plots."""
     groups: dict[str, list[float]] = defaultdict(list)
     for calls in run.calls:
         groups[_name(calls)] += [took for _at, took in calls.answered]

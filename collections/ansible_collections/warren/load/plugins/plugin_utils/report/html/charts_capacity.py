@@ -22,14 +22,14 @@ if t.TYPE_CHECKING:
 
     from .series import Row, Run
 
-# The title, the unit, and the label of each figure. The first figure is the one that is fitted.
+# For each chart: the title, the unit, and the labels of its measurements. A curve is fitted to the first one.
 CHARTS = (
     ("Latency", "ms", {"latency_p50": "p50", "latency_p99": "p99"}),
     ("Scheduler time", "s", {"scheduler_time": "longest wait of a probe service"}),
     ("Manager memory", "MB", {"memory": "peak"}),
     ("Manager CPU", "% of a core", {"cpu": "mean"}),
 )
-POINTS = 40  # of a fitted curve
+POINTS = 40  # points per fitted curve
 
 
 def against_size(run: Run) -> Iterator[Chart]:
@@ -81,7 +81,7 @@ def _points(label: str, rows: list[Row], figure: str, color: str) -> Row:
 
 
 def _fit(curve: Growth, first: int, last: int, predict: int | None) -> list[Row]:
-    """The curve over the sizes that held, and from there to ``predict`` with its interval."""
+    """Return the fitted curve over the sizes that passed, and its extrapolation to ``predict`` with an interval."""
 
     def along(start: int, end: int) -> tuple[list[float], list[tuple[float, float, float]]]:
         sizes = [start + (end - start) * step / POINTS for step in range(POINTS + 1)]

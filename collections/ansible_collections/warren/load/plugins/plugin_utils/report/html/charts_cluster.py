@@ -26,13 +26,13 @@ if t.TYPE_CHECKING:
 
     from .series import Points, Row, Run, Span
 
-POINTS = 1500  # of a curve, at most
+POINTS = 1500  # maximum points per curve
 TIMELINE_ROWS = 24
 SPAN_COLORS = {"step": base.BLUE, "beside": base.GRAY, "leader": base.GREEN, "fault": base.RED}
 
 
 def timeline(run: Run) -> Iterator[Chart]:
-    """One row for each step, fault and outage."""
+    """Chart each step, fault and outage as a row of bars."""
     failed = {one["name"] for one in run.get("run.phases") or [] if one["status"] not in ("ok", "skipped")}
     lanes: dict[str, list[Span]] = defaultdict(list)
     for span in run.spans:
@@ -54,7 +54,10 @@ def timeline(run: Run) -> Iterator[Chart]:
                 "width": 0.3,
                 "base": [round(span.start, 3) for span in spans],
                 "x": [round(end - span.start, 3) for span, end in zip(spans, ends, strict=True)],
-                "marker": {"color": colors, "line": {"color": colors, "width": 1}},  # the outline shows short ones
+                "marker": {
+                    "color": colors,
+                    "line": {"color": colors, "width": 1},
+                },  # the outline keeps short bars visible
                 "hovertemplate": "%{base:,.1f} s to %{x}",
             }
         )
@@ -84,7 +87,7 @@ def timeline(run: Run) -> Iterator[Chart]:
 
 
 class _Service:
-    """What the journal and the samples say about one service, in seconds since the run began."""
+    """The events of one service, from the journal and the samples. Times are seconds since the run began."""
 
     def __init__(self, sent: float, replicas: int) -> None:
         self.sent = sent
@@ -95,7 +98,7 @@ class _Service:
 
 
 def _services(run: Run) -> tuple[list[_Service], dict[str, float]]:
-    """The services that were created, without probe services, and when each container ended."""
+    """Return the created services, excluding probe services, and the time at which each container ended."""
     named: dict[str, _Service] = {}
     by_id: dict[str, _Service] = {}
     ended: dict[str, float] = {}
@@ -125,13 +128,13 @@ def _services(run: Run) -> tuple[list[_Service], dict[str, float]]:
 
 
 def _refine(run: Run, named: dict[str, _Service]) -> None:
-    """Add what the samples know better than the journal's polls. Their durations need no clock offset."""
+    """Add the start times from the samples, which are more exact than the journal's and need no clock offset."""
     seen: dict[str, dict[str, float]] = defaultdict(dict)
     for _name, path in run.files("*-samples"):
         columns = ("container", "service", "scheduling_latency_s", "create_to_running_s")
         for container, name, scheduling, starting in rows(path, *columns):
             if not container:
-                break  # samples of another kind
+                break  # this file has no container samples
             if name in named:
                 with contextlib.suppress(ValueError):
                     named[name].placed[container] = named[name].sent + max(0.0, finite(scheduling))
@@ -143,8 +146,8 @@ def _refine(run: Run, named: dict[str, _Service]) -> None:
         service.running += [(at, count) for count, at in enumerate(sorted(times.values()), 1) if at < first]
 
 
-def _total(run: Run, changes: Points) -> Points:
-    """The running sum of changes, over the whole time axis."""
+def _running_total(run: Run, changes: Points) -> Points:
+    """Return the running sum of ``changes`` over the whole time axis."""
     tick = max(0.01, run.end / POINTS)
     last: dict[int, tuple[float, float]] = {}
     total = 0.0
@@ -163,16 +166,16 @@ def _steps(name: str, points: Points, color: str, **style: t.Any) -> Row:
     return base.line(name, [round(at, 3) for at, _y in points], [y for _at, y in points], color, shape="hv", **style)
 
 
-def _missed(run: Run) -> str:
-    """A clause on missed heartbeats. Hollow workers count them, but do not record when."""
+def _missed_heartbeats_text(run: Run) -> str:
+    """Return a clause on missed heartbeats. Hollow workers count them, but do not record their times."""
     missed = run.get("measurements.hollow.missed_deadlines")
     return f"; workers missed {many(missed, 'heartbeat deadline')} in all" if missed else ""
 
 
 def containers(run: Run) -> Iterator[Chart]:
-    """The containers that were asked for, that have a node, and that run."""
+    """Chart how many containers were requested, scheduled and running."""
     services, ended = _services(run)
-    if not services or standalone_phase(run.document):  # a search keeps no samples of its containers
+    if not services or standalone_phase(run.document):  # a capacity search keeps no samples of its containers
         return
     changes: dict[str, Points] = {"created": [], "scheduled": [], "running": []}
     for service in services:
@@ -180,7 +183,7 @@ def containers(run: Run) -> Iterator[Chart]:
         changes["running"] += _changes(service.running, service.deleted)
         for container, placed in service.placed.items():
             changes["scheduled"] += _changes([(placed, 1)], min(service.deleted, ended.get(container, math.inf)))
-    curves = {name: _total(run, own) for name, own in changes.items()}
+    curves = {name: _running_total(run, own) for name, own in changes.items()}
     peaks = {name: max(curve, key=lambda point: point[1]) for name, curve in curves.items()}
     data = [
         _steps("created", curves["created"], base.GRAY, dash="dot"),
@@ -201,14 +204,14 @@ def containers(run: Run) -> Iterator[Chart]:
         "containers",
         base.marked(run, "Containers", "simulator", "hollow"),
         "The number of the run's containers, as seen by polling. Each container is included until its service is "
-        f"deleted; {outcome}{_missed(run)}.",
+        f"deleted; {outcome}{_missed_heartbeats_text(run)}.",
         base.over_time(run, data, base.axis("containers"), 290),
         base.table(["Containers", "Peak", "Reached at (s)"], [(k, int(y), float(x)) for k, (x, y) in peaks.items()]),
     )
 
 
 def workers(run: Run) -> Iterator[Chart]:
-    """Ready and down workers, if any was ever missing."""
+    """Chart the ready and down workers, if a worker was ever missing."""
     curves: dict[str, Points] = {}
     first = run.get("environment.workers_ready")
     polled = [(event["t"], finite(event["ready"])) for event in run.journal if event["event"] == "workers"]
@@ -222,7 +225,7 @@ def workers(run: Run) -> Iterator[Chart]:
             polled.append((event["t"], finite(ready)))
     if polled:
         curves["ready"] = ([(0.0, finite(first))] if first else []) + sorted(polled, key=lambda point: point[0])
-    # Only this gauge is of use: Warren never resets the one of a status that no node has any more.
+    # Use only the "down" gauge: Warren does not reset a status's gauge when the last node leaves that status.
     for process, metrics in run.metrics.items():
         if points := [one for one in metrics.get(NODES + 'role="worker",status="down"}', []) if one[1] > 0]:
             curves[f"down, per {process.name}'s metrics"] = points
@@ -248,14 +251,14 @@ def workers(run: Run) -> Iterator[Chart]:
     yield Chart(
         "workers",
         base.marked(run, "Ready workers", "simulator", "hollow"),
-        f"{summary}{_missed(run)}.",
+        f"{summary}{_missed_heartbeats_text(run)}.",
         base.over_time(run, data, base.axis("workers", **({"dtick": 1} if 0 < most < 6 else {})), 230),
         base.table(["Workers", "At (s)", "Count"], [(name, at, int(count)) for name, at, count in changed]),
     )
 
 
 def start_time(run: Run) -> Iterator[Chart]:
-    """The mean time of each stage between a create and its containers running."""
+    """Chart the mean time of each stage between a create call and its containers running."""
     stages = [one for one in run.get("anatomy") or [] if one["low"] is not None and one["high"] is not None]
     if not stages:
         return
@@ -297,7 +300,7 @@ def start_time(run: Run) -> Iterator[Chart]:
 
 
 def placement(run: Run) -> Iterator[Chart]:
-    """Containers by node, the fullest first."""
+    """Chart the number of containers on each node, fullest node first."""
     counts = Counter({str(node): int(n) for node, n in (run.get("measurements.await.placement") or {}).items()})
     if not counts.total():
         return

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Charts of what processes and hosts used, and of what grew in a soak. PRIVATE to the collection."""
+"""Charts of the resource use of processes and hosts, and of growth and leaks. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -40,8 +40,8 @@ LEAKS = {
 }
 
 
-def _described(run: Run) -> dict[Process, Row]:
-    """The rows that the results have on each process. Those of a killed run may have none."""
+def _process_rows(run: Run) -> dict[Process, Row]:
+    """Return the results' row for each process. A killed run may have no rows."""
     return {
         Process(host_label(str(row.get("host"))), row["name"]): row
         for kind in ("managers", "workers", "others")
@@ -50,7 +50,7 @@ def _described(run: Run) -> dict[Process, Row]:
 
 
 def _kinds(run: Run, processes: t.Iterable[Process]) -> dict[Process, str]:
-    known = {process.name: row.get("kind") for process, row in _described(run).items()}
+    known = {process.name: row.get("kind") for process, row in _process_rows(run).items()}
     guessed = {one["name"]: "manager" for one in run.get("environment.managers") or []}
     guessed |= {"-": "host", "engine": "other", "hollow-workers": "other"}
     return {one: known.get(one.name) or guessed.get(one.name, "worker") for one in processes}
@@ -61,13 +61,13 @@ def _peaks(run: Run, points: Points, scale: float = 1.0, most: float = math.inf)
 
 
 def _rates(points: Points) -> Points:
-    """The growth per second of a counter, in the middle of each interval. A restart resets the counter."""
+    """Return a counter's rate per second at the middle of each interval, skipping resets caused by restarts."""
     pairs = itertools.pairwise(points)
     return [((t0 + t1) / 2, (v1 - v0) / (t1 - t0)) for (t0, v0), (t1, v1) in pairs if t1 > t0 and v1 >= v0]
 
 
-def _held(run: Run, process: Process, points: Points) -> Points:
-    """A gauge that is stored only when it changes, with a point in each bin while the process lived."""
+def _fill_gauge(run: Run, process: Process, points: Points) -> Points:
+    """Fill in a gauge that is stored only when it changes, with a point in each bin while the process was alive."""
     alive = run.usage.get(process, {}).get("rss_bytes")
     last = alive[-1][0] if alive else max(own[-1][0] for own in run.metrics[process].values())
     filled = []
@@ -78,8 +78,8 @@ def _held(run: Run, process: Process, points: Points) -> Points:
     return filled
 
 
-def _sampled(run: Run, curve: Curve) -> tuple[list[float], Curve]:
-    """The times and values of a curve. It breaks only at gaps much longer than its usual sampling interval."""
+def _curve_points(run: Run, curve: Curve) -> tuple[list[float], Curve]:
+    """Return the times and values of a curve, with breaks only at gaps over twice the usual sampling interval."""
     filled = [index for index, value in enumerate(curve) if value is not None]
     pairs = list(itertools.pairwise(filled))
     usual = statistics.median_low([after - before for before, after in pairs] or [1])
@@ -119,7 +119,7 @@ def _by_node(
     shapes: t.Sequence[Row] = (),
     connect_gaps: bool = False,
 ) -> Iterator[Chart]:
-    """A line for each process. Many workers or hosts become a band, with lines for the outliers."""
+    """Yield a chart with a line per process. Many workers or hosts become one band, with lines for the outliers."""
     curves = {one: curve for one, curve in curves.items() if any(value is not None for value in curve)}
     if not curves:
         return
@@ -139,7 +139,7 @@ def _by_node(
             usual = statistics.median(peaks[one] for one in own)
             own = [one for one in own[:OUTLIERS] if peaks[one] > usual + abs(usual) / 4]
         style: Row = {"dash": "dot", "width": 1.3} if kind == "other" else {}
-        lines += [base.line(names[one], *_sampled(run, curves[one]), next(colors), **style) for one in sorted(own)]
+        lines += [base.line(names[one], *_curve_points(run, curves[one]), next(colors), **style) for one in sorted(own)]
     rows = [(names[one], peaks[one], curves[one].index(peaks[one]) * run.width) for one in ranked]
     top = next((row for one, row in zip(ranked, rows, strict=True) if kinds[one] != "other"), rows[0])
     summary = f"{what}; {top[0]} peaked at {quantity(top[1], unit)} after {top[2]} s"
@@ -160,7 +160,7 @@ def _by_node(
 
 
 def cpu(run: Run) -> Iterator[Chart]:
-    """The CPU of each process; from its metrics if the sampler could not see it."""
+    """Chart each process's CPU use. Use the process's own metrics if the sampler could not see it."""
     counters = {one: own.get("process_cpu_seconds_total", []) for one, own in run.metrics.items()}
     counters |= {one: own["cpu_s"] for one, own in run.usage.items() if own["cpu_s"]}
     curves = {one: _peaks(run, _rates(points), 100) for one, points in counters.items()}
@@ -168,7 +168,7 @@ def cpu(run: Run) -> Iterator[Chart]:
 
 
 def host_cpu(run: Run) -> Iterator[Chart]:
-    """How busy each host was."""
+    """Chart each host's CPU use."""
     cores = {host_label(one["name"]): one.get("cores") for one in run.get("environment.hosts") or []}
     curves = {
         one: _peaks(run, _rates(own["cpu_busy_s"]), 100 / cores[one.host], most=100)
@@ -184,9 +184,9 @@ def host_cpu(run: Run) -> Iterator[Chart]:
 
 
 def memory(run: Run) -> Iterator[Chart]:
-    """The resident memory of each process."""
+    """Chart each process's resident memory."""
     gauge = "process_resident_memory_bytes"
-    sizes = {one: _held(run, one, own[gauge]) for one, own in run.metrics.items() if gauge in own}
+    sizes = {one: _fill_gauge(run, one, own[gauge]) for one, own in run.metrics.items() if gauge in own}
     sizes |= {one: own["rss_bytes"] for one, own in run.usage.items() if own["rss_bytes"]}
     curves = {one: _peaks(run, points, 1 / MEGABYTE) for one, points in sizes.items()}
     limits = [
@@ -199,9 +199,9 @@ def memory(run: Run) -> Iterator[Chart]:
 
 
 def goroutines(run: Run) -> Iterator[Chart]:
-    """The goroutines of each process that exports them."""
+    """Chart the goroutine count of each process that exports it."""
     curves = {
-        one: _peaks(run, _held(run, one, own["go_goroutines"]))
+        one: _peaks(run, _fill_gauge(run, one, own["go_goroutines"]))
         for one, own in run.metrics.items()
         if "go_goroutines" in own
     }
@@ -212,7 +212,7 @@ def goroutines(run: Run) -> Iterator[Chart]:
 
 
 def raft(run: Run) -> Iterator[Chart]:
-    """The mean time of a Raft commit between two scrapes."""
+    """Chart the mean Raft commit time between consecutive metrics scrapes."""
     curves = {}
     for process, own in run.metrics.items():
         sums = dict(own.get(f"{RAFT}_sum", []))
@@ -224,8 +224,8 @@ def raft(run: Run) -> Iterator[Chart]:
 
 
 def soak(run: Run) -> Iterator[Chart]:
-    """What grew while the load was held, with the growth rates that the run measured."""
-    described = {one.name: row for one, row in _described(run).items()}
+    """Chart the growth of memory and open files while the load was held, with the measured growth rates."""
+    described = {one.name: row for one, row in _process_rows(run).items()}
     start = run.get("measurements.hold.started")
     if start is None:
         return
@@ -257,7 +257,7 @@ def _interval(figure: Row) -> str:
 
 
 def leaks(run: Run) -> Iterator[Chart]:
-    """What each process held after each round of creating and deleting services."""
+    """Chart the resources that each process still held after each round of creating and deleting services."""
     things = defaultdict(list)
     for row in run.get("measurements.leaks.held") or []:
         things[row["what"]].append(row)

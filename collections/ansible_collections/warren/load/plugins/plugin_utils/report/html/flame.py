@@ -29,14 +29,14 @@ if t.TYPE_CHECKING:
 
     from .series import Row, Run
 
-FRAMES = 400  # the widest; Plotly draws each as SVG
-CHARACTERS = 170  # that fit across the graph
-LEVELS = 24  # shown at once; a click shows deeper ones
+FRAMES = 400  # only this many of the widest frames are drawn, because each is an SVG element
+CHARACTERS = 170  # characters that fit across the graph
+LEVELS = 24  # stack levels shown at once; a click reveals deeper levels
 COLORS = {"warren": "#ee8a5f", "own": "#f6c68a", "library": "#f3dc8c", "runtime": "#d5dbe3"}
 
 
 def flame_graphs(run: Run) -> Iterator[Chart]:
-    """CPU and heap of the busiest manager and the busiest worker. profiles/ has the pages of all processes."""
+    """Chart the CPU and heap profiles of the busiest manager and worker. profiles/ has pages for all processes."""
     captures = run.get("measurements.profiles.captures") or []
     for kind, profile in itertools.product(("manager", "worker"), ("cpu", "heap")):
         own = [row for row in captures if row["kind"] == kind and row["moment"] in ("load", "during", "now")]
@@ -53,7 +53,7 @@ def flame_graphs(run: Run) -> Iterator[Chart]:
 
 
 def _widest(root: Node) -> list[tuple[Node, int, int]]:
-    """The widest frames with the index of their caller and their depth, callers first."""
+    """Return the widest frames as (frame, index of its caller, depth), callers first."""
     frames: list[tuple[Node, int, int]] = []
     order = itertools.count()
     waiting = [(-root.width, next(order), root, -1, 1)]
@@ -83,7 +83,7 @@ def _chart(run: Run, row: Row, profile: Profile) -> Chart:
         "ids": [f"f{index}" for index in range(len(frames))],
         "parents": [f"f{caller}" if caller >= 0 else "" for _node, caller, _depth in frames],
         "labels": [base.label(shortened(node.name), 80) for node in nodes],
-        # Plotly hides a text that does not fit its frame, so each is cut to the width that it has on a wide screen.
+        # Plotly hides a text that does not fit its frame, so truncate it to the frame's width on a wide screen.
         "text": [base.label(shortened(node.name), max(12, CHARACTERS * node.width // root.width)) for node in nodes],
         "textinfo": "text",
         "values": [node.width for node in nodes],

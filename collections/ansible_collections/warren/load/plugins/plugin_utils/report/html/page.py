@@ -2,10 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Render a report as one HTML file that opens offline. PRIVATE to the collection.
-
-This folder has no __init__.py, so that it cannot shadow the standard library's ``html``.
-"""
+"""Render a report as one HTML file that opens offline. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -99,14 +96,14 @@ def _dot_plot(sides: t.Mapping[str, t.Sequence[float]]) -> dict[str, object]:
 
 
 def _headline(report: Report) -> list[Objective]:
-    """The objectives for the row of tiles. Other scenarios fill it with their own that have levels."""
+    """Return the objectives for the row of tiles. Free tiles get other objectives that have an acceptable level."""
     judged = {row.id: row for row in report.objectives if row.kind == "judged"}
     names = dict.fromkeys([*_HEADLINE, *(row.id for row in judged.values() if row.acceptable)])
     return [judged[name] for name in names if name in judged][: len(_HEADLINE)]
 
 
 def _policy(scripts: t.Sequence[str]) -> str:
-    """A Content-Security-Policy that allows these scripts and no network. Plotly needs inline styles and images."""
+    """Return a Content-Security-Policy that allows these scripts and no network. Plotly needs inline styles."""
     hashes = [f"'sha256-{base64.b64encode(hashlib.sha256(script.encode()).digest()).decode()}'" for script in scripts]
     allowed = " ".join(hashes) or "'none'"
     return (
@@ -116,7 +113,7 @@ def _policy(scripts: t.Sequence[str]) -> str:
 
 
 def _map_strings(value: t.Any, change: t.Callable[[str], str]) -> t.Any:
-    """A copy of JSON data with ``change`` applied to each string value."""
+    """Return a copy of JSON data with ``change`` applied to each string value."""
     if isinstance(value, dict):
         return {key: _map_strings(entry, change) for key, entry in value.items()}
     if isinstance(value, (list, tuple)):

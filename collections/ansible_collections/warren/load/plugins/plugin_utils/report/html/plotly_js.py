@@ -15,7 +15,7 @@ from pathlib import Path
 
 
 class Bundle(t.NamedTuple):
-    """The script, its licence header, and the script gzipped in base64."""
+    """Plotly's script, its license header, and the script gzipped and base64-encoded."""
 
     source: str
     licence: str
@@ -23,7 +23,7 @@ class Bundle(t.NamedTuple):
 
 
 def bundle() -> Bundle | None:
-    """The bundle, or None if Plotly is not installed. The package is not imported."""
+    """Return Plotly's bundle without importing the package, or None if it is not installed."""
     spec = importlib.util.find_spec("plotly")
     folders = (spec.submodule_search_locations if spec else None) or []
     paths = (Path(folder, "package_data", "plotly.min.js") for folder in folders)

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Reads the samples and the journal of a run onto one clock, in seconds since it began. PRIVATE to the collection.
+"""Read the samples and the journal of a run, with times in seconds since it began. PRIVATE to the collection.
 
-Files may be missing, cut off or damaged: what can be read is used, and the rest is skipped.
+Files may be missing, truncated or damaged. Readable data is used, and the rest is skipped.
 """
 
 from __future__ import annotations
@@ -32,21 +32,21 @@ if t.TYPE_CHECKING:
 Row = dict[str, t.Any]
 Points = list[tuple[float, float]]
 
-MALFORMED = (ArithmeticError, AttributeError, LookupError, TypeError, ValueError)  # raised by data of another shape
-BINS = 300  # on the time axis, at most
-LONGEST_RUN = 90 * 86400.0  # seconds; a later time is a damaged one
+MALFORMED = (ArithmeticError, AttributeError, LookupError, TypeError, ValueError)  # errors caused by malformed data
+BINS = 300  # maximum number of bins on the time axis
+LONGEST_RUN = 90 * 86400.0  # seconds; a later time means that the data is damaged
 GAUGES = ("go_goroutines", "cpu_busy_s", "process_resident_memory_bytes", "process_cpu_seconds_total")
 RAFT = "warren_raft_commit_duration_seconds"
 NODES = "warren_nodes_total{"
 
 
 class Calls(t.NamedTuple):
-    """The calls of one file, as (when it was due, response time in ms). The time is NaN if the file does not tell."""
+    """The calls in one sample file, as (planned send time, response time in ms). An unknown time is NaN."""
 
     step: str
     kind: str  # "reads", "creates", "deletes" or "probes"
     answered: Points
-    failed: list[tuple[float, float, str]]  # with the error
+    failed: list[tuple[float, float, str]]  # the third item is the error message
 
 
 class Process(t.NamedTuple):
@@ -66,7 +66,7 @@ class Span(t.NamedTuple):
 
 
 def finite(text: t.Any) -> float:
-    """``float(text)``, with a ValueError for NaN and infinity too."""
+    """Convert to float, and raise ValueError for NaN and infinity too."""
     value = float(text)
     if not math.isfinite(value):
         raise ValueError(text)
@@ -74,12 +74,12 @@ def finite(text: t.Any) -> float:
 
 
 def without_round(step: str) -> str:
-    """The name that all rounds of a step share."""
+    """Return a step's name without its round number."""
     return re.sub(r"-\d+$", "", step)
 
 
 def _lines(path: Path) -> Iterator[str]:
-    """The complete lines of a file, up to where it is damaged."""
+    """Yield the complete lines of a file, stopping at the first damage."""
     opener = gzip.open if path.suffix == ".gz" else open
     with (
         contextlib.suppress(OSError, EOFError, zlib.error),
@@ -89,7 +89,7 @@ def _lines(path: Path) -> Iterator[str]:
 
 
 def rows(path: Path, *columns: str) -> Iterator[list[str]]:
-    """These cells of each complete row of a CSV file; empty for a column that it lacks."""
+    """Yield the given columns of each complete row of a CSV file. A missing column is an empty string."""
     with contextlib.suppress(csv.Error):
         reader = csv.reader(_lines(path))
         header = next(reader, [])
@@ -108,11 +108,11 @@ class Run:
         self.folder = folder
 
     def get(self, path: str) -> t.Any:
-        """The value at a dotted path of the results document, or None."""
+        """Return the value at a dotted path of the results document, or None."""
         return lookup(self.document, path)
 
     def files(self, pattern: str) -> list[tuple[str, Path]]:
-        """The sample files that match, by name without the extension. A killed step leaves a plain .csv."""
+        """Return (name without extension, path) of the matching sample files. A killed step leaves a plain .csv."""
         found = {
             path.name.removesuffix(suffix): path
             for suffix in (".csv.gz", ".csv")
@@ -122,7 +122,7 @@ class Run:
 
     @functools.cached_property
     def zero(self) -> float:
-        """When the run began, in Unix seconds."""
+        """The start of the run, in Unix seconds."""
         with contextlib.suppress(*MALFORMED):
             return finite(self.get("timeline.zero"))
         with contextlib.suppress(*MALFORMED):
@@ -156,7 +156,7 @@ class Run:
         calls = Calls(re.sub(r"-(reads|deletes)$", "", name), kind, [], [])
         if "done_s" not in header:
             return calls
-        # The first release did not store the origin.
+        # The first release did not store the column origin_unix_s.
         fallback, zero = self.get(f"measurements.{name}.first_sent") or "nan", self.zero
         columns = ("origin_unix_s", "intended_s", "sent_s", "done_s", "error", "status")
         for origin, intended, sent, done, error, status in rows(path, *columns):
@@ -173,8 +173,8 @@ class Run:
                 calls.failed.append((at, took, error))
         return calls
 
-    def _of_hosts(self, stem: str) -> Iterator[tuple[str, float, Path]]:
-        """For each sampler's file: the host, and what its clock showed when the run began."""
+    def _sampler_files(self, stem: str) -> Iterator[tuple[str, float, Path]]:
+        """Yield (host, start of the run on that host's clock, path) for each sampler file."""
         ahead: dict[str, tuple[float, float]] = {}
         with contextlib.suppress(*MALFORMED):
             ahead = offsets(self.get("environment.hosts") or [], self.get("environment.generator") or "")
@@ -188,7 +188,7 @@ class Run:
         """The columns ``rss_bytes``, ``private_bytes``, ``cpu_s`` and ``open_files`` of each process."""
         found: dict[Process, dict[str, Points]] = {}
         columns = ("rss_bytes", "private_bytes", "cpu_s", "open_files")
-        for host, zero, path in self._of_hosts("resources"):
+        for host, zero, path in self._sampler_files("resources"):
             by_name = defaultdict(list)
             for row in rows(path, "name", "time", *columns):
                 by_name[row[0]].append(row)
@@ -206,7 +206,7 @@ class Run:
         """The charted metrics of each process. A value is stored only when it changes; NaN ends a series."""
         found: dict[Process, dict[str, Points]] = defaultdict(lambda: defaultdict(list))
         wanted = (*GAUGES, f"{RAFT}_sum", f"{RAFT}_count", NODES)
-        for host, zero, path in self._of_hosts("metrics"):
+        for host, zero, path in self._sampler_files("metrics"):
             for time, name, metric, value in rows(path, "time", "name", "metric", "value"):
                 if metric.startswith(wanted):
                     try:
@@ -225,7 +225,7 @@ class Run:
         for calls in self.calls:
             times += [call[0] for call in calls.answered] + [call[0] for call in calls.failed]
         duration = self.get("run.duration")
-        # A damaged time must not squeeze the run into a corner.
+        # Ignore times far beyond the run's duration, so that damaged data cannot stretch the axis.
         latest = 2 * duration + 600 if isinstance(duration, (int, float)) and duration > 0 else LONGEST_RUN
         return float(math.floor(max([0.0, *(time for time in times if time < latest)])) + 1)
 
@@ -237,11 +237,11 @@ class Run:
 
     @functools.cached_property
     def centers(self) -> list[float]:
-        """The middle of each bin."""
+        """The middle of each time bin."""
         return [(index + 0.5) * self.width for index in range(math.ceil(self.end / self.width))]
 
     def binned(self, points: Iterable[tuple[float, float]]) -> list[list[float]]:
-        """The values in each bin. Points outside the time axis are dropped."""
+        """Return the values in each time bin. Points outside the time axis are dropped."""
         bins: list[list[float]] = [[] for _center in self.centers]
         end, width = self.end, self.width
         for at, value in points:
@@ -251,7 +251,7 @@ class Run:
 
     @functools.cached_property
     def spans(self) -> list[Span]:
-        """Steps, faults and outages, in order. A step that runs beside the others has the kind "beside"."""
+        """The steps, faults and outages by start time. A step that runs in the background has the kind "beside"."""
         spans: list[Span] = []
         running: dict[str, int] = {}
         marked = {str(event.get("phase")) for event in self.journal if event["event"] == "phase-begins"}
@@ -260,7 +260,7 @@ class Run:
             name = str(event.get("step") or phase)
             if phase in PHASES and PHASES[phase].injects_fault:
                 continue
-            # The first release did not journal steps: they last from their first event to their last.
+            # The first release did not journal steps, so a step spans its first to its last event.
             if begins or (phase not in marked and name not in running):
                 running[name] = len(spans)
                 beside = phase in PHASES and PHASES[phase].beside == "must"
@@ -286,7 +286,7 @@ class Run:
 
 
 def host_label(host: str) -> str:
-    """A host's name as the sampler's files spell it."""
+    """Return a host's name as it appears in the names of the sampler's files."""
     return re.sub(r"[^A-Za-z0-9._-]+", "_", host)
 
 
