@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""When the calls of a run were answered, from its samples. PRIVATE to the collection."""
+"""Read from a run's samples when its calls were answered. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
     from pathlib import Path
 
-# Tables without a column "method" are known by a column that only they have.
+# A sample file without a "method" column is identified by a column that only that kind of file has.
 _METHOD_BY_COLUMN = {"attempts": "CreateService", "service_id": "DeleteService"}
 _MOST_WARM_UP_CALLS = 1_000_000
 
 
 def answered_calls(folder: Path, measurements: Mapping[str, t.Any]) -> dict[str, list[float]]:
-    """The Unix times of the generator's answered calls, by API method. Raises ValueError if samples are damaged."""
+    """Return the Unix times of the answered calls, by API method. Raises ValueError if the samples are damaged."""
     times: dict[str, list[float]] = {}
     for path in sorted(folder.glob("samples/*-samples.csv.gz")):
         try:
@@ -48,7 +48,7 @@ def _sampled(path: Path) -> Iterator[tuple[str, float]]:
 
 
 def _warm_up(step: t.Any) -> Iterator[tuple[str, float]]:
-    """Warm-up calls have no samples. They come just before their step, in its mix of methods."""
+    """Estimate the times of warm-up calls, which have no samples. They precede their step and use its method mix."""
     try:
         calls, seconds = min(int(step["warm_up"]["calls"]), _MOST_WARM_UP_CALLS), float(step["warm_up"]["seconds"])
         started, total = float(step["started"]), sum(step["mix"].values())

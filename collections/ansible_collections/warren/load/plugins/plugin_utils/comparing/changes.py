@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How each measurement changed from one set of runs to another. PRIVATE to the collection.
+"""Test how each measurement changed between two sets of runs. PRIVATE to the collection.
 
-The run is the unit of evidence, and tests are on logarithms, so a change is a ratio. docs/compare.md has the method.
+Each run is one observation. The tests use logarithms, so a change is a ratio. docs/compare.md has the method.
 """
 
 from __future__ import annotations
@@ -24,17 +24,17 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 SLOWER, FASTER, NO_CHANGE, UNKNOWN = "slower", "faster", "no change", "not enough runs"
-FALSE_ALARMS = 0.04  # for all measurements together
-PRIMARY_SHARE = 0.75  # of that
-LEAST_SPREAD = 0.002  # between runs: rounded values can be equal by chance
-FEWEST = 2  # runs a side
-FEWEST_GAUGED = 5  # runs a side from which the host's speed is corrected for
-MOST = 200  # runs a side that are worth suggesting
+FALSE_ALARMS = 0.04  # false alarm rate for all measurements together
+PRIMARY_SHARE = 0.75  # the primary measures' share of FALSE_ALARMS
+LEAST_SPREAD = 0.002  # minimum spread between runs, because rounded values can be equal by chance
+FEWEST = 2  # minimum runs per side
+FEWEST_GAUGED = 5  # minimum runs per side to correct for the host's speed
+MOST = 200  # the most runs per side that a report suggests
 
 
 @dataclasses.dataclass(frozen=True)
 class Change:
-    """``percent``, ``low`` and ``high`` are the change of the value. All intervals of a comparison hold together."""
+    """The change of one measure. ``low`` and ``high`` bound ``percent``, jointly with the other measures' intervals."""
 
     measure: Measure
     base: Sequence[float]
@@ -43,11 +43,11 @@ class Change:
     percent: float | None = None
     low: float | None = None
     high: float | None = None
-    more_runs: int | None = None  # a side; None if that is unknown or beyond MOST
+    more_runs: int | None = None  # extra runs needed per side; None if unknown or if the total exceeds MOST
 
     @property
     def loss(self) -> float:
-        """How many percent worse the new value is."""
+        """The percentage by which the new value is worse. Negative if it is better."""
         return (self.percent or 0.0) * (-1 if self.measure.higher_is_better else 1)
 
     @property
@@ -59,13 +59,13 @@ class Change:
 def changes(
     base: Mapping[Measure, Sequence[float]], new: Mapping[Measure, Sequence[float]], threshold: float
 ) -> list[Change]:
-    """A change for each measure of either side. ``threshold`` is in percent."""
+    """Return a Change for each measure that either side has. ``threshold`` is in percent."""
     measures = [one for one in {**base, **new} if one != GAUGE]
     gauge = _gauge(base.get(GAUGE, ()), new.get(GAUGE, ()))
     testable = [one for one in measures if min(len(base.get(one, ())), len(new.get(one, ()))) >= FEWEST]
     alphas = _alphas(testable)
     return [
-        _tested(one, base[one], new[one], alphas[one], threshold, gauge)
+        _test_change(one, base[one], new[one], alphas[one], threshold, gauge)
         if one in alphas
         else Change(one, base.get(one, ()), new.get(one, ()), UNKNOWN)
         for one in measures
@@ -77,20 +77,23 @@ def _logs(*sides: Sequence[float]) -> list[list[float]]:
 
 
 def _gauge(base: Sequence[float], new: Sequence[float]) -> list[list[float]]:
-    """Empty if the sides differ in it: then the new program delays the generator, and a correction would hide that."""
+    """Return the logarithms of both sides' send lag, which is used to correct for the host's speed.
+
+    Return nothing if the sides differ: the new program then delays the generator, and a correction would hide that.
+    """
     logs = _logs(base, new)
     return logs if min(len(base), len(new)) >= FEWEST_GAUGED and welch(logs[0], logs[1]).p > 0.01 else []
 
 
 def _alphas(measures: Collection[Measure]) -> dict[Measure, float]:
-    """Bonferroni's correction, weighted towards the primary measures."""
+    """Return each measure's significance level: a Bonferroni correction that favors the primary measures."""
     primary = sum(one.primary for one in measures)
     others = len(measures) - primary
     share = PRIMARY_SHARE if primary and others else float(bool(primary))
     return {one: FALSE_ALARMS * (share / primary if one.primary else (1 - share) / others) for one in measures}
 
 
-def _tested(
+def _test_change(
     measure: Measure,
     base: Sequence[float],
     new: Sequence[float],
@@ -113,7 +116,7 @@ def _tested(
 
 
 def _more_runs(shift: Shift, have: int, alpha: float, threshold: float) -> int | None:
-    """The runs to add to each side until the present estimate would be decided, with a margin."""
+    """Estimate, with a margin, how many more runs per side would give a verdict for the current estimate."""
     size = abs(shift.estimate)
     wanted = 0.8 * max(size, math.log1p(threshold / 50) - size)
     variance = shift.error**2 * have
@@ -125,5 +128,5 @@ def _more_runs(shift: Shift, have: int, alpha: float, threshold: float) -> int |
 
 
 def percent(log_ratio: float) -> float:
-    """A change in percent. The interval of two runs can be wider than a float."""
+    """Convert a log ratio to a change in percent. The ratio is capped, since the interval of two runs can overflow."""
     return 100 * math.expm1(min(log_ratio, 100))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What must be equal, apart from the program, for runs to be comparable. PRIVATE to the collection."""
+"""The test conditions that must be equal for runs to be comparable. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ if t.TYPE_CHECKING:
 
 Document = t.Mapping[str, t.Any]
 
-# Name, path in the document, and the setting that leads to it. Results of every release have these paths.
+# For each condition: its name, its path in results.json (the same in all releases), and the setting that controls it.
 _RECORDED = (
     ("scenario", "run.scenario", ""),
     ("scale", "run.scale", "scale"),
@@ -42,22 +42,26 @@ _RECORDED = (
     ("level from which on a run fails", "run.fail_at", "fail_at"),
     ("warren.load", "environment.controller.collection", ""),
 )
-# After a throughput step these follow from what it found, so they are results.
-_FOUND = ("measurements.latency.calls", "measurements.latency.rate_planned")
-# The program itself, and settings that change no measurement.
+# After a throughput step these values depend on the measured rate, so they are results and not conditions.
+_SET_BY_THROUGHPUT = ("measurements.latency.calls", "measurements.latency.rate_planned")
+# Settings that choose the program under test, or that affect no measurement.
 _IGNORED = frozenset(
     ("binary", "binary_sha256", "seed", "results_dir", "state_dir", "port_base", "confirm", "resume", "wipe", "wheels")
 )
 _CAP, _METHOD, _MANAGERS = "cap on creates per second", "measuring method", "number of managers"
-_SAID_OTHERWISE = {"create_rate": _CAP, "managers": _MANAGERS, "profile": "profiles"}
-_SAID_OTHERWISE |= {setting: name for name, _path, setting in _RECORDED if setting}
-_SAID_OTHERWISE["latency_seconds"] = _SAID_OTHERWISE["latency_rate"]  # follows from the calls and their rate
+_CONDITION_OF_SETTING = {"create_rate": _CAP, "managers": _MANAGERS, "profile": "profiles"}
+_CONDITION_OF_SETTING |= {setting: name for name, _path, setting in _RECORDED if setting}
+_CONDITION_OF_SETTING["latency_seconds"] = _CONDITION_OF_SETTING[
+    "latency_rate"
+]  # derived from the call count and the rate
 
 
 def conditions(document: Document) -> dict[str, str]:
-    """The conditions of a run by name. One is missing if the run does not record it."""
+    """Return the conditions of a run by name, omitting those that the run did not record."""
     hosts, recorded = _hosts(document), _recorded(document)
-    others = {name: text for name, text in _settings(document).items() if _SAID_OTHERWISE.get(name) not in recorded}
+    others = {
+        name: text for name, text in _settings(document).items() if _CONDITION_OF_SETTING.get(name) not in recorded
+    }
     return recorded | {
         "marks": ", ".join(sorted(map(str, document["run"].get("marks") or ()))),
         **({"hosts": "; ".join(hosts)} if hosts else {}),
@@ -67,21 +71,21 @@ def conditions(document: Document) -> dict[str, str]:
 
 
 def differences(base: Document, new: Document) -> list[str]:
-    """A sentence for each condition that differs."""
+    """Return a sentence for each condition in which two runs differ."""
     before, after = _recorded(base), _recorded(new)
     differing = [name for name in before if before[name] != after.get(name, before[name])]
     return [
         *(_sentence(name, before[name], after[name]) for name in differing),
-        *_other_settings(base, new, before.keys() & after.keys()),
-        *_marks(base, new),
-        *_limits(base, new),
-        *_other_hosts(base, new),
+        *_setting_differences(base, new, before.keys() & after.keys()),
+        *_mark_differences(base, new),
+        *_limit_differences(base, new),
+        *_host_differences(base, new),
     ]
 
 
 def edited(documents: t.Sequence[Document]) -> str:
-    """A sentence if the settings or files of runs that one command made are not all the same."""
-    if any(any(_other_settings(documents[0], other, ())) for other in documents[1:]):
+    """Return an error message if the runs of a series differ in their settings or input files, else ""."""
+    if any(any(_setting_differences(documents[0], other, ())) for other in documents[1:]):
         return "A setting or an input file changed between the runs: start a new series."
     return ""
 
@@ -91,7 +95,7 @@ def _recorded(document: Document) -> dict[str, str]:
     found = {
         name: _scalar(lookup(document, path))
         for name, path, _setting in _RECORDED
-        if not (path in _FOUND and "throughput" in measured)
+        if not (path in _SET_BY_THROUGHPUT and "throughput" in measured)
     }
     if "create" in measured:
         found[_CAP] = _scalar(lookup(measured, "create.rate_planned")) or "none"
@@ -114,7 +118,7 @@ def _sentence(name: str, before: str, after: str) -> str:
 
 
 def _settings(document: Document) -> dict[str, str]:
-    """The settings that had another value than their default. Files count by their content, not by their path."""
+    """Return the settings that differ from their defaults. Paths of files that have a digest are omitted."""
     given = (document["run"].get("settings") or {}).items()
     skipped = _IGNORED | _digests(document).keys()
     return {name: _scalar(value) or json.dumps(value, sort_keys=True) for name, value in given if name not in skipped}
@@ -124,32 +128,32 @@ def _digests(document: Document) -> dict[str, str]:
     return {str(name): str(digest) for name, digest in (document["run"].get("digests") or {}).items()}
 
 
-def _other_settings(base: Document, new: Document, compared: t.Collection[str]) -> Iterator[str]:
+def _setting_differences(base: Document, new: Document, compared: t.Collection[str]) -> Iterator[str]:
     if "settings" not in base["run"] or "settings" not in new["run"]:
         return
     before, after = _settings(base), _settings(new)
     for name in sorted(before.keys() | after.keys()):
-        if before.get(name) != after.get(name) and _SAID_OTHERWISE.get(name) not in compared:
+        if before.get(name) != after.get(name) and _CONDITION_OF_SETTING.get(name) not in compared:
             yield _sentence(f"warren_load_{name}", before.get(name, "the default"), after.get(name, "the default"))
     before, after = _digests(base), _digests(new)
     for name in sorted(before.keys() | after.keys()):
-        if before.get(name) != after.get(name) and _SAID_OTHERWISE.get(name) not in compared:
+        if before.get(name) != after.get(name) and _CONDITION_OF_SETTING.get(name) not in compared:
             yield f"Not the same content of warren_load_{name}."
 
 
-def _marks(base: Document, new: Document) -> Iterator[str]:
+def _mark_differences(base: Document, new: Document) -> Iterator[str]:
     marks = [set(document["run"].get("marks") or []) for document in (base, new)]
     for mark in sorted(marks[0] ^ marks[1]):
         yield f"Only the {'base' if mark in marks[0] else 'new run'} carries the mark {mark}."
 
 
-def _limits(base: Document, new: Document) -> Iterator[str]:
+def _limit_differences(base: Document, new: Document) -> Iterator[str]:
     limits = [
         {entry["id"]: entry["limits"] for entry in document["judgement"]["objectives"] if entry["direction"] != "equal"}
         for document in (base, new)
     ]
     changed = [name for name in limits[0] if name in limits[1] and limits[0][name] != limits[1][name]]
-    # Where the scale differs, its limits do; where a limit is a measured value ("equal"), the value is in the table.
+    # Different scales always have different limits. "Equal" limits are measured values, which the table already shows.
     if changed and base["run"].get("scale") == new["run"].get("scale"):
         yield f"Not the same limits of {', '.join(changed[:3])}{' and more' if len(changed) > 3 else ''}."
 
@@ -159,20 +163,20 @@ def _hosts(document: Document) -> list[str]:
     return sorted(f"{host.get('kind') or 'host'}: {host_text(host)}" for host in hosts)
 
 
-def _other_hosts(base: Document, new: Document) -> Iterator[str]:
+def _host_differences(base: Document, new: Document) -> Iterator[str]:
     before, after = _hosts(base), _hosts(new)
     if before == after or not (before and after):
         return
     if len(before) != len(after):
         yield f"Not the same number of hosts: {len(before)}, now {len(after)}."
     gone = [host for host in before if host not in after]
-    come = [host for host in after if host not in before]
-    if gone and come:
-        yield f"Not the same hosts: {gone[0]}; now {come[0]}."
+    added = [host for host in after if host not in before]
+    if gone and added:
+        yield f"Not the same hosts: {gone[0]}; now {added[0]}."
 
 
 def _scalar(value: t.Any) -> str | None:
-    """A setting as it can be compared and shown: numbers by their value, without floating-point noise."""
+    """Format a condition's value for comparison and display. Numbers are rounded to remove floating-point noise."""
     found = value_of(value)
     if found is not None:
         return str(int(found)) if found.is_integer() else f"{found:.10g}"

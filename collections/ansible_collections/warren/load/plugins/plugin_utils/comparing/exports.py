@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs in the formats of other tools: Go benchmark text, OpenMetrics and CSV. PRIVATE to the collection."""
+"""Export runs as Go benchmark text, OpenMetrics and CSV. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -23,23 +23,23 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
-_ESCAPES = str.maketrans({"\\": "\\\\", '"': '\\"'})  # of OpenMetrics; a record's texts have no line breaks
-# Our unit, the factor from there to the format's unit, and its name.
+_ESCAPES = str.maketrans({"\\": "\\\\", '"': '\\"'})  # for OpenMetrics; a record's texts have no line breaks
+# Each entry has our unit, the factor that converts it to the format's unit, and the name of the format's unit.
 _GO_UNITS = (("s", 1e9, "ns/op"), ("B", 1.0, "B"), ("1/s", 1.0, "ops/s"))
 _BASE_UNITS = (("s", 1.0, "seconds"), ("B", 1.0, "bytes"), ("1/s", 1.0, "per_second"), ("%", 0.01, "ratio"))
 
 
 def write_exports(folder: Path, documents: Sequence[Mapping[str, t.Any]]) -> list[Path]:
-    """Write the exports of runs that are to be compared with each other. Raises ResultsError.
+    """Write the exports of the runs in a comparison. Raises ResultsError.
 
-    They all get the group of the first, so benchstat puts them in one table. Its base is the program of the first.
+    All runs get the first run's group, so that benchstat shows one table, with the first run's program as the base.
     """
     records = [record(document) for document in documents]
     return write_records(folder, [dataclasses.replace(one, group=records[0].group) for one in records])
 
 
 def write_records(folder: Path, records: Sequence[Record]) -> list[Path]:
-    """Write the exports of any runs. Raises ResultsError."""
+    """Write the records in every export format. Raises ResultsError."""
     prepare(folder)
     for name, lines in FORMATS.items():
         write(folder / name, "".join(f"{line}\n" for line in lines(records)).encode("utf-8", "replace"))
@@ -47,9 +47,9 @@ def write_records(folder: Path, records: Sequence[Record]) -> list[Path]:
 
 
 def go_benchmarks(records: Sequence[Record]) -> Iterator[str]:
-    """Lines of golang.org/design/14313-benchmark-format, with one result for each run and measure.
+    """Yield lines in the format golang.org/design/14313-benchmark-format, with a result for each run and measure.
 
-    benchstat starts a table for each value of a configuration key, so the id of a run is only a comment.
+    benchstat starts a new table for each value of a configuration key, so the run id is written as a comment.
     """
     measures = measures_of(records)
     names = _distinct({one: "".join(word.capitalize() for word in _words(one.id)) or "Unnamed" for one in measures})
@@ -68,14 +68,14 @@ def go_benchmarks(records: Sequence[Record]) -> Iterator[str]:
 
 
 def open_metrics(records: Sequence[Record]) -> Iterator[str]:
-    """Lines of OpenMetrics 1.0: a gauge for each measure, with a point at the start of each run."""
+    """Yield OpenMetrics 1.0 lines: a gauge for each measure, with a point at the start time of each run."""
     series: dict[str, dict[int, Record]] = collections.defaultdict(dict)
     for run in sorted(records, key=lambda one: one.started):
         labels = {"scenario": run.scenario, "scale": run.scale, "group": run.group, "program": run.program.name}
         labels |= {"version": run.program.version, "sha256": run.program.sha256}
         points = series[",".join(f'{name}="{value.translate(_ESCAPES)}"' for name, value in labels.items())]
         millisecond = round(run.started.timestamp() * 1000)
-        if points:  # a series has one point for each time, also of runs that started in the same second
+        if points:  # timestamps in a series must be unique, even if two runs started in the same second
             millisecond = max(millisecond, next(reversed(points), 0) + 1)
         points[millisecond] = run
     measures = measures_of(records)
@@ -96,7 +96,7 @@ def open_metrics(records: Sequence[Record]) -> Iterator[str]:
 
 
 def table(records: Sequence[Record]) -> Iterator[str]:
-    """Lines of CSV: a row for each run, and a column for each measure."""
+    """Yield CSV lines, with a row for each run and a column for each measure."""
     measures = measures_of(records)
     header = ["run", "started", "scenario", "scale", "group", "verdict", "program", "version", "sha256"]
     yield ",".join(map(cell, [*header, *(f"{one.id} ({one.unit})" for one in measures)]))
@@ -114,7 +114,7 @@ def _words(text: str) -> list[str]:
 
 
 def _distinct(names: dict[Measure, str]) -> dict[Measure, str]:
-    """The names, with a number after each that is taken: ids such as a-b and a_b have the same words."""
+    """Make names unique by appending numbers. The ids a-b and a_b, for example, would get the same name."""
     found: dict[Measure, str] = {}
     for measure, name in names.items():
         numbered = (f"{name}_{number}" if number > 1 else name for number in range(1, len(names) + 1))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The verdict on two sets of runs. PRIVATE to the collection."""
+"""Decide the verdict of a comparison of two sets of runs. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -24,12 +24,12 @@ if t.TYPE_CHECKING:
 
 BROKEN, ERROR = "fails", "error"
 THRESHOLD = 5.0  # percent
-_BEYOND_CHANCE = 0.05  # three runs of three against none
+_SIGNIFICANCE = 0.05  # the p-value of three failures in three runs against none in three
 
 
 @dataclasses.dataclass(frozen=True)
 class Gate:
-    """``failures`` has a sentence for each way in which only the new side fails."""
+    """The outcome of a comparison. ``failures`` describes each way in which only the new side fails."""
 
     verdict: str
     green: bool
@@ -40,7 +40,7 @@ class Gate:
 
 
 def threshold_of(given: t.Any) -> float:
-    """In percent, from ``5`` or ``5%``."""
+    """Parse a threshold such as ``5`` or ``5%`` as a percentage. Raises ResultsError."""
     if given in (None, ""):
         return THRESHOLD
     try:
@@ -53,7 +53,7 @@ def threshold_of(given: t.Any) -> float:
 
 
 def decide(base: RunSet, new: RunSet, threshold: float, error: str = "") -> Gate:
-    """``error`` says why the runs allow no verdict, if so."""
+    """Compare two sets of runs. A non-empty ``error`` makes the verdict "error" and becomes its reason."""
     found = changes(base.values(), new.values(), threshold)
     failures = list(_failures(base, new))
     if error:
@@ -66,12 +66,12 @@ def decide(base: RunSet, new: RunSet, threshold: float, error: str = "") -> Gate
 
 
 def fails(change: Change, threshold: float) -> bool:
-    """Whether a measurement is worse by more than chance, and by the threshold or more."""
+    """Return whether a measurement is significantly worse, and by at least the threshold."""
     return change.verdict == SLOWER and change.loss >= threshold
 
 
 def conclude(found: Sequence[Change], threshold: float) -> tuple[str, bool, str]:
-    """The verdict, whether it passes, and a sentence."""
+    """Return the verdict on the changes, whether that verdict passes, and its reason."""
     limit = f"the threshold of {number(threshold)} %"
     if failing := [one for one in found if fails(one, threshold)]:
         return SLOWER, False, f"{_listed(failing)}: beyond {limit}."
@@ -89,12 +89,12 @@ def conclude(found: Sequence[Change], threshold: float) -> tuple[str, bool, str]
 
 
 def percent_text(value: float) -> str:
-    """``+4.2``, ``-35``; an interval's end may be vast."""
+    """Format a percentage with its sign, such as ``+4.2`` or ``-35``. Very large values become ``>999``."""
     return ">999" if value > 999 else f"{value:+.{int(abs(value) < 9.95)}f}"
 
 
 def bound_text(change: Change) -> str:
-    """``±4.2 %``."""
+    """Format the largest change that the runs do not rule out, such as ``±4.2 %``."""
     return f"±{percent_text(change.bound)[1:]} %"
 
 
@@ -111,15 +111,19 @@ def _undecided(unknown: Sequence[Change]) -> str:
 
 
 def _failures(base: RunSet, new: RunSet) -> Iterator[str]:
-    """A program that answers wrongly or dies can look fast. One such run counts if no base run does the same."""
-    if new.errors and fisher(len(base.errors), base.attempts, len(new.errors), new.attempts) <= _BEYOND_CHANCE:
+    """Yield a sentence for each error or failed objective that is more frequent in the new runs than in the base.
+
+    A program that crashes or answers wrongly can look fast. For an exact objective, a single failure is enough if no
+    base run has it.
+    """
+    if new.errors and fisher(len(base.errors), base.attempts, len(new.errors), new.attempts) <= _SIGNIFICANCE:
         ended = f"{len(new.errors)} of {many(new.attempts, 'new run')} ended with an error"
         yield f"{ended}, and {len(base.errors)} of the base."
     before, after = failed_objectives(base), failed_objectives(new)
     for (label, exact), count in after.items() if base.documents else ():
         earlier = before[label, exact]
         chance = fisher(earlier, len(base.documents), count, len(new.documents))
-        if chance <= _BEYOND_CHANCE / len({*before, *after}) or (exact and not earlier):
+        if chance <= _SIGNIFICANCE / len({*before, *after}) or (exact and not earlier):
             yield (
                 f"{label} failed in {count} of {many(len(new.documents), 'new run')}, and in {earlier} of the base "
                 "runs."
@@ -127,7 +131,7 @@ def _failures(base: RunSet, new: RunSet) -> Iterator[str]:
 
 
 def failed_objectives(runs: RunSet) -> collections.Counter[tuple[str, bool]]:
-    """In how many runs each objective failed, by its label and whether it demands an exact value."""
+    """Count the runs in which each objective failed, keyed by (label, whether it requires an exact value)."""
     return collections.Counter(
         (str(entry["label"]), entry["direction"] == "equal")
         for document in runs.documents

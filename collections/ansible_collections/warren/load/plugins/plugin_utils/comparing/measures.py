@@ -28,37 +28,39 @@ if t.TYPE_CHECKING:
 
 # The generator does the same work in every run, so its delay shows how fast the host was during the calls.
 GAUGE = Measure("send-lag-p50", "Send lag p50", "ms", paths=("latency.send_lag.p50",), row=2000)
-# What every run measures, whatever its steps.
-_OF_EVERY_RUN = (
+# The measures that belong to no particular phase.
+_COMMON_MEASURES = (
     Measure("delete-p50", "Delete p50", "ms", paths=("settle.delete_time.p50", "cleanup.delete_time.p50"), row=70),
     Measure("container-start-p50", "Container start p50", "s", paths=("containers.create_to_process.p50",), row=100),
     Measure("manager-memory", "Manager memory", "MB", paths=("resources.manager_rss_max",), row=110),
     Measure("worker-memory", "Worker memory", "MB", paths=("resources.worker_rss_max",), row=120),
 )
-_OF_PHASES = [measure for phase in PHASES.values() for measure in phase.comparable]
-CATALOG = {one: one.paths for one in sorted((*_OF_PHASES, *_OF_EVERY_RUN, GAUGE), key=lambda one: one.row)}
+_PHASE_MEASURES = [measure for phase in PHASES.values() for measure in phase.comparable]
+CATALOG = {one: one.paths for one in sorted((*_PHASE_MEASURES, *_COMMON_MEASURES, GAUGE), key=lambda one: one.row)}
 
 
 def readings(document: Mapping[str, t.Any]) -> dict[Measure, float]:
-    """The positive values of a run: the catalog's, those of single steps, and those of the user's own objectives."""
+    """Return the positive values of a run for the catalog's measures, single steps, and the user's own objectives."""
     found: dict[Measure, float] = {}
     for measure, paths in CATALOG.items():
         values = (_in_unit(lookup(document.get("measurements"), path), measure.unit) for path in paths)
         if value := next(filter(None, values), None):
             found[measure] = value
-    for measure, entry in _of_objectives(rows_at(document, "judgement.objectives")):
+    for measure, entry in _objective_measures(rows_at(document, "judgement.objectives")):
         if value := _in_unit(entry, measure.unit):
             found[measure] = value
     return found
 
 
-def _of_objectives(entries: t.Iterable[Mapping[str, t.Any]]) -> Iterator[tuple[Measure, Mapping[str, t.Any]]]:
-    built_in = _built_in()
+def _objective_measures(entries: t.Iterable[Mapping[str, t.Any]]) -> Iterator[tuple[Measure, Mapping[str, t.Any]]]:
+    built_in = _built_in_ids()
     for entry in entries:
         name, label = str(entry["id"]), str(entry["label"])
         if name in built_in or entry["direction"] == "equal":
             continue
-        if label.endswith(")") and name.startswith(tuple(f"{one}-" for one in built_in)):  # one step of several
+        if label.endswith(")") and name.startswith(
+            tuple(f"{one}-" for one in built_in)
+        ):  # one of several steps of a phase
             for measure in CATALOG:
                 if name.startswith(f"{measure.id}-"):
                     yield dataclasses.replace(measure, id=name, label=label, gauged=False), entry
@@ -67,7 +69,7 @@ def _of_objectives(entries: t.Iterable[Mapping[str, t.Any]]) -> Iterator[tuple[M
 
 
 @functools.cache
-def _built_in() -> frozenset[str]:
+def _built_in_ids() -> frozenset[str]:
     text = Path(COLLECTION, "roles/load/files/objectives.yml").read_text(encoding="utf-8")
     return frozenset(re.findall(r"^ *- id: (\S+)", text, re.MULTILINE))
 

@@ -81,7 +81,7 @@ def _cells(row: dict[str, t.Any]) -> tuple[str, ...]:
 
 
 def _objective_cases(runs: RunSet) -> Iterator[Case]:
-    """Each objective's case from its worst run, under the name that it has in a single run."""
+    """Yield each objective's JUnit case from its worst run. The case has the same name as in a single run."""
     entries = collections.defaultdict(list)
     for document in runs.documents:
         for entry in document["judgement"]["objectives"]:

@@ -32,11 +32,11 @@ if t.TYPE_CHECKING:
 
     from .profile_owners import Owner
 
-ALPHA = 0.05  # two-sided, and only gains are reported: equal programs have a gain in at most half of that
-LEAST_RISE = 0.05  # of what the function used before
-LEAST_SHARE = 0.01  # of what the processes use in all
+ALPHA = 0.05  # two-sided; only gains are reported, so the false alarm rate is at most half of this
+LEAST_RISE = 0.05  # minimum gain, as a fraction of the function's usage in the base
+LEAST_SHARE = 0.01  # minimum gain, as a fraction of the processes' total usage
 FEW_RUNS = 4
-CALL_SITE = 0.2  # of a callee's usage: a line with less does not count as a place that calls it
+CALL_SITE = 0.2  # a line counts as a call site if it has at least this fraction of the callee's usage
 VALUES = {CPU: ValueType("CPU", "nanoseconds"), ALLOCATIONS: ValueType("allocated", "bytes")}
 
 Subject = tuple[str, str]  # kind and process
@@ -44,7 +44,7 @@ Subject = tuple[str, str]  # kind and process
 
 @dataclass(frozen=True)
 class Gain:
-    """A function that uses more. The numbers are ``unit`` (nanoseconds or bytes) ``per`` call or second."""
+    """A function that uses more CPU or memory in the new runs. Amounts are in ``unit`` for each ``per``."""
 
     kind: str  # "CPU" or "allocations"
     process: str  # "managers" or "workers"
@@ -52,17 +52,17 @@ class Gain:
     location: str  # file:line in the new program, may be empty
     sentence: str
     unit: str
-    per: str  # "second", or such as "ListServices call"
+    per: str  # "second", or a kind of call such as "ListServices call"
     base: float
     new: float
     low: float  # the interval of new - base, corrected for the number of functions
     high: float
-    share: float  # the gain as a part of all that the processes use
+    share: float  # the gain as a fraction of the processes' total usage
 
 
 @dataclass(frozen=True)
 class Gains:
-    """``gains``: CPU first, then the largest first. ``pages``: differential flame graphs by file name."""
+    """All gains, CPU first and then by size, and the differential flame graphs (``pages``) by file name."""
 
     gains: list[Gain]
     pages: dict[str, str]
@@ -73,11 +73,11 @@ class _Candidate(t.NamedTuple):
     subject: Subject
     share: Share
     total: float
-    replaced: float  # per second: what functions without a caller in Warren used that only the base has
+    replaced: float  # usage rate of the top-level Warren functions that exist only in the base
 
 
 def profile_gains(base: Sequence[Path], new: Sequence[Path]) -> Gains:
-    """Compare the profiles in two sets of run folders. What cannot be used becomes a note."""
+    """Compare the profiles in two sets of run folders. Each unusable profile is reported in a note."""
     notes: list[str] = []
     old, now = _read(base, "base", notes), _read(new, "new", notes)
     seen = [functions(usage for runs in side.values() for usage in runs) for side in (old, now)]
@@ -120,7 +120,7 @@ def _read(folders: Sequence[Path], side: str, notes: list[str]) -> dict[Subject,
 def _comparable(
     subject: Subject, base: list[Usage], new: list[Usage], notes: list[str]
 ) -> tuple[list[Usage], list[Usage]]:
-    """The runs that have profiles of all processes."""
+    """Return the base and new runs that have profiles of all processes, and add notes on weak evidence."""
     kind, process = subject
     runs = [*base, *new]
     most = max(run.processes for run in runs)
@@ -153,7 +153,7 @@ def _page(subject: Subject, shares: Shares) -> str:
 
 
 def _candidates(subject: Subject, shares: Shares, in_new: set[str], notes: list[str]) -> Iterator[_Candidate]:
-    """The functions that are large enough to test. The choice ignores the sides, so it does not bias the test."""
+    """Yield the functions that are large enough to test. The filter pools both sides, so it adds no bias."""
     if min(map(len, shares.sides)) < 2:
         return
     total, found = shares.total(), shares.by_function()
@@ -177,7 +177,7 @@ def _rate(parts: Sequence[Part]) -> float:
 
 
 def _shift(share: Share, work: Callable[[Part], float], offset: float = 0.0) -> Shift:
-    """Runs that happen to agree do not make a value more exact than its sampling allows."""
+    """Run Welch's test on the runs' rates. The spread is at least the profiler's sampling error."""
     parts = [*share.base, *share.new]
     sampling = math.sqrt(statistics.fmean(part.amount * part.period / work(part) ** 2 for part in parts))
     base, new = ([part.amount / work(part) for part in side] for side in (share.base, share.new))
@@ -192,18 +192,18 @@ def _gain(candidate: _Candidate, alpha: float) -> Gain | None:
     if shift.estimate < max(LEAST_RISE * base, LEAST_SHARE * total / work) or shift.p > alpha:
         return None
     if not share.method:
-        # Without a count of calls, a fixed job must not gain just because the run was shorter.
+        # A fixed amount of work has a higher rate per second in a shorter run, so test the totals too.
         whole = _shift(share, lambda _part: 1.0)
         if whole.estimate < LEAST_SHARE * total or whole.p > ALPHA:
             return None
     per = f"{share.method} call" if share.method else "second"
     low, high = shift.interval(alpha)
-    callee = _most(share, lambda owner: owner.callee)
+    callee = _main_contributor(share, lambda owner: owner.callee)
     lines = _lines(share.new, callee)
     return Gain(
         kind=kind,
         process=process,
-        function=_shown(share.function),
+        function=_display_name(share.function),
         location=untrusted.line(max(lines, key=lines.__getitem__, default="")),
         sentence=_sentence(kind, share, base, new, callee),
         unit=VALUES[kind].unit,
@@ -216,8 +216,8 @@ def _gain(candidate: _Candidate, alpha: float) -> Gain | None:
     )
 
 
-def _most(share: Share, key: Callable[[Owner], str]) -> str:
-    """The caller or callee that has more than half of the gain, if there is one."""
+def _main_contributor(share: Share, key: Callable[[Owner], str]) -> str:
+    """Return the caller or callee that accounts for more than half of the gain, or ""."""
     base, new = rates(share.base, key), rates(share.new, key)
     gained = {name: rate - base.get(name, 0) for name, rate in new.items()}
     name = max(gained, key=gained.__getitem__)
@@ -225,7 +225,7 @@ def _most(share: Share, key: Callable[[Owner], str]) -> str:
 
 
 def _lines(parts: Sequence[Part], callee: str) -> dict[str, float]:
-    """Usage by file:line, of the lines that lead to ``callee``, or of all if that is empty."""
+    """Return the usage by file:line of the lines that call ``callee``, or of all lines if ``callee`` is empty."""
     lines = rates(parts, lambda owner: owner.location if callee in ("", owner.callee) else "")
     return {location: rate for location, rate in lines.items() if location}
 
@@ -238,20 +238,22 @@ def _call_sites(parts: Sequence[Part], callee: str) -> list[int]:
 
 def _sentence(kind: str, share: Share, base: float, new: float, callee: str) -> str:
     amount = VALUES[kind].text(new - base)
-    text = _shown(share.function) or "Code outside Warren's functions, such as gRPC, Raft or the garbage collector,"
+    text = (
+        _display_name(share.function) or "Code outside Warren's functions, such as gRPC, Raft or the garbage collector,"
+    )
     text += f" uses {amount} more CPU" if kind == CPU else f" allocates {amount} more"
     own_call = share.function.endswith(f".(*Server).{share.method}")
     text += " per call" if own_call else f" per {share.method} call" if share.method else " per second"
     text += f" (+{number(round(100 * (new - base) / base))} %)" if base else " (none before)"
-    if caller := _most(share, lambda owner: owner.caller):
-        text += f" when called by {_shown(caller)}"
+    if caller := _main_contributor(share, lambda owner: owner.caller):
+        text += f" when called by {_display_name(caller)}"
     if callee:
-        text += f", most of it in {_shown(callee)}"
+        text += f", most of it in {_display_name(callee)}"
         before, now = _call_sites(share.base, callee), _call_sites(share.new, callee)
         if 0 < len(before) < len(now):
             text += f", which it reaches from lines {all_of(list(map(str, now)))} (before: {many(len(before), 'line')})"
     return f"{text}."
 
 
-def _shown(function: str) -> str:
+def _display_name(function: str) -> str:
     return untrusted.line(shortened(function))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which function of Warren a stack counts for, in terms that hold for two builds. PRIVATE to the collection."""
+"""Attribute a profile's stacks to Warren functions, consistently across two builds. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -19,16 +19,16 @@ if t.TYPE_CHECKING:
 
     from .profile_usage import Stack, Usage
 
-_DECIDES = re.compile(WARREN)
+_WARREN_LOGIC = re.compile(WARREN)
 _HANDLER = re.compile(r"/api/proto\._[A-Za-z0-9]+_(\w+)_Handler$|/pkg/api\.\(\*Server\)\.([A-Z]\w*)$")
 _WRAPPER = re.compile(r"Interceptor|/api/proto\.")
-# What the compiler adds: type arguments, the numbers of closures, and the method that a closure was inlined from.
+# Name parts that the Go compiler adds: type arguments, closure numbers, and the method that a closure was inlined from.
 _GENERATED = re.compile(r"\[.*\]|(?<=\w)(\.(func|gowrap|deferwrap)\d+|-range\d+|-fm$).*")
 _INLINED_CLOSURE = re.compile(r"^(.*/[^./]+\.(?:\(\*\w+\)\.)?\w+)\.\(\*.*")
 
 
 class Owner(t.NamedTuple):
-    """``function`` is empty for a stack without Warren. ``method`` is the API method being answered, if any."""
+    """The function that a stack is attributed to (empty if outside Warren), and the API method being served."""
 
     function: str
     method: str
@@ -39,31 +39,31 @@ class Owner(t.NamedTuple):
 
 @functools.lru_cache(maxsize=1 << 15)
 def stable_name(function: str) -> str:
-    """A name that survives a rebuild: closures and instances of generics count as the function that defines them."""
+    """Return a name that is stable across builds. Closures and generic instances get their defining function's name."""
     return _INLINED_CLOSURE.sub(r"\1", _GENERATED.sub("", function))
 
 
 def functions(usages: Iterable[Usage]) -> set[str]:
-    """All functions that were seen."""
+    """Return the stable names of all functions in the profiles."""
     return set(map(stable_name, {frame.function for usage in usages for stack in usage.stacks for frame in stack}))
 
 
 def owner(stack: Stack, shared: Collection[str]) -> Owner:
-    """The innermost function of Warren that decides what is done, as in the report of a single run.
+    """Attribute a stack to its innermost Warren function that is not a mere helper, as a single run's report does.
 
-    One that is not ``shared`` by both builds counts for its caller, so that renaming or extracting it changes nothing.
+    A function that is not ``shared`` by both builds counts for its caller, so a rename or extraction has no effect.
     """
     names = [stable_name(frame.function) for frame in stack]
     ours = [index for index, name in enumerate(names) if _is_ours(name)]
     method = next(filter(None, (_method(name) for name in names)), "")
     if not ours:
         return Owner("", "")
-    deciding = [index for index in ours if _DECIDES.search(names[index])] or ours[:1]
+    deciding = [index for index in ours if _WARREN_LOGIC.search(names[index])] or ours[:1]
     at = max((index for index in deciding if names[index] in shared), default=deciding[0])
     name = names[at]
     callers = [names[index] for index in ours if index < at and names[index] != name]
     callees = [names[index] for index in ours if index > at and names[index] != name]
-    # Below the last function of Warren, the first one of a library says most: json.Unmarshal, not what that calls.
+    # The library function that Warren calls directly, such as json.Unmarshal, is more informative than its callees.
     library = [each for each in names[at + 1 : at + 2] if views.origin(each) != "runtime"]
     folder = views.package(name).removeprefix(MODULE) if name.startswith(MODULE) else ""
     file = posixpath.join(folder, posixpath.basename(stack[at].file))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The usage of several runs, split by owner and scaled to the same work. PRIVATE to the collection."""
+"""Split the profiled usage of several runs by function, and scale it to equal work. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -18,11 +18,11 @@ if t.TYPE_CHECKING:
     from .profile_usage import Stack, Usage
 
 FEWEST_CALLS = 10
-LEAST_COVERAGE = 0.25  # of the calls in the best profile: with fewer, a profile shows another part of the load
+LEAST_COVERAGE = 0.25  # a profile with a smaller fraction of the highest call count covers another part of the load
 
 
 class Part(t.NamedTuple):
-    """What one function used in one run, and the calls or seconds it used that for."""
+    """One function's usage in one run. ``work`` is the number of calls or seconds that the usage covers."""
 
     amounts: dict[Owner, float]
     work: float
@@ -30,12 +30,12 @@ class Part(t.NamedTuple):
 
     @property
     def amount(self) -> float:
-        """Nanoseconds or bytes."""
+        """The total usage in nanoseconds or bytes."""
         return sum(self.amounts.values())
 
 
 class Share(t.NamedTuple):
-    """A function in the runs of both sides. Work is calls of ``method``, or seconds if that is empty."""
+    """One function's usage in each run of both sides, per call of ``method``, or per second if that is empty."""
 
     function: str
     method: str
@@ -44,7 +44,7 @@ class Share(t.NamedTuple):
 
 
 class Shares:
-    """One kind of usage in the runs of both sides. ``shared``: the functions that both builds have."""
+    """The CPU or allocation profiles of both sides' runs. ``shared`` lists the functions that both builds have."""
 
     def __init__(self, base: Sequence[Usage], new: Sequence[Usage], shared: Collection[str]) -> None:
         self.sides = (base, new)
@@ -65,11 +65,11 @@ class Shares:
                     self._owners[stack] = found if found.method in self._needed else found._replace(method="")
 
     def total(self) -> float:
-        """What the average run used in all."""
+        """Return the mean total usage of a run."""
         return statistics.fmean(sum(run.stacks.values()) for run in self._runs)
 
     def by_function(self) -> list[Share]:
-        """Each function, once for each counted method that it serves. Runs with too few of its calls are left out."""
+        """Return a Share for each function and API method that it serves. Runs with too few such calls are omitted."""
         split = [[(run, self._split(run)) for run in side] for side in self.sides]
         shares = []
         for key in sorted({key for side in split for _run, amounts in side for key in amounts}):
@@ -85,7 +85,7 @@ class Shares:
         return shares
 
     def by_stack(self) -> list[list[dict[tuple[str, ...], float]]]:
-        """For each side and run, the values by function names, as if all runs had done the average work."""
+        """Return the usage by stack for each side and run, scaled as if every run had done the average work."""
         sides = [[run for run in side if self._work(run, self._busiest)] or side for side in self.sides]
         usual = {
             method: statistics.fmean([work for side in sides for run in side if (work := self._work(run, method))])
@@ -120,7 +120,7 @@ class Shares:
 
 
 def rates(parts: Sequence[Part], key: Callable[[Owner], str]) -> dict[str, float]:
-    """The mean usage for each unit of work, by ``key``."""
+    """Return the mean usage per call or second, grouped by ``key``."""
     found: dict[str, float] = collections.defaultdict(float)
     for part in parts:
         for each, amount in part.amounts.items():

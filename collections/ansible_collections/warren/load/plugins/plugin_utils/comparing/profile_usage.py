@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the processes of one run used, by stack, and the work they did meanwhile. PRIVATE to the collection."""
+"""Read a run's profiles as usage by stack, with the work done while profiling. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -31,18 +31,18 @@ if t.TYPE_CHECKING:
 
 CPU, ALLOCATIONS = "CPU", "allocations"
 PROCESSES = {"manager": "managers", "worker": "workers"}
-ENOUGH_SECONDS = 10.0  # of the latency step in a CPU profile; half of a shorter step is enough too
+ENOUGH_SECONDS = 10.0  # a CPU profile should cover this much of the latency step, or half of the step
 
 Stack = tuple["Frame", ...]  # the outermost call first
 Row = dict[str, t.Any]
 
-_LOOKING = re.compile(LOOKING)
+_MONITORING = re.compile(LOOKING)
 _DAMAGE = (ValueError, LookupError, TypeError, AttributeError, ArithmeticError)
 
 
 @dataclass(frozen=True)
 class Usage:
-    """Nanoseconds or bytes of all managers, or all workers, of one run. ``period`` is what one sample stands for."""
+    """The nanoseconds or bytes used by all managers or all workers in one run. ``period`` is the amount per sample."""
 
     stacks: dict[Stack, float]
     period: float
@@ -53,7 +53,7 @@ class Usage:
 
 
 class _Capture(t.NamedTuple):
-    """The same for one process, between two Unix times."""
+    """The usage of one process between two Unix times."""
 
     stacks: dict[Stack, float]
     period: float
@@ -62,7 +62,7 @@ class _Capture(t.NamedTuple):
 
 
 def read_usage(folder: Path) -> tuple[dict[tuple[str, str], Usage], list[str]]:
-    """Usage by kind and processes, such as ("CPU", "managers"), and half a sentence on each thing that is missing."""
+    """Return a run's usage, keyed like ("CPU", "managers"), and a clause describing each missing profile."""
     try:
         document = untrusted.load_json(untrusted.read_file(folder / "results.json"))
         if lookup(document, "environment.program.simulator"):
@@ -82,11 +82,11 @@ def read_usage(folder: Path) -> tuple[dict[tuple[str, str], Usage], list[str]]:
     found, problems = {}, []
     for processes, by_name in rows.items():
         for kind, capture in ((CPU, _cpu), (ALLOCATIONS, _allocations)):
-            if (kind, processes) == (CPU, "workers"):  # a load test does not take these
+            if (kind, processes) == (CPU, "workers"):  # a load test takes no CPU profiles of workers
                 continue
             try:
                 captures = [capture(folder / "profiles", own) for own in by_name.values()]
-                found[kind, processes] = _together(captures, times if processes == "managers" else {}, document)
+                found[kind, processes] = _combine(captures, times if processes == "managers" else {}, document)
             except _UnusableError as error:
                 problems.append(str(error))
             except _DAMAGE:
@@ -95,7 +95,7 @@ def read_usage(folder: Path) -> tuple[dict[tuple[str, str], Usage], list[str]]:
 
 
 class _UnusableError(Exception):
-    """Half a sentence: why the profiles of a process cannot be used."""
+    """A process's profiles cannot be used. The message is a clause that gives the reason."""
 
 
 def _cpu(folder: Path, rows: Sequence[Row]) -> _Capture:
@@ -105,7 +105,7 @@ def _cpu(folder: Path, rows: Sequence[Row]) -> _Capture:
 
 
 def _allocations(folder: Path, rows: Sequence[Row]) -> _Capture:
-    """Go counts allocations from the start of the process, so those of the run are a difference."""
+    """Return the allocations during the run. Go counts from the start of the process, so subtract the baseline."""
     first, last = _row(rows, "baseline", "allocs"), _row(rows, "after", "allocs")
     if first.get("pid") != last.get("pid"):
         raise _UnusableError(f"{first['process']} was restarted, so its allocations are unknown")
@@ -123,7 +123,7 @@ def _row(rows: Sequence[Row], moment: str, profile: str) -> Row:
 
 
 def _stacks(folder: Path, row: Row, sample_type: str) -> tuple[dict[Stack, float], float]:
-    """The values of a profile without what profiling and scraping cost, and its period."""
+    """Return a profile's values by stack, without the cost of profiling and scraping, and its sampling period."""
     try:
         profile = reading.read(folder / row["file"])
         column = profile.column(sample_type)
@@ -133,12 +133,12 @@ def _stacks(folder: Path, row: Row, sample_type: str) -> tuple[dict[Stack, float
     for sample in profile.samples:
         if sample.values[column] > 0:
             stacks[views.frames(sample)[::-1]] += sample.values[column]
-    looking = set(filter(_LOOKING.search, {frame.function for stack in stacks for frame in stack}))
-    own = {stack: value for stack, value in stacks.items() if looking.isdisjoint(frame.function for frame in stack)}
+    monitoring = set(filter(_MONITORING.search, {frame.function for stack in stacks for frame in stack}))
+    own = {stack: value for stack, value in stacks.items() if monitoring.isdisjoint(frame.function for frame in stack)}
     return own, max(1, profile.period)
 
 
-def _together(captures: Sequence[_Capture], times: Mapping[str, list[float]], document: Row) -> Usage:
+def _combine(captures: Sequence[_Capture], times: Mapping[str, list[float]], document: Row) -> Usage:
     began = statistics.fmean(capture.began for capture in captures)
     ended = statistics.fmean(capture.ended for capture in captures)
     if not 0 < ended - began < float("inf"):

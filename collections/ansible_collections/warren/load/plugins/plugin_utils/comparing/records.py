@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a history and the exports keep of a run, with every text masked and in one line. PRIVATE to the collection."""
+"""The data that histories and exports keep for a run, masked and on single lines. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 from .conditions import conditions
 from .measures import readings
 
-_ABSURD = 1e30  # no measurement is that large, and changing its unit could overflow
+_MAX_VALUE = 1e30  # no measurement is that large, and changing its unit could overflow
 
 
 class Program(t.NamedTuple):
-    """The tested program. What a run does not record is empty."""
+    """The tested program. A field is empty if the run did not record it."""
 
     name: str
     version: str
@@ -36,13 +36,13 @@ class Program(t.NamedTuple):
 
     @property
     def identity(self) -> str:
-        """Equal for the same program, also if its file was renamed."""
+        """A key that is equal for the same program, even if its file was renamed."""
         return self.sha256 or str(self)
 
 
 @dataclasses.dataclass(frozen=True)
 class Record:
-    """A run. Like runs have the same ``group``, a digest of their conditions."""
+    """A summary of one run. Comparable runs have the same ``group``, which is a digest of their test conditions."""
 
     id: str
     started: datetime.datetime
@@ -56,13 +56,13 @@ class Record:
 
 
 def record(document: t.Mapping[str, t.Any]) -> Record:
-    """The record of a results document, which need not be masked. Raises what document.whole() catches."""
+    """Return the record of a run, masking its texts. A damaged document raises an error that whole() catches."""
     run, program = document["run"], document["environment"].get("program")
     if not isinstance(program, dict):
         program = {"name": program}
     found = {_text(name): _text(value, name) for name, value in conditions(document).items()}
     values = readings(document)
-    if not all(1 / _ABSURD < value < _ABSURD for value in values.values()):
+    if not all(1 / _MAX_VALUE < value < _MAX_VALUE for value in values.values()):
         raise ValueError("a measurement is out of range")
     return Record(
         id=_text(run["id"]),
@@ -81,7 +81,7 @@ def record(document: t.Mapping[str, t.Any]) -> Record:
 
 
 def measures_of(records: t.Iterable[Record]) -> list[Measure]:
-    """The measures that any of the runs has, in the order of their first appearance."""
+    """Return the measures that any of the runs has, in order of first appearance."""
     return list(dict.fromkeys(measure for one in records for measure in one.readings))
 
 

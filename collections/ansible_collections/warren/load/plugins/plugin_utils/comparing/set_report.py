@@ -102,12 +102,12 @@ def _runs_section(sides: Mapping[str, RunSet]) -> Section:
 
 
 def programs(runs: RunSet) -> list[str]:
-    """Each program that the runs tested."""
+    """Return a description of each distinct program that the runs tested."""
     return list(dict.fromkeys(program_text(document["environment"]) for document in runs.documents))
 
 
 def _describe(runs: RunSet) -> str:
-    """``warren v1.6.0, sha256 9f86d081884c; 10 runs: 9 pass, 1 error``."""
+    """Describe a set of runs, such as ``warren v1.6.0, sha256 9f86d081884c; 10 runs: 9 pass, 1 error``."""
     counts = collections.Counter(str(document["judgement"]["verdict"]) for document in runs.documents)
     counts.update(["error"] * len(runs.errors))
     verdicts = ", ".join(f"{count} {verdict}" for verdict, count in counts.most_common())
@@ -115,12 +115,12 @@ def _describe(runs: RunSet) -> str:
 
 
 def unlike(documents: Sequence[Document]) -> list[str]:
-    """Every condition in which a run differs from the first."""
+    """Return a sentence for each condition in which any run differs from the first run."""
     return list(dict.fromkeys(text for other in documents[1:] for text in differences(documents[0], other)))
 
 
 def remarks(sides: Mapping[str, RunSet]) -> Iterator[str]:
-    """Runs that were left out, objectives that failed or got no value, and what was simulated."""
+    """Yield notes on skipped runs, on failed or unjudged objectives, and on simulated parts of the cluster."""
     for side, runs in sides.items():
         kind = f"{side} run".strip()
         if runs.errors:

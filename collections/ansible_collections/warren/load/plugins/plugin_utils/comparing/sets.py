@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Sets of runs, as the user names them. PRIVATE to the collection."""
+"""Find and read the sets of runs that the user names. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ Document = dict[str, t.Any]
 
 @dataclasses.dataclass
 class RunSet:
-    """Runs that reached a verdict, with their folders; ``errors`` has a sentence for each that did not."""
+    """The runs that reached a verdict, and their folders. ``errors`` has a sentence for each other run."""
 
     documents: list[Document] = dataclasses.field(default_factory=list)
     folders: list[Path] = dataclasses.field(default_factory=list)
@@ -41,7 +41,7 @@ class RunSet:
         return len(self.documents) + len(self.errors)
 
     def values(self) -> dict[Measure, list[float]]:
-        """Each measure's value in every run that has one."""
+        """Return each measure's values in the runs that have it."""
         found: dict[Measure, list[float]] = {}
         for document in self.documents:
             for measure, value in readings(document).items():
@@ -50,7 +50,7 @@ class RunSet:
 
 
 def find_set(results_dir: str, wanted: str) -> list[Path]:
-    """The results.json of each run that ``wanted`` names: runs and folders of runs, separated by commas."""
+    """Return the results.json of each run in ``wanted``, a comma-separated list of runs and folders of runs."""
     exists = os.path.exists(os.path.expanduser(wanted))  # a path may hold a comma
     names = [wanted] if exists else [name.strip() for name in wanted.split(",") if name.strip()]
     return list(dict.fromkeys(path for name in names or [wanted] for path in _runs(results_dir, name)))
@@ -66,14 +66,14 @@ def _runs(results_dir: str, name: str) -> list[Path]:
 
 
 def broke_off(document: dict[str, t.Any]) -> bool:
-    """Whether a run did not get through its steps. The verdict is "fail" if an objective failed first."""
+    """Return whether a run ended before finishing its steps. Such a run can still have the verdict "fail"."""
     run = document["run"]
     failed = any(phase["status"] == "failed" for phase in run.get("phases") or ())
     return failed or bool(run.get("incomplete")) or document["judgement"]["verdict"] == "error"
 
 
 def read_set(paths: Iterable[Path]) -> RunSet:
-    """Raises ResultsError for a file that is damaged."""
+    """Load runs into a set. Raises ResultsError if a file is damaged."""
     found = RunSet()
     for path in paths:
         document = load(path)

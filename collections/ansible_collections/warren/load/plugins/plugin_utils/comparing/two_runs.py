@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Two runs side by side: values, change, verdicts, and what differs so that they cannot be compared.
+"""Compare two single runs: their values, verdicts and test conditions. PRIVATE to the collection.
 
-PRIVATE to the collection. Single runs allow no statistics, so the report never calls a change significant.
+Single runs allow no statistics, so the report never calls a change significant.
 """
 
 from __future__ import annotations
@@ -32,9 +32,9 @@ CHANCE = (
 )
 UNLIKE = "These runs had different test conditions, so their values cannot be compared"
 LEGEND = ", ".join(f"{SIGNS[verdict]} {verdict}" for verdict in VERDICTS)
-_GONE = "·"  # the objective is not in that run
+_ABSENT = "·"  # the sign for an objective that one of the runs does not have
 
-# What is worth a line besides the objectives: name, path in the measurements.
+# Extra rows after the objectives, as (label, path in the measurements).
 _FIGURES = (
     ("API latency p95", "latency.response_time.p95"),
     ("Send lag p99", "latency.send_lag.p99"),
@@ -48,7 +48,7 @@ _FIGURES = (
 
 @dataclasses.dataclass(frozen=True)
 class Row:
-    """One line: what was measured in both runs (texts), how it changed, and both verdicts (signs, or empty)."""
+    """One formatted table row: both runs' values, the change, and both verdict signs if the row is an objective."""
 
     label: str
     base: str
@@ -61,8 +61,11 @@ class Row:
 
 @dataclasses.dataclass(frozen=True)
 class Comparison:
-    """Two runs side by side. ``program`` says whether both ran the same; ``differences`` are sentences, each of them a
-    reason why the values cannot be compared; ``remarks`` are sentences on single values."""
+    """Two runs side by side.
+
+    ``program`` says whether both tested the same program. ``differences`` lists the reasons why the values cannot be
+    compared, and ``remarks`` has notes on individual values.
+    """
 
     base: dict[str, t.Any]
     new: dict[str, t.Any]
@@ -109,22 +112,22 @@ def _objectives(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[Row]:
     for name in dict.fromkeys((*after, *before)):
         pair = (before.get(name), after.get(name))
         shown = after.get(name) or before[name]
-        verdicts = [entry["verdict"] if entry else _GONE for entry in pair]
+        verdicts = [entry["verdict"] if entry else _ABSENT for entry in pair]
         style = ""
         if verdicts[0] != verdicts[1] and "fail" in verdicts:
             style = "fail" if verdicts[1] == "fail" else "pass"
         old, now = (_value(entry, str(shown["unit"])) for entry in pair)
-        signs = " → ".join(SIGNS.get(verdict, _GONE) for verdict in verdicts)
+        signs = " → ".join(SIGNS.get(verdict, _ABSENT) for verdict in verdicts)
         texts = [
             value_text({**shown, "value": value, "at_least": entry and entry.get("at_least")})
             for entry, value in zip(pair, (old, now), strict=True)
         ]
-        percent = "≈" if _within(*pair) else _percent(old, now)
+        percent = "≈" if _within_intervals(*pair) else _percent(old, now)
         yield Row(clean(shown["label"]), texts[0], texts[1], _change(old, now), percent, signs, style)
 
 
 def _value(entry: dict[str, t.Any] | None, unit: str) -> float | None:
-    """The value of a judgement in ``unit``."""
+    """Return an objective's value, converted to ``unit``."""
     value = value_of(entry)
     return None if value is None or entry is None else convert(value, str(entry["unit"]), unit)
 
@@ -137,12 +140,12 @@ def _figures(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[Row]:
             continue
         unit = next((str(entry["unit"]) for entry in found if isinstance(entry, dict) and entry.get("unit")), "s")
         texts = [quantity(value, unit) if value is not None else "–" for value in (old, now)]
-        percent = "≈" if _within(*found) else _percent(old, now)
+        percent = "≈" if _within_intervals(*found) else _percent(old, now)
         yield Row(label, texts[0], texts[1], _change(old, now), percent, "", "")
 
 
-def _within(base: t.Any, new: t.Any) -> bool:
-    """Whether two measured values differ, and each lies within the interval of the other."""
+def _within_intervals(base: t.Any, new: t.Any) -> bool:
+    """Return whether two measured values differ, but each lies within the other's interval."""
     if not isinstance(base, dict) or not isinstance(new, dict) or base.get("value") == new.get("value"):
         return False
     ends = [(one.get("low"), one.get("high")) for one in (base, new)]
@@ -152,21 +155,21 @@ def _within(base: t.Any, new: t.Any) -> bool:
 
 
 def _change(base: float | None, new: float | None) -> str:
-    """The change with its sign, in the unit of the values."""
+    """Format the signed difference, in the unit of the values."""
     if base is None or new is None:
         return ""
     return f"{'+' if new > base else ''}{number(new - base)}" if new != base else "="
 
 
 def _percent(base: float | None, new: float | None) -> str:
-    """The change in % of the base, where there is one."""
+    """Format the change as a percentage of the base. Empty if there is no change, or no base to divide by."""
     if not base or new is None or new == base:
         return ""
     return f"{'+' if new > base else ''}{number((new - base) / abs(base) * 100)} %"
 
 
 def _program(base: dict[str, t.Any], new: dict[str, t.Any]) -> str:
-    """Whether both ran the same program."""
+    """Return a sentence on whether both runs tested the same program."""
     programs = [document["environment"].get("program") for document in (base, new)]
     hashes = [program.get("sha256") if isinstance(program, dict) else None for program in programs]
     if None in hashes or "" in hashes:
@@ -183,7 +186,7 @@ def _audits(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[str]:
 
 
 def _remarks(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[str]:
-    """What to know of the values of two throughput tests, each of which found its own rate."""
+    """Yield caveats for two throughput tests, each of which measured latency at its own rate."""
     runs = [("base", base["measurements"]), ("new run", new["measurements"])]
     rates = [value_of(lookup(measured, "throughput.planned.rate_planned")) for _name, measured in runs]
     if rates[0] and rates[1]:

@@ -35,7 +35,7 @@ APART = (
     "runs to avoid this."
 )
 NO_GAIN = "No function gained more CPU or allocations than chance explains."
-_TIMES = ("ms", "s", "1/s", "1/min")
+_SPEED_UNITS = ("ms", "s", "1/s", "1/min")
 
 
 def report(
@@ -56,7 +56,7 @@ def report(
         error = "These runs had different test conditions, so their values cannot be compared."
     error = error or (edited(documents) if same_settings else "")
     gate = decide(base, new, threshold, error)
-    notes = [*differing, *remarks(sides), *([] if same_settings or _alternate(base, new) else [APART])]
+    notes = [*differing, *remarks(sides), *([] if same_settings or _overlap_in_time(base, new) else [APART])]
     sections = [_measurements(gate.changes, threshold)] if gate.changes else []
     data = {"threshold": threshold, "differences": differing, "changes": list(map(_data, gate.changes))}
     pages: dict[str, str] = {}
@@ -96,8 +96,8 @@ def _functions(gains: Gains) -> Section:
 
 
 def verdict_text(change: Change) -> str:
-    """The verdict in words that fit the unit."""
-    if change.verdict in (SLOWER, FASTER) and change.measure.unit not in _TIMES:
+    """Return a change's verdict. Units other than times and rates get "worse" or "better" instead of a speed."""
+    if change.verdict in (SLOWER, FASTER) and change.measure.unit not in _SPEED_UNITS:
         return "worse" if change.verdict == SLOWER else "better"
     if change.verdict == NO_CHANGE:
         return f"no change beyond {bound_text(change)}"
@@ -108,7 +108,7 @@ def verdict_text(change: Change) -> str:
     return f"{UNKNOWN} ({f'+{change.more_runs}' if change.more_runs else f'>{MOST}'})"
 
 
-def _alternate(base: RunSet, new: RunSet) -> bool:
+def _overlap_in_time(base: RunSet, new: RunSet) -> bool:
     ids = [sorted(str(document["run"]["id"]) for document in runs.documents) for runs in (base, new)]
     return not all(ids) or (ids[0][0] < ids[1][-1] and ids[1][0] < ids[0][-1])
 
