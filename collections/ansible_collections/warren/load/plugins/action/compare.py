@@ -36,7 +36,7 @@ class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
-        """Read both, compare, write, print."""
+        """Compare the runs, print the report, and write it."""
         home = options["results_dir"] or results_home()
         base, new = (find_set(home, options[name]) for name in ("base", "new"))
         if len(base) == len(new) == 1 and options["threshold"] in (None, ""):  # a threshold asks for a verdict

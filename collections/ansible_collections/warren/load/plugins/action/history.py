@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Show like runs over time. Documented in plugins/modules/history.py."""
+"""Show comparable runs over time. Documented in plugins/modules/history.py."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
-        """Read, search, print, write."""
+        """Find the change points in the results folder, write the page and the exports, and print a summary."""
         home = run_folder(options["results_dir"] or results_home(), "")
         runs = read_runs(home)
         if not runs.records:
@@ -44,20 +44,20 @@ class ActionModule(ControllerAction):
                 exports = write_records(page.parent, runs.records)
                 write(page, report_page(full_report(runs, found), page.parent))
                 files = [page, *exports]
-        finally:  # a folder that is read-only still has a history
+        finally:  # print the summary even if the folder is read-only
             show(report_lines(short_report(runs, found), shown(page) if files else "", "Charts:"))
         return {
             "changed": bool(files),
             "runs": len(runs.records),
             "groups": [{"id": one.id, "runs": len(one.runs), "conditions": one.runs[0].conditions} for one in found],
-            "changes": [_returned(change) for group in found for change in group.changes],
+            "changes": [_change_result(change) for group in found for change in group.changes],
             "unfinished": runs.unfinished,
             "unusable": runs.skipped,
             "files": [str(path) for path in files],
         }
 
 
-def _returned(change: Change) -> dict[str, t.Any]:
+def _change_result(change: Change) -> dict[str, t.Any]:
     return {
         "group": change.run.group,
         "measurement": change.measure.id,

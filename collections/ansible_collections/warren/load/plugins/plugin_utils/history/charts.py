@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The chart of one measure over the runs of a group. PRIVATE to the collection."""
+"""Chart each measure over the runs of a group. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -26,8 +26,8 @@ LEGEND = (
     "line marks a change point, and the shading shows its uncertainty."
 )
 _TICKS = 4
-_MOST_PROGRAMS = 20  # with more, their lines would cover the chart
-_WIDE = 20  # the ratio of the largest value to the smallest from which on the axis is logarithmic
+_MOST_PROGRAMS = 20  # with more program changes, their marker lines would cover the chart
+_LOG_AXIS_RATIO = 20  # use a logarithmic axis if the largest value exceeds the smallest by this factor
 
 
 def charts(group: Group) -> list[Chart]:
@@ -45,7 +45,7 @@ def _summary(measure: Measure) -> str:
 
 
 def _figure(group: Group, measure: Measure, texts: list[str]) -> dict[str, t.Any]:
-    """Plotly JSON. Runs are evenly spaced: on a time axis, those of one afternoon would cover each other."""
+    """Return Plotly JSON. Runs are evenly spaced, because runs from the same day would overlap on a time axis."""
     runs = group.runs
     values = {x: run.readings[measure] for x, run in enumerate(runs) if measure in run.readings}
     places = {run.id: x for x, run in enumerate(runs)}
@@ -53,12 +53,12 @@ def _figure(group: Group, measure: Measure, texts: list[str]) -> dict[str, t.Any
     edges = [-0.5, *(places[change.run.id] - 0.5 for change in changes), len(runs) - 0.5]
     levels = [changes[0].before, *(one.after for one in changes)] if changes else [statistics.median(values.values())]
     programs = sorted(new_programs(runs))
-    shapes = [_upright(x - 0.5, GRAY, 1, "dot") for x in programs] if len(programs) <= _MOST_PROGRAMS else []
+    shapes = [_vertical_line(x - 0.5, GRAY, 1, "dot") for x in programs] if len(programs) <= _MOST_PROGRAMS else []
     for change, x in zip(changes, edges[1:], strict=False):
         color = {"fail": RED, "pass": GREEN, "": GRAY}[change.style]
         first, last = (places[change.possible[end].id] - 0.5 for end in (0, -1))
         area = {"type": "rect", "x0": first, "x1": last, "fillcolor": color, "opacity": 0.12}
-        shapes += [_upright(x, color, 0, "solid") | area, _upright(x, color, 2, "solid")]
+        shapes += [_vertical_line(x, color, 0, "solid") | area, _vertical_line(x, color, 2, "solid")]
     dots = {
         "mode": "markers",
         "x": list(values),
@@ -71,7 +71,7 @@ def _figure(group: Group, measure: Measure, texts: list[str]) -> dict[str, t.Any
     medians = {"mode": "lines", "x": edges, "y": [*levels, levels[-1]], "line": steps, "hoverinfo": "skip"}
     ticks = sorted({int((len(runs) - 1) * (tick + 0.5) / _TICKS + 0.5) for tick in range(_TICKS)})
     xaxis = {"range": [edges[0], edges[-1]], "tickvals": ticks, "ticktext": [day(runs[x]) for x in ticks]}
-    wide = max(values.values()) > _WIDE * min(values.values())
+    wide = max(values.values()) > _LOG_AXIS_RATIO * min(values.values())
     yaxis = {"fixedrange": True}
     return {
         "data": [dots, medians],
@@ -84,6 +84,6 @@ def _figure(group: Group, measure: Measure, texts: list[str]) -> dict[str, t.Any
     }
 
 
-def _upright(x: float, color: str, width: int, dash: str) -> dict[str, t.Any]:
+def _vertical_line(x: float, color: str, width: int, dash: str) -> dict[str, t.Any]:
     line = {"color": color, "width": width, "dash": dash}
     return {"type": "line", "x0": x, "x1": x, "yref": "paper", "y0": 0, "y1": 1, "layer": "below", "line": line}

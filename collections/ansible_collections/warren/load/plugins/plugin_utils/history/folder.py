@@ -27,9 +27,9 @@ _SIDES = ("base", "new")  # the folders of an A/B test
 
 @dataclasses.dataclass
 class Runs:
-    """``records`` are oldest first, and ``folders`` has the folder of each by its id.
+    """The runs in a results folder. ``records`` are oldest first, and ``folders`` maps each run id to its folder.
 
-    ``unfinished`` names the runs that errored, were killed or are still going. ``skipped`` has a sentence for each
+    ``unfinished`` names the runs that errored, were killed or are still running. ``skipped`` has a sentence for each
     file that could not be used.
     """
 
@@ -40,7 +40,7 @@ class Runs:
 
 
 def read_runs(home: Path) -> Runs:
-    """The runs in ``home``. Raises ResultsError if it cannot be listed."""
+    """Read the runs in ``home``. Raises ResultsError if the folder cannot be listed."""
     found = Runs()
     try:
         folders = list(_run_folders(home, found))
@@ -53,7 +53,7 @@ def read_runs(home: Path) -> Runs:
         try:
             _read(folder, found)
         except ResultsError as error:
-            found.skipped.append(str(error).rpartition(": ")[0])  # without the remedy, which is for naming one run
+            found.skipped.append(str(error).rpartition(": ")[0])  # drop the remedy, which is meant for a single run
         except RecursionError:
             found.skipped.append(f"{folder / 'results.json'} is nested too deeply")
     found.records.sort(key=lambda one: (one.started, one.id))
@@ -68,7 +68,10 @@ def _folders(home: Path) -> list[Path]:
 
 
 def _run_folders(home: Path, found: Runs) -> Iterator[Path]:
-    """Those of a series count too; those of an A/B test only if ``home`` is its folder, as it has unreleased code."""
+    """Yield the run folders, including those of repeat.yml.
+
+    The runs of an A/B test count only if ``home`` is that test's folder, because they test unreleased code.
+    """
     for folder in _folders(home):
         if not (folder.name.startswith("repeat-") or folder.name in _SIDES) or os.path.lexists(folder / "results.json"):
             yield folder

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Groups of like runs, and the changes in each. PRIVATE to the collection."""
+"""Group comparable runs, and find the change points in each group. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measures impor
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-FALSE_ALARMS = 0.05  # of groups without any change, the share that may show one; a group's measures share it
+FALSE_ALARMS = 0.05  # the false alarm rate per group, divided equally among the group's measures
 
 
 @dataclasses.dataclass(frozen=True)
 class Change:
-    """A measure has another median from ``run`` on; ``previous`` is the run before that has the measure.
+    """A change point: the measure's median differs from ``run`` on.
 
-    The first run at the new level may be any of ``possible``.
+    ``previous`` is the last earlier run with the measure. The true change point may be at any run in ``possible``.
     """
 
     measure: Measure
@@ -42,7 +42,7 @@ class Change:
 
     @property
     def style(self) -> str:
-        """``fail`` if worse and ``pass`` if better. Empty for the generator's send lag, which is not Warren's."""
+        """``fail`` if worse and ``pass`` if better. Empty for the send lag, which is not caused by Warren."""
         if self.measure == GAUGE:
             return ""
         return "pass" if (self.after > self.before) == self.measure.higher_is_better else "fail"
@@ -54,7 +54,7 @@ class Change:
 
 @dataclasses.dataclass(frozen=True)
 class Group:
-    """Like runs, oldest first, and their changes, newest first. A measure takes ``needed`` runs to be searched."""
+    """Comparable runs, oldest first, and their changes, newest first. Finding a change takes ``needed`` runs."""
 
     runs: list[Record]
     changes: list[Change]
@@ -67,7 +67,7 @@ class Group:
 
 
 def groups(records: Iterable[Record]) -> list[Group]:
-    """The groups of runs that come oldest first. The group with the newest run is the first."""
+    """Group the records, which must be sorted oldest first. The group with the newest run comes first."""
     alike = collections.defaultdict(list)
     for one in records:
         alike[one.group].append(one)
@@ -75,7 +75,7 @@ def groups(records: Iterable[Record]) -> list[Group]:
 
 
 def ranked(found: Iterable[Group]) -> list[Group]:
-    """Groups with changes first, then those with enough runs to show one."""
+    """Sort groups: first those with change points, then those with enough runs to find one."""
     return sorted(found, key=lambda group: (not group.changes, not group.searched))
 
 
@@ -89,7 +89,7 @@ def _group(runs: list[Record]) -> Group:
 
 
 def new_programs(runs: Sequence[Record]) -> set[int]:
-    """The indexes of the runs that tested another program than the run before."""
+    """Return the indexes of the runs that tested a different program than the previous run."""
     pairs = enumerate(itertools.pairwise(run.program.identity for run in runs), 1)
     return {index for index, (before, after) in pairs if before != after}
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The phrases that the summary and the page of a history share. PRIVATE to the collection."""
+"""Phrases for the short and the full report of a history. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -20,12 +20,12 @@ if t.TYPE_CHECKING:
 
 
 def day(run: Record) -> str:
-    """The date of a run, in UTC."""
+    """Return the date of a run, in UTC."""
     return run.started.date().isoformat()
 
 
 def overview(runs: Runs, groups: Sequence[Group]) -> str:
-    """``40 runs in 2 groups of like runs, 1 change point.``"""
+    """Summarize a history, such as ``40 runs in 2 groups of comparable runs, 1 change point.``"""
     changes = sum(len(group.changes) for group in groups)
     found = f", {many(changes, 'change point') if changes else 'no change point'}"
     searched = any(group.searched for group in groups)
@@ -33,13 +33,13 @@ def overview(runs: Runs, groups: Sequence[Group]) -> str:
 
 
 def left_out(runs: Runs) -> str:
-    """``2 runs that errored, were killed or have not ended``"""
+    """Describe the unfinished runs, such as ``2 runs that errored, were killed or have not ended``."""
     verbs = "was killed or has" if len(runs.unfinished) == 1 else "were killed or have"
     return f"{many(len(runs.unfinished), 'run')} that errored, {verbs} not ended"
 
 
 def title(group: Group) -> str:
-    """``load, small: 40 runs, 2026-11-01 to 2026-12-10 (group 9be0ea31)``"""
+    """Return a group's title, such as ``load, small: 40 runs, 2026-11-01 to 2026-12-10 (group 9be0ea31)``."""
     first, last = group.runs[0], group.runs[-1]
     days = " to ".join(dict.fromkeys((day(first), day(last))))
     load = ", ".join(filter(None, (first.scenario, first.scale)))
@@ -47,7 +47,7 @@ def title(group: Group) -> str:
 
 
 def outcome(group: Group) -> str:
-    """What there is to say of a group without a change."""
+    """Return the sentence for a group that has no change point."""
     return (
         "No change point."
         if group.searched
@@ -56,7 +56,7 @@ def outcome(group: Group) -> str:
 
 
 def differences(group: Group, groups: Sequence[Group]) -> list[str]:
-    """What sets a group apart from the newest one of its scenario and scale; nothing for that one."""
+    """Return the conditions in which a group differs from the newest group with the same scenario and scale."""
     own = group.runs[0]
     newest = next(
         one.runs[0] for one in groups if (one.runs[0].scenario, one.runs[0].scale) == (own.scenario, own.scale)
@@ -69,25 +69,25 @@ def differences(group: Group, groups: Sequence[Group]) -> list[str]:
 
 
 def programs(change: Change) -> str:
-    """The programs before and after a change."""
+    """Describe the programs before and after a change point."""
     before, after = change.previous.program, change.run.program
     return f"unchanged, {after}" if before.identity == after.identity else f"{before} → {after}"
 
 
 def levels(change: Change) -> str:
-    """``2.01 ms → 2.99 ms``"""
+    """Format the medians before and after a change point, such as ``2.01 ms → 2.99 ms``."""
     return " → ".join(quantity(value, change.measure.unit) for value in (change.before, change.after))
 
 
 def size(change: Change) -> str:
-    """``+49 %, worse``"""
+    """Format the size of a change, such as ``+49 %, worse``."""
     meaning = {"fail": "worse", "pass": "better", "": "in the load generator"}[change.style]
     return f"{change.percent:+.0f} %, {meaning}"
 
 
 def leeway(change: Change) -> str:
-    """``up to 1 run earlier or 2 runs later``; empty if the place of the change is certain."""
+    """Describe a change point's uncertainty, such as ``up to 1 run earlier or 2 runs later``. Empty if it is exact."""
     earlier = next(index for index, run in enumerate(change.possible) if run is change.run)
     sides = {"earlier": earlier, "later": len(change.possible) - 1 - earlier}
-    told = " or ".join(f"{many(count, 'run')} {side}" for side, count in sides.items() if count)
-    return told and f"up to {told}"
+    text = " or ".join(f"{many(count, 'run')} {side}" for side, count in sides.items() if count)
+    return text and f"up to {text}"
