@@ -87,16 +87,16 @@ class ActionModule(ControllerAction):
         if not cluster["resume"]:
             series.save()
         display.say(f"to continue after an interruption, add -e resume={series.folder.name}")
-        with _only_one(series, display) as lock, contextlib.closing(display):
+        with _locked(series, display) as lock, contextlib.closing(display):
 
-            def start(name: str, own: dict[str, t.Any], log: Path, heard: t.Callable[[str], None]) -> int:
+            def start(name: str, own: dict[str, t.Any], log: Path, on_output: t.Callable[[str], None]) -> int:
                 given = [*arguments, f"--extra-vars={json.dumps(variables | own)}"]
-                return launch.run(job | {"playbook": name, "arguments": given, "log": str(log)}, heard, [lock])
+                return launch.run(job | {"playbook": name, "arguments": given, "log": str(log)}, on_output, [lock])
 
             def play(own: dict[str, t.Any], log: Path, progress: Progress) -> int:
-                return start(playbook, own, log, functools.partial(display.heard, progress))
+                return start(playbook, own, log, functools.partial(display.on_output, progress))
 
-            if {node.get("labels", {}).get("run") for node in running} == {"yes"}:  # a new run would take them over
+            if {node.get("labels", {}).get("run") for node in running} == {"yes"}:  # a new run would reuse these nodes
                 display.say("removing the nodes that a killed run left")
                 base = programs["base"].variables() if programs else {}
                 start(supervisor.CLEANUP, base, series.folder / "cleanup.log", lambda _line: None)
@@ -130,8 +130,8 @@ def _plan(series: Series, load: str) -> str:
 
 
 @contextlib.contextmanager
-def _only_one(series: Series, display: SeriesDisplay) -> Iterator[int]:
-    """The lock of the series. The supervisor of an interrupted run holds it until it has cleaned up."""
+def _locked(series: Series, display: SeriesDisplay) -> Iterator[int]:
+    """Lock the series and reload its record. An interrupted run's supervisor holds the lock until it has cleaned up."""
     lock = os.open(series.folder, os.O_RDONLY)
     try:
         try:

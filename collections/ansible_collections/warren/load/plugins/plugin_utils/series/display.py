@@ -21,24 +21,24 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.progress impor
 if t.TYPE_CHECKING:
     from .driver import Progress
 
-QUIET = 120  # seconds after which a log gets a line from the run in progress
+QUIET = 120  # seconds without output after which a log gets a progress line
 _STEP = re.compile(rf"(?:{'|'.join([*PHASES, 'cleanup'])})\S* +\S.*")
 
 
 class SeriesDisplay:
-    """A live row on a terminal. A log gets a line for each run, and one every two minutes in between."""
+    """Shows a live progress row on a terminal. A log gets a line after each run, and every two minutes during a run."""
 
     def __init__(self, name: str) -> None:
         self._name, self._display = name, Display()
-        self._said = time.monotonic()
+        self._last_output = time.monotonic()
         self._step = ""
 
     def say(self, text: str) -> None:
-        self._said, self._step = time.monotonic(), ""
+        self._last_output, self._step = time.monotonic(), ""
         self._display.display(f"{self._name:<{NAME}} {clean(text)}")
 
-    def heard(self, progress: Progress, line: str) -> None:
-        """Take a line of the run's output. Raises Ended if this ansible-playbook was killed."""
+    def on_output(self, progress: Progress, line: str) -> None:
+        """Update the progress from a line of the run's output. Raises Ended if this ansible-playbook was killed."""
         playbook_pid()
         if _STEP.fullmatch(line):
             self._step = re.sub(r", [\d:]+ left$", "", " ".join(clean(line).split()))
@@ -50,8 +50,8 @@ class SeriesDisplay:
             percent = 100 * (progress.number - 1) // progress.total
             left = progress.left() or f"{clock(now - progress.begun)} so far"
             self._display.display(Row(self._name, text, percent, left).encode(), screen_only=True)
-        elif now - self._said > QUIET:
-            self._said = now
+        elif now - self._last_output > QUIET:
+            self._last_output = now
             self._display.display(f"{self._name:<{NAME}} " + ", ".join(filter(None, (text, progress.left()))))
 
     def close(self) -> None:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Make the runs that a series still lacks. PRIVATE to the collection."""
+"""Execute the remaining runs of a series. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -25,11 +25,11 @@ if t.TYPE_CHECKING:
 
     from .request import Program
 
-IN_A_ROW = 3  # errors of one side that stop the series; one less if it has no good run yet
+IN_A_ROW = 3  # consecutive errors on one side that stop the series; one fewer if that side never succeeded
 
 
 class Progress(t.NamedTuple):
-    """Run ``number`` of ``total`` began at ``begun`` on the monotonic clock. ``each``: seconds a run, if known."""
+    """Run ``number`` of ``total``. ``begun`` is its monotonic start time, and ``each`` is the mean seconds per run."""
 
     number: int
     total: int
@@ -41,7 +41,7 @@ class Progress(t.NamedTuple):
         return f"run {self.number} of {self.total}" + (f" ({self.side})" if self.side else "")
 
     def left(self) -> str:
-        """``12:30 left``, or nothing during the first run."""
+        """Format the remaining time, such as ``12:30 left``. Empty during the first run."""
         if self.each is None:
             return ""
         seconds = self.each * (self.total - self.number) + max(0.0, self.each - (time.monotonic() - self.begun))
@@ -50,7 +50,7 @@ class Progress(t.NamedTuple):
 
 @dataclasses.dataclass
 class Driver:
-    """``play`` runs the load test with further variables and a log, and returns its exit code."""
+    """Executes a series. ``play`` runs the load test with extra variables and a log file, and returns the exit code."""
 
     series: Series
     programs: Mapping[str, Program]
@@ -58,10 +58,10 @@ class Driver:
     say: Callable[[str], None]
 
     def run(self) -> str:
-        """Returns why the series stopped early; empty if it did not. A run that fails is never repeated."""
+        """Execute the runs, without retries. Return the reason if the series stopped early, else ""."""
         series = self.series
         failed = dict.fromkeys(series.order(), 0)
-        while progress := _next(series):
+        while progress := _next_run(series):
             side = progress.side
             program = self.programs.get(side)
             if program and program.identity() != series.identity[program.option]:
@@ -69,10 +69,10 @@ class Driver:
                     f"{program.option} changed during the comparison: restore the build that the comparison started "
                     "with, and resume."
                 )
-            attempt, ended = self._one(progress)
+            attempt, ended = self._run_once(progress)
             series.attempts.append(attempt)
             series.save()
-            coming = _next(series)
+            coming = _next_run(series)
             name = progress._replace(total=len(series.order())).name()
             self.say(", ".join(filter(None, (f"{name}: {ended}", coming and coming.left()))))
             failed[side] = failed[side] + 1 if attempt.error else 0
@@ -82,7 +82,7 @@ class Driver:
                 return f"Stopped because {failed[side]} {runs} in a row ended with an error: {attempt.error}"
         return ""
 
-    def _one(self, progress: Progress) -> tuple[Attempt, str]:
+    def _run_once(self, progress: Progress) -> tuple[Attempt, str]:
         side, folder = progress.side, self.series.folder / progress.side
         log = self.series.folder / "logs" / (f"{progress.number:02d}-{side}".rstrip("-") + ".log")
         prepare(log.parent)
@@ -96,13 +96,13 @@ class Driver:
         return Attempt(side, run, error, round(seconds, 1)), f"error: {error} See {shown(log)}" if error else verdict
 
 
-def _next(series: Series) -> Progress | None:
+def _next_run(series: Series) -> Progress | None:
     order, made = series.order(), len(series.attempts)
     return Progress(made + 1, len(order), order[made], time.monotonic(), series.each) if made < len(order) else None
 
 
 def _outcome(folder: Path, run: str, code: int, junit: Path) -> tuple[str, str]:
-    """The verdict of a run, or why it has none."""
+    """Return a run's verdict and its error message. One of the two is empty."""
     if not run:
         return "", _refusal(junit) or f"ansible-playbook ended with exit code {code} and no results."
     try:
@@ -113,7 +113,7 @@ def _outcome(folder: Path, run: str, code: int, junit: Path) -> tuple[str, str]:
 
 
 def _refusal(junit: Path) -> str:
-    """The reason that a run without results leaves in its JUnit report."""
+    """Return the error message in the JUnit report of a run that has no results."""
     with contextlib.suppress(OSError, ET.ParseError):
         for node in ET.parse(junit).iter():
             if node.tag in ("error", "failure") and node.get("type") != "interrupted":

@@ -17,11 +17,14 @@ from .request import Program
 if t.TYPE_CHECKING:
     from collections.abc import Mapping
 
-_MAY_DIFFER = ("resume", "confirm", "wipe", "results_dir", "binary", "binary_sha256")  # a program counts by its content
+_MAY_DIFFER = ("resume", "confirm", "wipe", "results_dir", "binary", "binary_sha256")  # programs are compared by hash
 
 
 def inputs(kind: str, playbook: str, variables: Mapping[str, t.Any], templar: t.Any, loader: t.Any) -> dict[str, t.Any]:
-    """By their names in a message. ``playbook`` is a path, or that of the collection. Raises ScenarioError."""
+    """Return the inputs of a series, keyed by the name that error messages use. Raises ScenarioError.
+
+    ``playbook`` is a path, or the qualified name of one of the collection's playbooks.
+    """
     own = not playbook.startswith("warren.load.")
     cluster = cluster_lookup.derive(variables, templar, loader)
     if cluster["scenario_file"] and (own or playbook == "warren.load.scenario"):

@@ -22,7 +22,7 @@ from . import supervisor
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-# Key in Ansible's parsed command line, and the option that gave it.
+# Maps each key of Ansible's parsed command line to its option.
 _OPTIONS = {
     "inventory": "--inventory",
     "extra_vars": "--extra-vars",
@@ -50,7 +50,7 @@ _PROMPTS = {
 
 
 def inherited(options: Mapping[str, t.Any]) -> list[str]:
-    """The arguments that give a run the same hosts, logins and variables. Raises ResultsError for a prompt."""
+    """Return the arguments that pass our hosts, logins and variables to a run. Raises ResultsError for a prompt."""
     prompts = [instead for key, instead in _PROMPTS.items() if options.get(key)]
     prompts += ["--vault-id NAME@FILE" for one in options.get("vault_ids") or () if one.rpartition("@")[2] == "prompt"]
     if prompts:
@@ -63,11 +63,11 @@ def inherited(options: Mapping[str, t.Any]) -> list[str]:
     return arguments + ["--verbose"] * int(options.get("verbosity") or 0)
 
 
-def run(job: Mapping[str, t.Any], heard: Callable[[str], None], held: Sequence[int] = ()) -> int:
-    """Run a job of the supervisor and return its exit code.
+def run(job: Mapping[str, t.Any], on_output: Callable[[str], None], held: Sequence[int] = ()) -> int:
+    """Run a job under the supervisor and return its exit code.
 
-    ``heard`` gets each line of output, and an empty one each second. If it raises, the supervisor stops the run and
-    cleans up in the background. Until then it keeps the descriptors ``held`` open.
+    ``on_output`` is called with each line of output, and with "" after each idle second. If it raises, the supervisor
+    stops the run and cleans up in the background. The supervisor keeps the descriptors in ``held`` open until it exits.
     """
     collections = [str(Path(COLLECTION).parents[2]), *job["collections"]]
     process = subprocess.Popen(  # pylint: disable=consider-using-with
@@ -89,6 +89,6 @@ def run(job: Mapping[str, t.Any], heard: Callable[[str], None], held: Sequence[i
                     return process.wait()
                 *lines, rest = (rest + chunk).split(b"\n")
                 for line in lines:
-                    heard(line.decode("utf-8", "replace"))
+                    on_output(line.decode("utf-8", "replace"))
             else:
-                heard("")
+                on_output("")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A series of runs on disk: its order, and what has run so far. PRIVATE to the collection."""
+"""The stored record of a series: the order of its runs, and the runs that have ended. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -29,8 +29,8 @@ SCHEMA = 1
 FILE = "series.json"
 SIDES = {"ab": ("base", "new"), "repeat": ("",)}
 SEEDS = 10**9  # warren_load_seed must be below this
-RUNS = 5  # of each side, unless the user gives a number
-MOST_RUNS, BUDGET = 12, 19.5 * 60  # ab.yml makes more while they fit this many seconds
+RUNS = 5  # default runs per side
+MOST_RUNS, BUDGET = 12, 19.5 * 60  # ab.yml adds runs, up to MOST_RUNS per side, within BUDGET seconds
 
 
 @dataclasses.dataclass(frozen=True)
@@ -45,7 +45,7 @@ class Attempt:
 
 @dataclasses.dataclass
 class Series:
-    """``given_runs`` is None for the default. ``identity`` holds all that must be the same to resume."""
+    """A series of runs. ``given_runs`` is None for the default. ``identity`` must be unchanged to resume."""
 
     folder: Path
     kind: str
@@ -61,7 +61,7 @@ class Series:
 
     @classmethod
     def find(cls, home: Path, kind: str, name: str) -> Series:
-        """By its id, its path, or ``latest``. Raises ResultsError."""
+        """Load a series by its id, its path, or ``latest``. Raises ResultsError."""
         places = [home / f"latest-{kind}"] if name == "latest" else [home / name, Path(name).expanduser()]
         path = next((place / FILE for place in places if (place / FILE).is_file()), None)
         if path is None:
@@ -92,13 +92,13 @@ class Series:
 
     @property
     def each(self) -> float | None:
-        """The seconds that a run takes; None until one has ended with a verdict."""
+        """The mean seconds per run, or None until a run has ended with a verdict."""
         times = [one.seconds for one in self.attempts if not one.error]
         return statistics.fmean(times) if times else None
 
     @property
     def runs(self) -> int:
-        """Of each side. The default depends only on how long runs take, never on what they measure."""
+        """The number of runs per side. The default depends only on how long runs take, never on their results."""
         if self.given_runs or self.kind != "ab" or not self.each:
             return self.given_runs or RUNS
         made = len(self.attempts)
@@ -106,7 +106,7 @@ class Series:
         return max(RUNS, min(MOST_RUNS, fit // 2), (made + 1) // 2)
 
     def order(self) -> list[str]:
-        """The side of each run. Blocks of ABBA or BAAB cancel a steady drift, and more runs only extend the list."""
+        """Return the side of each run. ABBA or BAAB blocks cancel a steady drift. Adding runs only extends the list."""
         sides = SIDES[self.kind]
         chance = random.Random(self.seed)
         order: list[str] = []
@@ -116,11 +116,11 @@ class Series:
         return order[: self.runs * len(sides)]
 
     def next_seed(self) -> int:
-        """The seed of the next run. The two runs of a pair get the same call times."""
+        """Return the seed of the next run. Both runs of a pair get the same seed, and so the same call times."""
         return (self.seed + len(self.attempts) // len(SIDES[self.kind])) % SEEDS
 
     def results(self, side: str) -> RunSet:
-        """The runs of one side. One whose files are gone or damaged counts as an error."""
+        """Load the runs of one side. A run whose files are missing or damaged counts as an error."""
         found = RunSet()
         for number, attempt in enumerate(self.attempts, 1):
             if attempt.side != side:

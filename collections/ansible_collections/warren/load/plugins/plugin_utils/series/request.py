@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the user asks of ab.yml or repeat.yml, checked before the first run. PRIVATE to the collection."""
+"""Validate the options of ab.yml and repeat.yml before the first run. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -24,13 +24,13 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
 MOST_RUNS = 1000
-QUICK, QUICK_SERVICES = "quick", 50  # the scenario's rate is too much for longer lists
+QUICK, QUICK_SERVICES = "quick", 50  # the quick scenario's call rate is too high with more services
 SIMULATOR = "simulator"
 
 
 @dataclasses.dataclass(frozen=True)
 class Program:
-    """One side of an A/B comparison."""
+    """The program under test on one side of an A/B comparison."""
 
     option: str
     source: str
@@ -40,7 +40,7 @@ class Program:
         return {"warren_load_binary": self.source} | ({"warren_load_binary_sha256": self.sha256} if self.sha256 else {})
 
     def identity(self) -> str:
-        """The checksums of its files. Raises ResultsError if there is none."""
+        """Return the checksums of the program's files. Raises ResultsError if the program cannot be found."""
         if not self.source:
             raise ResultsError(f"{self.option} is missing: give -e base_binary=PATH -e new_binary=PATH.")
         if self.source == SIMULATOR:
@@ -61,7 +61,7 @@ def same_managers(programs: Iterable[Program], typed: object, downloads: Path) -
 
 
 def runs_of(given: t.Any) -> int | None:
-    """None if not given."""
+    """Parse the number of runs, or return None if it was not given. Raises ResultsError."""
     if given in (None, ""):
         return None
     text = str(given).strip()
@@ -71,7 +71,7 @@ def runs_of(given: t.Any) -> int | None:
 
 
 def load_test(playbook: str, cluster: Mapping[str, t.Any]) -> tuple[str, dict[str, t.Any]]:
-    """The playbook of each run, and the variables that it needs."""
+    """Return the playbook that each run executes, and the variables that the playbook needs."""
     if not playbook:
         scenario = cluster["scenario_file"] or (QUICK if cluster["services"] <= QUICK_SERVICES else "load")
         return "warren.load.scenario", {} if cluster["scenario_file"] else {"warren_load_scenario_file": scenario}
@@ -90,7 +90,7 @@ def load_test(playbook: str, cluster: Mapping[str, t.Any]) -> tuple[str, dict[st
 
 
 def check_cluster(kind: str, cluster: Mapping[str, t.Any], running: list[Mapping[str, t.Any]]) -> None:
-    """Raises ResultsError unless the runs can be independent. ``running``: the nodes that are up, with their labels."""
+    """Raise ResultsError unless the runs can be independent. ``running`` lists the nodes that are up."""
     if cluster["keep"]:
         raise ResultsError("warren_load_keep would carry each run's services over to the next run: remove the setting.")
     if kind == "ab" and not cluster["ours"]:

@@ -22,7 +22,7 @@ import sys
 import typing as t
 
 CLEANUP = "warren.load.cleanup"
-_ENDED_BY_ITSELF = (0, 2)  # exit codes of a load test that reached its own cleanup
+_NORMAL_EXIT_CODES = (0, 2)  # exit codes of a load test that reached its own cleanup
 _POLL_SECONDS = 0.2
 _PLAN = re.compile(r"Plan of run ([\w-]+)")
 
@@ -41,13 +41,13 @@ def main() -> int:
                     os.write(descriptor, f"{line}\n".encode("utf-8", "replace"))
 
         code = _play(job["playbook"], job, relay, lambda: bool(select.select([sys.stdin], [], [], 0)[0]))
-        if code not in _ENDED_BY_ITSELF and (run_id or job["own_cluster"]):
+        if code not in _NORMAL_EXIT_CODES and (run_id or job["own_cluster"]):
             _play(CLEANUP, job | {"arguments": [*job["arguments"], f"-eload_only_run={run_id}"]}, relay, lambda: False)
     return code
 
 
 def _play(playbook: str, job: dict[str, t.Any], relay: t.Callable[[str], None], cancel: t.Callable[[], bool]) -> int:
-    # With confirm, cleanup.yml would also end somebody else's run in progress.
+    # With confirm, cleanup.yml would also stop another user's run.
     arguments = [*job["arguments"], *(["-ewarren_load_confirm=false"] if playbook == CLEANUP else [])]
     # Not ansible-runner: it always writes the environment and the arguments to a file, secrets included.
     with subprocess.Popen(
