@@ -22,6 +22,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import namespaces, netns_hosts
+from ansible_collections.warren.load.plugins.module_utils.node.netns import cgroups, iproute, resources
 from ansible_collections.warren.load.tests.support.netns import HOSTS, Hosts, Machine, new, numbers, only_hosts, usable
 from ansible_collections.warren.load.tests.support.plays import ROOT
 
@@ -164,8 +165,8 @@ def killed_at(step: int, work: Callable[[], Any]) -> bool:
 
         try:
             for module, name in (
-                (netns_hosts, "_run"),
-                (netns_hosts._NetworkResources, "_write"),
+                (iproute, "run"),
+                (resources.NetworkResources, "_write"),
                 (namespaces, "hold"),
                 (namespaces, "_set_up_namespaces"),
                 (namespaces, "_mount"),
@@ -238,7 +239,7 @@ def test_two_networks_that_are_recorded_in_different_places(
     path = f"/var/lib/warren-load-{hosts.name}"  # which no machine has
     other = Hosts(tmp_path / "elsewhere", next(numbers))
     with monkeypatch.context() as patched:
-        patched.setattr(netns_hosts, "PRIVATE", (*netns_hosts.PRIVATE, path))
+        patched.setattr(resources, "PRIVATE", (*resources.PRIVATE, path))
         other.up()
         hosts.up()
         assert hosts.run("worker-1", f"touch {path}/x") == ""
@@ -275,7 +276,7 @@ def test_an_interface_of_somebody_else(hosts: Hosts) -> None:
 
 def test_a_kernel_without_netem_is_told_before_anything_is_made(hosts: Hosts, monkeypatch: pytest.MonkeyPatch) -> None:
     before = Machine.now(hosts)
-    monkeypatch.setattr(netns_hosts, "_can_shape", lambda: False)
+    monkeypatch.setattr(iproute, "can_shape", lambda: False)
     with pytest.raises(netns_hosts.NetnsError, match="need the kernel's netem, which this kernel lacks"):
         hosts.up(latency=5.0)
     assert new(hosts, before) == {}
@@ -296,7 +297,7 @@ def test_latency_and_loss_are_told_to_tc(hosts: Hosts, monkeypatch: pytest.Monke
     assert (tmp_path / "told").read_text().splitlines()[-1] == "qdisc delete dev eth0 root"
 
 
-@pytest.mark.skipif(not (usable() and netns_hosts._can_shape()), reason="this kernel has no netem")
+@pytest.mark.skipif(not (usable() and iproute.can_shape()), reason="this kernel has no netem")
 def test_latency_is_there(hosts: Hosts) -> None:
     hosts.up(latency=100.0)
     hosts.serve("worker-1")
@@ -406,7 +407,7 @@ def image(path: Path) -> Path:
 
 
 @pytest.mark.skipif(bool(CONTAINERS), reason=f"{', '.join(CONTAINERS)} not installed")
-@pytest.mark.skipif(not netns_hosts.cgroup_mounts(), reason="needs control groups in /sys/fs/cgroup")
+@pytest.mark.skipif(not cgroups.cgroup_mounts(), reason="needs control groups in /sys/fs/cgroup")
 def test_each_worker_has_a_containerd_and_images_of_its_own(hosts: Hosts, tmp_path: Path) -> None:
     hosts.up()
     plays = Plays(hosts)

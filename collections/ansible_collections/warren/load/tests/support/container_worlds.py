@@ -21,6 +21,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import netns_hosts
+from ansible_collections.warren.load.plugins.module_utils.node.netns import cgroups
 
 from .netns import Hosts
 from .plays import ROOT, eventually
@@ -35,7 +36,7 @@ IMAGE = "127.0.0.1:5000/archived:latest"
 
 def usable() -> bool:
     """Whether containers can run here, in hosts that are network namespaces."""
-    return not TOOLS and bool(netns_hosts.cgroup_mounts())
+    return not TOOLS and bool(cgroups.cgroup_mounts())
 
 
 def write_image(path: Path, command: str = "") -> Path:

@@ -22,6 +22,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import namespaces, netns_hosts, process_table
+from ansible_collections.warren.load.plugins.module_utils.node.netns import resources
 
 HOSTS = {"manager-1": "managers", "worker-1": "workers", "worker-2": "workers"}
 
@@ -136,7 +137,7 @@ class Machine:
             mounts=Path("/proc/self/mountinfo").read_text().splitlines(),
             namespaces=hosts.seen.keys() & {namespace_of(pid) for pid in process_table.pids()},
             holders=namespaces.holders(hosts.directory),
-            folders=[os.path.exists(path) for path in (*netns_hosts.PRIVATE, hosts.directory)],
+            folders=[os.path.exists(path) for path in (*resources.PRIVATE, hosts.directory)],
             cgroups=[str(path) for path in Path("/sys/fs/cgroup").rglob(f"warren-load-{hosts.name}")],
         )
 

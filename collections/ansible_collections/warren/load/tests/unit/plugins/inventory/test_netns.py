@@ -14,6 +14,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.inventory.netns import InventoryModule
 from ansible_collections.warren.load.plugins.module_utils.node import netns_hosts
+from ansible_collections.warren.load.plugins.module_utils.node.netns import resources
 
 ROOT = Path(__file__).resolve().parents[8]
 
@@ -42,7 +43,7 @@ def listed(tmp_path: Path, config: str = "plugin: warren.load.netns\n") -> tuple
 
 def record(tmp_path: Path, name: str, *hosts: netns_hosts.Host) -> None:
     network = netns_hosts.Network("/me", "10.9.0.0/16", "10.9.255.254", {host.name: host for host in hosts})
-    netns_hosts._NetworkResources(str(tmp_path / "there"), name)._write(network)
+    resources.NetworkResources(str(tmp_path / "there"), name)._write(network)
 
 
 def test_hosts_are_listed_with_their_groups_and_addresses(tmp_path: Path) -> None:

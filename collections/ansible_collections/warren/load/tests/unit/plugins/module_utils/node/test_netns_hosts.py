@@ -16,6 +16,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import netns_hosts, process_table
+from ansible_collections.warren.load.plugins.module_utils.node.netns import ip_ranges, resources
 from ansible_collections.warren.load.plugins.module_utils.node.netns_hosts import Host, NetnsError, Network, Wanted
 
 linux_only = pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")
@@ -41,12 +42,12 @@ def as_root(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_new_hosts_get_the_lowest_free_addresses() -> None:
     there = network("worker-1", "worker-2")
     del there.hosts["worker-1"]
-    assert netns_hosts.addresses(there, ["a", "b"]) == {"a": "10.9.0.1", "b": "10.9.0.3"}
+    assert ip_ranges.addresses(there, ["a", "b"]) == {"a": "10.9.0.1", "b": "10.9.0.3"}
 
 
 def test_a_range_that_is_too_small_is_said() -> None:
     with pytest.raises(NetnsError, match=r"warren_load_netns_range is 10\.9\.0\.0/29, which is too small"):
-        netns_hosts.addresses(network(), [f"worker-{number}" for number in range(6)])
+        ip_ranges.addresses(network(), [f"worker-{number}" for number in range(6)])
 
 
 @pytest.mark.parametrize(
@@ -67,7 +68,7 @@ def test_a_range_is_in_use(interfaces: list[tuple[str, str, int]], routes: list[
     shown = [
         {"ifname": name, "addr_info": [{"local": local, "prefixlen": length}]} for name, local, length in interfaces
     ]
-    assert netns_hosts.overlap("10.9.0.0/16", shown, routes, "wl-us") == said
+    assert ip_ranges.overlap("10.9.0.0/16", shown, routes, "wl-us") == said
 
 
 @pytest.mark.parametrize(
@@ -75,11 +76,11 @@ def test_a_range_is_in_use(interfaces: list[tuple[str, str, int]], routes: list[
     [("10.8.0.0/16", "10.213.0.0/16"), ("10.213.4.0/24", "10.214.0.0/16"), ("10.0.0.0/8", "10.213.0.0/16")],
 )
 def test_the_default_range_yields_to_the_machine(used: str, chosen: str) -> None:
-    assert netns_hosts.free_range([], [{"dst": used, "dev": "tun0"}], "wl-us") == chosen
+    assert ip_ranges.free_range([], [{"dst": used, "dev": "tun0"}], "wl-us") == chosen
 
 
 def test_every_host_knows_every_name() -> None:
-    lines = netns_hosts.hosts_file(network("worker-1", "worker-2")).splitlines()
+    lines = resources.hosts_file(network("worker-1", "worker-2")).splitlines()
     assert lines[0] == "127.0.0.1 localhost"
     assert lines[-3:] == ["10.9.0.6 controller", "10.9.0.1 worker-1", "10.9.0.2 worker-2"]
 
@@ -144,7 +145,7 @@ def test_where_there_is_no_linux(monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 
 def test_what_is_recorded_is_read_again(tmp_path: Path) -> None:
     assert netns_hosts.read(str(tmp_path), "blue") is None
-    place = netns_hosts._NetworkResources(str(tmp_path), "blue")
+    place = resources.NetworkResources(str(tmp_path), "blue")
     place._write(network("worker-1"))
     assert netns_hosts.read(str(tmp_path), "blue") == network("worker-1")
     (tmp_path / "stray").write_text("no network")

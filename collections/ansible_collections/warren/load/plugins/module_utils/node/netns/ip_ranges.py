@@ -1,0 +1,61 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Chooses the address range of a network of namespace hosts, and the hosts' addresses.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+from collections.abc import Iterable
+from typing import Any
+
+from .model import NetnsError, Network
+
+AUTO = "auto"  # in place of a range: that of the existing hosts, or else the first free one of DEFAULT_RANGES
+DEFAULT_RANGES = tuple(f"10.{number}.0.0/16" for number in range(213, 229))
+
+
+def addresses(network: Network, names: Iterable[str]) -> dict[str, str]:
+    """Return a free address in the network's range for each name, lowest first. Raises NetnsError if too few remain."""
+    taken = {host.address for host in network.hosts.values()} | {network.gateway}
+    free = (str(each) for each in ipaddress.ip_network(network.range).hosts() if str(each) not in taken)
+    given = dict(zip(names, free))
+    if len(given) < len(list(names)):
+        raise NetnsError(
+            f"warren_load_netns_range is {network.range}, which is too small for the requested number of hosts: give "
+            "a larger range, such as 10.213.0.0/16."
+        )
+    return given
+
+
+def overlap(wanted: str, interfaces: list[dict[str, Any]], routes: list[dict[str, Any]], own: str) -> str:
+    """Describe what already uses the address range ``wanted``, such as `interface eth0`; "" if the range is free.
+
+    ``interfaces`` and ``routes`` are the output of `ip -json address` and `ip -json route`. Our interface, ``own``, is
+    ignored.
+    """
+    network = ipaddress.ip_network(wanted)
+    for interface in interfaces:
+        for address in interface.get("addr_info", []):
+            used = f"{address['local']}/{address['prefixlen']}"
+            if interface.get("ifname") != own and network.overlaps(ipaddress.ip_network(used, strict=False)):
+                return f"interface {interface.get('ifname')} ({used})"
+    names = {interface.get("ifname") for interface in interfaces}
+    for route in routes:
+        device = route.get("dev", "")
+        # ip names a just-removed interface by its index ("if7"). Ignore its routes, which are about to disappear.
+        gone = device not in names and re.fullmatch(r"if\d+", device)
+        if route.get("dst", "default") != "default" and device != own and not gone:
+            used = route["dst"]
+            if network.overlaps(ipaddress.ip_network(used, strict=False)):
+                return f"the route to {used} over {route.get('dev', 'another machine')}"
+    return ""
+
+
+def free_range(interfaces: list[dict[str, Any]], routes: list[dict[str, Any]], own: str) -> str:
+    """Return the first default range that has no overlap(), or the first one if they all have."""
+    return next((one for one in DEFAULT_RANGES if not overlap(one, interfaces, routes, own)), DEFAULT_RANGES[0])

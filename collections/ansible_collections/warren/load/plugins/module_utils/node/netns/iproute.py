@@ -1,0 +1,62 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs `ip` and `tc`, on this machine or in the network namespace of a host.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+import json
+import subprocess
+from typing import Any
+
+from .model import Host, NetnsError
+
+
+def can_shape() -> bool:
+    """Return whether the kernel supports netem, by trying it on `lo` in a temporary network namespace."""
+    words = ["unshare", "--net", "tc", "qdisc", "add", "dev", "lo", "root", "netem", "delay", "1ms"]
+    try:
+        run(words)
+    except (NetnsError, OSError):
+        return False
+    return True
+
+
+def shape(host: Host, shaping: str) -> None:
+    words = ["replace", "dev", "eth0", "root", *shaping.split()] if shaping else ["delete", "dev", "eth0", "root"]
+    run([*nsenter(host.pid), "tc", "qdisc", *words], may_fail=not shaping)
+
+
+def nsenter(pid: int) -> list[str]:
+    return ["nsenter", f"--net=/proc/{pid}/ns/net"]
+
+
+def ip_batch(pid: int, *lines: str) -> None:
+    """Run a batch of `ip` commands in the network namespace of process ``pid``."""
+    run([*nsenter(pid), "ip", "-batch", "-"], "\n".join(lines) + "\n")
+
+
+def ip(*words: str, may_fail: bool = False) -> None:
+    run(["ip", *words], may_fail=may_fail)
+
+
+def ip_json(*words: str, inside: int = 0, may_fail: bool = False) -> list[dict[str, Any]]:
+    family = [] if words[0] == "link" else ["-4"]
+    text = run([*(nsenter(inside) if inside else []), "ip", *family, "-json", *words], may_fail=may_fail)
+    return [each for each in json.loads(text or "[]") if each]
+
+
+def run(words: list[str], stdin: str = "", may_fail: bool = False) -> str:
+    # The child must inherit the directory lock: it may outlive this process, and the next caller has to wait for it.
+    # AnsibleModule.run_command would close the lock's descriptor.
+    done = subprocess.run(  # pylint: disable=ansible-bad-function
+        words, input=stdin, capture_output=True, text=True, check=False, close_fds=False
+    )
+    if done.returncode and not may_fail:
+        reason = " ".join((done.stderr or done.stdout).split())[:300] or f"exit code {done.returncode}"
+        tool = next(word for word in words if word in ("ip", "tc"))
+        raise NetnsError(f"The network of the hosts could not be set up: {tool} said {reason!r}.")
+    return done.stdout if not done.returncode else ""

@@ -1,0 +1,146 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Describes a network of namespace hosts, and reads its saved record.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+from ansible_collections.warren.load.plugins.module_utils.node import namespaces, process_table, state_folder
+
+GROUPS = ("managers", "workers", "generators")
+
+
+class NetnsError(Exception):
+    """Namespace hosts cannot be read, created or removed. The message is one sentence for the user."""
+
+
+@dataclass
+class Host:
+    """A host made of namespaces.
+
+    ``pid``, ``start_time`` and ``boot`` identify the holder process that keeps the namespaces alive. ``shaping`` is the
+    netem setting last applied with tc. These fields are empty until the corresponding step is done.
+    """
+
+    name: str
+    group: str
+    address: str
+    pid: int = 0
+    start_time: str = ""
+    shaping: str = ""
+    boot: str = ""
+
+    @property
+    def running(self) -> bool:
+        """Whether the host's namespaces exist. Checks the boot id, as pid and start time can recur after a reboot."""
+        if self.pid <= 0 or process_table.start_time(self.pid) != self.start_time:
+            return False
+        if self.boot:
+            return self.boot == process_table.boot_id()
+        # Release 2c78807 recorded no boot id, so look for the holder's mark, which only our own processes reveal.
+        words = map(os.fsdecode, process_table.environment(self.pid))
+        return any(word.startswith(f"{namespaces.MARK}=") and word.endswith(f"/{self.name}") for word in words)
+
+    def held_by(self, pid: int) -> bool:
+        """Record ``pid`` (0 for none) as the host's holder process. Return whether it was already recorded."""
+        before = self.pid, self.start_time, self.boot
+        self.pid = pid
+        self.start_time = (process_table.start_time(pid) or "") if pid else ""
+        self.boot = process_table.boot_id() if pid else ""
+        return before == (self.pid, self.start_time, self.boot)
+
+
+@dataclass
+class Network:
+    """The saved record of a network. ``owner`` is the inventory that owns it, ``gateway`` this machine's address."""
+
+    owner: str
+    range: str
+    gateway: str
+    hosts: dict[str, Host] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class Wanted:
+    """The requested state of a network. ``hosts`` maps each host name to its group.
+
+    ``latency`` (ms) and ``loss`` (percent) apply to each host's outgoing packets. ``containers`` is true if the workers
+    will run real containers.
+    """
+
+    owner: str
+    range: str
+    hosts: Mapping[str, str]
+    latency: float = 0.0
+    loss: float = 0.0
+    containers: bool = False
+
+    @property
+    def shaping(self) -> str:
+        """The netem arguments for tc, or "" if no latency or loss is requested."""
+        delay = f" delay {self.latency:g}ms" if self.latency else ""
+        loss = f" loss {self.loss:g}%" if self.loss else ""
+        return f"netem{delay}{loss}" if delay or loss else ""
+
+
+@dataclass
+class Outcome:
+    """The changes that up() or down() made, or would make in check mode, as lists of host names."""
+
+    made: list[str] = field(default_factory=list)
+    repaired: list[str] = field(default_factory=list)
+    shaped: list[str] = field(default_factory=list)
+    removed: list[str] = field(default_factory=list)
+    network: bool = False  # whether the network itself (switch, bridge or shared folders) changes
+
+    @property
+    def changed(self) -> bool:
+        return bool(self.made or self.repaired or self.shaped or self.removed or self.network)
+
+
+def read(directory: str, name: str) -> Network | None:
+    """Return the saved record of a network, or None if there is none. Raises NetnsError if it cannot be read."""
+    path = os.path.join(directory, name, "network.json")
+    try:
+        with state_folder.reading(path) as stream:
+            raw = json.load(stream)
+        hosts = {each["name"]: Host(**each) for each in raw.pop("hosts")}
+        return Network(**raw, hosts=hosts)
+    except (FileNotFoundError, NotADirectoryError):
+        return None
+    except state_folder.StateFolderError as error:
+        raise NetnsError(str(error)) from error
+    except OSError as error:
+        raise NetnsError(f"{path}, which records the hosts, cannot be read: {error.strerror}.") from error
+    except (ValueError, KeyError, TypeError, AttributeError) as error:
+        raise NetnsError(f"{path}, which records the hosts, is broken: run hosts-down, then hosts-up.") from error
+
+
+def listed(directory: str) -> dict[str, Network]:
+    """Return ``{name: network}`` for all recorded networks of any owner, skipping corrupt records."""
+    found = {}
+    for name in sorted(os.listdir(directory)) if os.path.isdir(directory) else []:
+        try:
+            network = read(directory, name)
+        except NetnsError:
+            continue
+        if network:
+            found[name] = network
+    return found
+
+
+def check_owner(network: Network, owner: str, name: str) -> None:
+    if network.owner != owner:
+        raise NetnsError(
+            f"The hosts of network {name} belong to {network.owner}, not to {owner}: give this inventory another "
+            "warren_load_netns_name and warren_load_netns_range, or remove those hosts first with the playbook "
+            "hosts-down."
+        )

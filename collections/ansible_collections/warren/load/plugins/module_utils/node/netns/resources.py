@@ -1,0 +1,290 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Creates and removes the folders, namespaces and links that make up a network of namespace hosts.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+import json
+import os
+import shutil
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+
+from ansible_collections.warren.load.plugins.module_utils.node import namespaces, process_table, state_folder
+
+from . import iproute
+from .cgroups import cgroup_mounts, make_cgroup, remove_cgroups
+from .ip_ranges import AUTO, addresses, free_range, overlap
+from .model import Host, NetnsError, Network, Outcome, Wanted, check_owner, read
+
+# The folders of which each host has a private copy; all others are shared with the machine. /tmp stays shared, because
+# programs and Python interpreters may be there. The last entry is where the roles store a node's files.
+PRIVATE = ("/run", "/var/lib/containerd", "/var/lib/warren", state_folder.OF_NAMESPACES)
+SWITCH = "switch"
+BRIDGE = "br0"
+CONTROLLER = "controller"  # the name of this machine in each host's /etc/hosts
+
+
+def hosts_file(network: Network) -> str:
+    """Return the content of /etc/hosts for the network's hosts."""
+    lines = ["127.0.0.1 localhost", "::1 localhost ip6-localhost", f"{network.gateway} {CONTROLLER}"]
+    return "\n".join([*lines, *(f"{host.address} {host.name}" for host in network.hosts.values())]) + "\n"
+
+
+class NetworkResources:
+    """Manages one network's folder and kernel objects. Use only while holding the directory lock."""
+
+    def __init__(self, directory: str, name: str) -> None:
+        self.directory = directory
+        self.name = name
+        self.folder = os.path.join(directory, name)
+        self.interface = f"wl-{name}"
+        self.mountpoints = os.path.join(directory, "mountpoints.json")
+
+    def holders(self) -> dict[str, int]:
+        """Return ``{host name or SWITCH: pid}`` for this network's running holder processes."""
+        prefix = self.folder + "/"
+        return {mark[len(prefix) :]: pid for mark, pid in namespaces.holders(prefix).items()}
+
+    def planned(self, wanted: Wanted) -> Network:
+        """Return the recorded network, or a new one, plus the requested hosts. Raises NetnsError on a conflict."""
+        network = read(self.directory, self.name)
+        if network:
+            check_owner(network, wanted.owner, self.name)
+        interfaces, routes = iproute.ip_json("address"), iproute.ip_json("route", "show", "table", "all")
+        if wanted.range == AUTO:
+            wanted = replace(wanted, range=network.range if network else free_range(interfaces, routes, self.interface))
+        if network and network.range != wanted.range:
+            raise NetnsError(
+                f"warren_load_netns_range is {wanted.range}, but the existing hosts use {network.range}: take them "
+                "down first (playbook hosts-down), or leave the range as it is."
+            )
+        used = overlap(wanted.range, interfaces, routes, self.interface)
+        if used:
+            raise NetnsError(
+                f"warren_load_netns_range is {wanted.range}, which {used} uses on this machine: choose another range."
+            )
+        if network is None:
+            if iproute.ip_json("link", "show", "dev", self.interface, may_fail=True):
+                raise NetnsError(
+                    f"Interface {self.interface} exists but does not belong to this inventory: give another "
+                    "warren_load_netns_name."
+                )
+            gateway = str(ipaddress.ip_network(wanted.range)[-2])
+            network = Network(owner=wanted.owner, range=wanted.range, gateway=gateway)
+        new = {name: group for name, group in wanted.hosts.items() if name not in network.hosts}
+        for name, address in addresses(network, list(new)).items():
+            network.hosts[name] = Host(name, new[name], address)
+        return network
+
+    def todo(self, network: Network, wanted: Wanted) -> Outcome:
+        """Return the changes that bring_up() has to make, without making them. Updates the pids in ``network``."""
+        holders = self.holders()
+        known = read(self.directory, self.name)
+        connected = SWITCH in holders and self._connected(holders[SWITCH], network)
+        wired = self._complete_links(holders[SWITCH]) if connected else set()
+        outcome = Outcome(network=not connected or bool(set(holders) - set(network.hosts) - {SWITCH}))
+        for name, host in network.hosts.items():
+            pid = holders.get(name, 0)
+            recorded = host.held_by(pid)
+            if not (pid and recorded and name in wired):
+                host.shaping = ""
+                fresh = known is None or name not in known.hosts
+                (outcome.made if fresh else outcome.repaired).append(name)
+            if host.shaping != wanted.shaping:
+                outcome.shaped.append(name)
+        return outcome
+
+    def bring_up(self, network: Network, wanted: Wanted, todo: Outcome) -> None:
+        """Create and repair the hosts in ``todo``. Saves the record first, and updates it as the work proceeds."""
+        self._write(network)
+        self._prepare_host_files(network)
+        holders = self.holders()
+        self._kill_holders(pid for name, pid in holders.items() if name not in network.hosts and name != SWITCH)
+        switch = holders.get(SWITCH) or self._start_holder(SWITCH, [])
+        if not self._connected(switch, network):
+            self._connect(switch, network)
+        for host in network.hosts.values():
+            if not host.pid:
+                host.held_by(self._start_holder(host.name, self._binds(host)))
+        self._write(network)
+        self._link_hosts(switch, network, todo.repaired)
+        for name in todo.shaped:
+            host = network.hosts[name]
+            iproute.shape(host, wanted.shaping)
+            host.shaping = wanted.shaping
+        self._write(network)
+
+    def take_down(self, there: Mapping[str, int]) -> None:
+        """Kill the network's processes, then remove its files. The record is removed last."""
+        state_folder.check_removal(self.folder)
+        iproute.ip("link", "delete", self.interface, may_fail=True)
+        self._kill_holders(there.values())
+        mounted = [line.split()[4] for line in process_table.read_text("/proc/self/mountinfo").splitlines()]
+        inside = [path for path in mounted if path.startswith(self.folder + "/")]
+        if inside:
+            raise NetnsError(f"The hosts' folder {self.folder} holds a mount: unmount {inside[0]} first.")
+        for mount_point in cgroup_mounts():
+            remove_cgroups(self._cgroup(mount_point))
+        shutil.rmtree(os.path.join(self.folder, "hosts"), ignore_errors=True)
+        if os.path.lexists(self.folder):
+            state_folder.remove(self.folder)
+        if self.last():
+            self._remove_mountpoints()
+
+    def last(self) -> bool:
+        """Return whether no other network exists, so that the shared mount points can be removed.
+
+        Networks recorded in other directories count too, because removing a mount point would detach their mounts.
+        """
+        others = [each.path for each in os.scandir(self.directory) if each.is_dir()]
+        return os.path.exists(self.mountpoints) and not others and not namespaces.holders("/")
+
+    # ---- files and folders
+
+    def _private_path(self, host: Host, path: str) -> str:
+        return os.path.join(self.folder, "hosts", host.name, path.lstrip("/"))
+
+    def _binds(self, host: Host) -> list[tuple[str, str]]:
+        files = [(self._private_path(host, path), path) for path in (*PRIVATE, "/etc/hosts", "/etc/hostname")]
+        return files + [(f"{self._cgroup(mount_point)}/{host.name}", mount_point) for mount_point in cgroup_mounts()]
+
+    def _cgroup(self, mount_point: str) -> str:
+        """Return the parent cgroup of this network's hosts and their containers, under a cgroup mount point."""
+        return f"{mount_point}/warren-load-{self.name}"
+
+    def _write(self, network: Network) -> None:
+        state_folder.make(self.folder)
+        path = os.path.join(self.folder, "network.json")
+        raw = {**vars(network), "hosts": [vars(host) for host in network.hosts.values()]}
+        state_folder.write(path, json.dumps(raw, indent=1))
+
+    def _prepare_host_files(self, network: Network) -> None:
+        """Create each host's private folders, files and cgroups.
+
+        Bind-mounted files are rewritten in place, so that running hosts see the new content.
+        """
+        self._make_mountpoints()
+        text = hosts_file(network)
+        for host in network.hosts.values():
+            if not host.pid:
+                # A host starts with an empty /run, as after a real boot.
+                shutil.rmtree(self._private_path(host, "/run"), ignore_errors=True)
+            for path in (*PRIVATE, "/etc"):
+                os.makedirs(self._private_path(host, path), mode=0o755, exist_ok=True)
+            os.chmod(self._private_path(host, "/"), 0o700)
+            for path, content in (("/etc/hosts", text), ("/etc/hostname", host.name + "\n")):
+                own = self._private_path(host, path)
+                if process_table.read_text(own) != content:
+                    with open(own, "w", encoding="utf-8") as stream:
+                        stream.write(content)
+            for mount_point in cgroup_mounts():
+                make_cgroup(self._cgroup(mount_point), host.name)
+
+    def _make_mountpoints(self) -> None:
+        """Create the mount points that the machine lacks, recording them first so that they can be removed later."""
+        wanted = {*PRIVATE, *map(os.path.dirname, PRIVATE)}
+        missing = [path for path in sorted(wanted) if not os.path.isdir(path)]
+        if missing:
+            made = _read_list(self.mountpoints)
+            with open(self.mountpoints, "w", encoding="utf-8") as stream:
+                json.dump(sorted({*made, *missing}), stream)
+            for path in missing:
+                os.makedirs(path, exist_ok=True)
+
+    def _remove_mountpoints(self) -> None:
+        for path in reversed(_read_list(self.mountpoints)):
+            try:
+                os.rmdir(path)
+            except OSError:
+                pass  # the folder is already gone, or is no longer empty
+        os.unlink(self.mountpoints)
+
+    # ---- namespaces and links
+
+    def _start_holder(self, name: str, binds: Iterable[tuple[str, str]]) -> int:
+        try:
+            return namespaces.hold(name, binds, f"{self.folder}/{name}")
+        except namespaces.NamespaceError as error:
+            raise NetnsError(
+                f"The kernel cannot create namespaces for host {name} ({error}): run as root on the machine itself, "
+                "not in a container, and check the limits in /proc/sys/user."
+            ) from error
+
+    def _kill_holders(self, pids: Iterable[int]) -> None:
+        left = namespaces.end(pids)
+        if left:
+            raise NetnsError(
+                f"Process {left[0]} of a host survived SIGKILL: check what it is blocked on, and try again."
+            )
+
+    def _connected(self, switch: int, network: Network) -> bool:
+        """Return whether the machine's link to the switch is complete. The machine's end is brought up last."""
+        if CONTROLLER not in self._complete_links(switch):
+            return False
+        for each in iproute.ip_json("address", "show", "dev", self.interface, may_fail=True):
+            if "LOWER_UP" in each.get("flags", []):
+                return any(address.get("local") == network.gateway for address in each.get("addr_info", []))
+        return False
+
+    def _connect(self, switch: int, network: Network) -> None:
+        """Create the bridge, and the veth pair that links it to this machine, with forwarding disabled."""
+        iproute.ip("link", "delete", self.interface, may_fail=True)
+        links = {each["ifname"] for each in iproute.ip_json("link", "show", inside=switch)}
+        iproute.ip_batch(
+            switch,
+            "link set lo up",
+            *([] if BRIDGE in links else [f"link add {BRIDGE} type bridge forward_delay 0 mcast_snooping 0"]),
+            f"link set {BRIDGE} up",
+            *([f"link delete {CONTROLLER}"] if CONTROLLER in links else []),
+            f"link add {CONTROLLER} type veth peer name {self.interface} netns {os.getpid()}",
+            f"link set {CONTROLLER} master {BRIDGE} up",
+        )
+        for setting, value in (("ipv6/conf/%s/disable_ipv6", "1"), ("ipv4/conf/%s/forwarding", "0")):
+            path = "/proc/sys/net/" + setting % self.interface
+            if os.path.exists(path):
+                with open(path, "w", encoding="ascii") as stream:
+                    stream.write(value)
+        iproute.ip("address", "add", f"{network.gateway}/{network.range.partition('/')[2]}", "dev", self.interface)
+        iproute.ip("link", "set", self.interface, "up")
+
+    def _complete_links(self, switch: int) -> set[str]:
+        """Return the names of the bridge's complete veth links. A link's far end is brought up last."""
+        return {
+            each["ifname"]
+            for each in iproute.ip_json("link", "show", "type", "veth", inside=switch)
+            if each.get("master") == BRIDGE and "LOWER_UP" in each.get("flags", [])
+        }
+
+    def _link_hosts(self, switch: int, network: Network, repaired: Iterable[str]) -> None:
+        """Connect each host to the bridge with a veth pair, if its link is missing or incomplete."""
+        for name in repaired:  # if the old switch died, the kernel may not have removed the host's end of the link yet
+            iproute.run([*iproute.nsenter(network.hosts[name].pid), "ip", "link", "delete", "eth0"], may_fail=True)
+        wired = self._complete_links(switch)
+        incomplete = {each["ifname"] for each in iproute.ip_json("link", "show", "type", "veth", inside=switch)} - wired
+        hosts = [host for host in network.hosts.values() if host.name not in wired]
+        lines = [f"link delete {host.name}" for host in hosts if host.name in incomplete]
+        for host in hosts:
+            lines.append(f"link add {host.name} type veth peer name eth0 netns {host.pid}")
+            lines.append(f"link set {host.name} master {BRIDGE} up")
+        iproute.ip_batch(switch, *lines)
+        prefix = network.range.partition("/")[2]
+        for host in hosts:
+            iproute.ip_batch(
+                host.pid,
+                "link set lo up",
+                f"address add {host.address}/{prefix} broadcast + dev eth0",
+                "link set eth0 up",
+            )
+
+
+def _read_list(path: str) -> list[str]:
+    try:
+        return [str(each) for each in json.loads(process_table.read_text(path) or "[]")]
+    except ValueError:
+        return []
