@@ -13,11 +13,10 @@ import os
 import re
 import sys
 import time
-from typing import Any
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 
-from .kind import Ask, FaultError, Kind
+from .kind import Ask, FaultError, Kind, Plan
 from .process import process_of
 
 CGROUPS = "/sys/fs/cgroup"
@@ -64,7 +63,7 @@ class SlowDisk(Kind):
             )
         return None
 
-    def prepare(self, ask: Ask) -> dict[str, Any]:
+    def prepare(self, ask: Ask) -> Plan:
         group, disk = _control_group(process_of(ask).pid), _disk_number(ask.path)
         if group is None or disk is None:
             raise FaultError(str(self.refusal(ask)))
@@ -80,10 +79,10 @@ class SlowDisk(Kind):
         unlimited = f"{disk} rbps=max wbps=max riops=max wiops=max"
         return {"name": ask.name, "file": path, "during": f"{disk} {during}", "before": before or unlimited}
 
-    def apply(self, plan: dict[str, Any]) -> None:
+    def apply(self, plan: Plan) -> None:
         _write(plan["file"], plan["during"])
 
-    def undo(self, plan: dict[str, Any]) -> str:
+    def undo(self, plan: Plan) -> str:
         if not os.path.exists(plan["file"]):
             return f"the control group of {plan['name']} is gone"
         _write(plan["file"], plan["before"])
@@ -105,13 +104,13 @@ class ClockStep(Kind):
             return "Fault `clock_step` needs Linux and root on the host: set ansible_become to true."
         return None
 
-    def prepare(self, ask: Ask) -> dict[str, Any]:
+    def prepare(self, ask: Ask) -> Plan:
         return {"name": ask.name, "offset": ask.offset, "difference": _wall_clock_offset()}
 
-    def apply(self, plan: dict[str, Any]) -> None:
+    def apply(self, plan: Plan) -> None:
         _set_clock(_now() + plan["offset"])
 
-    def undo(self, plan: dict[str, Any]) -> str:
+    def undo(self, plan: Plan) -> str:
         wrong = _wall_clock_offset() - plan["difference"]
         # A time service such as NTP may have corrected the clock already. Assume so if the clock's error is at least as
         # close to 0 as to the injected offset.
@@ -147,10 +146,10 @@ class MemoryPressure(Kind):
             )
         return None
 
-    def prepare(self, ask: Ask) -> dict[str, Any]:
+    def prepare(self, ask: Ask) -> Plan:
         return {"name": ask.name, "memory": ask.memory}
 
-    def apply(self, plan: dict[str, Any]) -> None:
+    def apply(self, plan: Plan) -> None:
         try:
             with open("/proc/self/oom_score_adj", "w", encoding="ascii") as stream:
                 stream.write("1000")  # make this process the OOM killer's first choice
@@ -164,7 +163,7 @@ class MemoryPressure(Kind):
             self._allocations.append(part)
             left -= len(part)
 
-    def undo(self, plan: dict[str, Any]) -> str:
+    def undo(self, plan: Plan) -> str:
         while self._allocations:
             self._allocations.pop().close()
         return f"the memory of {plan['name']} is free again"

@@ -11,7 +11,25 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer: this run
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import Any
+from typing import TypedDict
+
+
+class Plan(TypedDict, total=False):
+    """The data that a fault kind needs to apply and undo a fault. Each kind sets ``name`` and its own keys."""
+
+    name: str
+    pid: int  # kill, pause
+    start_time: str  # kill, pause
+    ports: list[int]  # cut
+    preference: int  # cut: the priority of the routing rules
+    interface: str  # packet_loss
+    loss: float  # packet_loss, in percent
+    file: str  # slow_disk: the path of io.max
+    during: str  # slow_disk: the line of io.max during the fault
+    before: str  # slow_disk: the line that restores the old limits
+    offset: float  # clock_step, in seconds
+    difference: float  # clock_step: wall clock minus monotonic clock before the fault
+    memory: int  # memory_pressure, in MB
 
 
 class FaultError(Exception):
@@ -53,15 +71,15 @@ class Kind:
         """Return why this host cannot apply the fault, as one sentence with the option and remedy; None if it can."""
         raise NotImplementedError
 
-    def prepare(self, ask: Ask) -> dict[str, Any]:
+    def prepare(self, ask: Ask) -> Plan:
         """Return the plan that apply() and undo() need, without changing anything. Raises FaultError."""
         raise NotImplementedError
 
-    def apply(self, plan: dict[str, Any]) -> None:
+    def apply(self, plan: Plan) -> None:
         """Apply the fault. Raises FaultError or OSError."""
         raise NotImplementedError
 
-    def undo(self, plan: dict[str, Any]) -> str:
+    def undo(self, plan: Plan) -> str:
         """Undo the fault, and return the outcome as a clause for a message.
 
         Safe to call repeatedly, or after the fault was only partly applied.

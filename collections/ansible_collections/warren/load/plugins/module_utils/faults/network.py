@@ -13,11 +13,10 @@ import re
 import shutil
 import socket
 import sys
-from typing import Any
 
 from ansible_collections.warren.load.plugins.module_utils.node import commands
 
-from .kind import Ask, FaultError, Kind
+from .kind import Ask, FaultError, Kind, Plan
 
 RULE = 1913  # the preference (priority) of our routing rules, which also identifies them for removal
 FAMILIES = ("-4", "-6")  # the ip options that select IPv4 and IPv6 routing rules
@@ -89,11 +88,11 @@ class Cut(Kind):
             )
         return None
 
-    def prepare(self, ask: Ask) -> dict[str, Any]:
+    def prepare(self, ask: Ask) -> Plan:
         ports = sorted({int(address.rpartition(":")[2]) for address in ask.addresses})
         return {"name": ask.name, "ports": ports, "preference": RULE}
 
-    def apply(self, plan: dict[str, Any]) -> None:
+    def apply(self, plan: Plan) -> None:
         for family in FAMILIES:
             for port in plan["ports"]:
                 for side in ("sport", "dport"):
@@ -102,7 +101,7 @@ class Cut(Kind):
                     if refused is not None and not _ipv6_unsupported(family, refused):
                         raise FaultError(f"{plan['name']} could not be cut off: ip: {refused}.")
 
-    def undo(self, plan: dict[str, Any]) -> str:
+    def undo(self, plan: Plan) -> str:
         gone = 0
         for family in FAMILIES:
             # Each call deletes one rule. The limit covers our rules, plus a few left by an interrupted attempt.
@@ -151,16 +150,16 @@ class PacketLoss(Kind):
             )
         return None
 
-    def prepare(self, ask: Ask) -> dict[str, Any]:
+    def prepare(self, ask: Ask) -> Plan:
         return {"name": ask.name, "interface": ask.interface or _default_interface(), "loss": ask.loss}
 
-    def apply(self, plan: dict[str, Any]) -> None:
+    def apply(self, plan: Plan) -> None:
         words = ["dev", plan["interface"], "root", "netem", "loss", f"{plan['loss']:g}%"]
         refused = _run("tc", "qdisc", "add", *words)
         if refused is not None:
             raise FaultError(f"Packet loss could not be set up on {plan['name']}: tc: {refused}.")
 
-    def undo(self, plan: dict[str, Any]) -> str:
+    def undo(self, plan: Plan) -> str:
         interface = plan["interface"]
         shown, refused = commands.run(["tc", "qdisc", "show", "dev", interface], TIMEOUT)
         # If the interface no longer exists, its qdisc is gone too, so the error can be ignored.

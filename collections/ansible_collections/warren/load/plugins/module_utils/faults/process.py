@@ -11,11 +11,10 @@ from __future__ import annotations
 import os
 import signal
 import sys
-from typing import Any
 
 from ansible_collections.warren.load.plugins.module_utils.node import identity, process_table
 
-from .kind import Ask, FaultError, Kind
+from .kind import Ask, FaultError, Kind, Plan
 
 
 def process_of(ask: Ask) -> identity.Record:
@@ -88,11 +87,11 @@ class _SignalFault(Kind):
             return f"No such process: {ask.name} (process {record.pid}) has ended; run the playbook again."
         return None
 
-    def prepare(self, ask: Ask) -> dict[str, Any]:
+    def prepare(self, ask: Ask) -> Plan:
         record = process_of(ask)
         return {"name": ask.name, "pid": record.pid, "start_time": record.start_time}
 
-    def apply(self, plan: dict[str, Any]) -> None:
+    def apply(self, plan: Plan) -> None:
         if not send(plan["pid"], plan["start_time"], self.number):
             raise FaultError(
                 f"No such process: {plan['name']} (process {plan['pid']}) ended before the fault; run the playbook "
@@ -103,7 +102,7 @@ class _SignalFault(Kind):
 class Kill(_SignalFault):
     """Kills the process with SIGKILL, so it cannot shut down cleanly. It stays down until it is restarted."""
 
-    def undo(self, plan: dict[str, Any]) -> str:
+    def undo(self, plan: Plan) -> str:
         return f"{plan['name']} stays down until it is restarted"
 
 
@@ -112,7 +111,7 @@ class Pause(_SignalFault):
 
     number = signal.SIGSTOP
 
-    def undo(self, plan: dict[str, Any]) -> str:
+    def undo(self, plan: Plan) -> str:
         # SIGCONT is harmless if the process was never stopped.
         if send(plan["pid"], plan["start_time"], signal.SIGCONT):
             return f"{plan['name']} is running again"

@@ -27,7 +27,6 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import asdict, dataclass, field
 from types import FrameType
-from typing import Any
 
 from ansible_collections.warren.load.plugins.module_utils.files import locked, replacing
 from ansible_collections.warren.load.plugins.module_utils.node import (
@@ -39,7 +38,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
 )
 
 from . import fault_kinds
-from .kind import Ask, FaultError, Kind
+from .kind import Ask, FaultError, Kind, Plan
 
 APPLIED = "Applied"
 FAILED = "Failed: "
@@ -65,7 +64,7 @@ class State:
     kind: str
     name: str
     run_id: str
-    plan: dict[str, Any]
+    plan: Plan
     seconds: float
     lease: float
     boot: str
