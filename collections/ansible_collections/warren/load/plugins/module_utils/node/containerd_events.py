@@ -17,7 +17,7 @@ import sys
 import threading
 import time
 from collections.abc import Callable, Iterable
-from typing import Any
+from typing import Any, TypedDict
 
 from ansible_collections.warren.load.plugins.module_utils.node import csv_cells
 
@@ -44,6 +44,15 @@ _WATCH_LINE = re.compile(
 )
 
 _NO_EVENT = (0.0, "", "", "")
+
+
+class Lives(TypedDict):
+    """A parsed recording of container events. See lives()."""
+
+    since: float | None
+    until: float | None
+    silent: list[list[float | str | None]]
+    lives: list[list[Any]]
 
 
 class Watch(threading.Thread):
@@ -154,7 +163,7 @@ class Watch(threading.Thread):
             self._available = available
             self._write_event(since or time.time(), "answers" if available else "silent", "", why)
 
-    def _write_event(self, when: float, what: str, container: str, value: Any) -> None:
+    def _write_event(self, when: float, what: str, container: str, value: str) -> None:
         if what and self._line_count < MOST:
             self._line_count += 1
             cells = map(csv_cells.cell, (what, container, str(value).replace("\n", " ")))
@@ -163,7 +172,7 @@ class Watch(threading.Thread):
                 self._write(f"{when:.3f},full,,\n")
 
 
-def lives(lines: Iterable[str], unreadable: Callable[[str, str], None] | None = None) -> dict[str, Any]:
+def lives(lines: Iterable[str], unreadable: Callable[[str, str], None] | None = None) -> Lives:
     """Parse the lines that a Watch wrote into ``{since, until, silent, lives}``. Times are Unix seconds.
 
     ``until`` is None unless recording stopped early. ``silent`` lists containerd's outages as (from, to, reason), where
@@ -174,7 +183,7 @@ def lives(lines: Iterable[str], unreadable: Callable[[str, str], None] | None = 
     report = unreadable or (lambda _source, _record: None)
     since: float | None = None
     until: float | None = None
-    silent: list[list[Any]] = []
+    silent: list[list[float | str | None]] = []
     found: dict[str, list[Any]] = {}
     for line in lines:
         written = _WATCH_LINE.fullmatch(line.rstrip("\n"))
@@ -242,7 +251,7 @@ def _parse_event(line: str) -> tuple[float, str, str, str]:
     return (_exited_at(fields["exited_at"]), what, container, str(code)) if process == container else _NO_EVENT
 
 
-def _exited_at(value: Any) -> float:
+def _exited_at(value: str | dict[str, int]) -> float:
     """Parse an exit time into Unix seconds.
 
     containerd 1.6 prints RFC 3339 text; 1.7 and later print ``{"seconds": ..., "nanos": ...}``.

@@ -16,13 +16,17 @@ import socket
 import tarfile
 import time
 from datetime import datetime
-from typing import Any
+from typing import TYPE_CHECKING, Any, TypedDict
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
 
 from . import commands, containerd, host, process_table
 from .sampler import log_lines, metrics_page, sampling
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
 
 LOOK = 0.5  # seconds over which CPU use is measured
 PATIENCE = 3.0  # timeout in seconds for fetching a process's metrics or pprof page
@@ -47,7 +51,46 @@ SIGNS = {
 }
 
 
-def look(processes: list[dict[str, Any]], path: str) -> dict[str, Any]:
+class Symptom(TypedDict):
+    """The log lines that match one of SIGNS: their count, and the latest line with its age in seconds."""
+
+    count: int
+    last: str
+    age: float | None
+
+
+class ProcessState(TypedDict, total=False):
+    """The current state of one process. ``why`` explains a missing pid, and ``page`` a failed request."""
+
+    name: str
+    kind: str
+    pid: int | None
+    why: str
+    rss: int | None
+    log_file: str | None
+    signs: dict[str, Symptom]
+    last_words: list[str]
+    goroutines: float | None
+    metrics: dict[str, float]
+    page: str
+    version: str
+    cpu_share: float | None
+
+
+class HostState(TypedDict):
+    """The current state of a host and its processes. See look()."""
+
+    processes: list[ProcessState]
+    ports: Mapping[str, object]
+    disk_free: int
+    disk_used: float
+    memory_free: int | None
+    containerd: bool
+    containers: dict[str, int | str] | None
+    time: float
+
+
+def look(processes: list[dict[str, Any]], path: str) -> HostState:
     """Return the state of the processes, Warren's ports, and the disk that holds ``path``.
 
     Process and disk sizes are in bytes, free memory is in MB, and CPU use is in percent of a core.
@@ -56,7 +99,7 @@ def look(processes: list[dict[str, Any]], path: str) -> dict[str, Any]:
     began = {row["pid"]: _cpu_seconds(row["pid"]) for row in rows if row["pid"]}
     time.sleep(LOOK if began else 0)
     for row in rows:
-        before, after = began.get(row["pid"]), _cpu_seconds(row["pid"]) if row["pid"] else None
+        before, after = (began[row["pid"]], _cpu_seconds(row["pid"])) if row["pid"] else (None, None)
         row["cpu_share"] = None if before is None or after is None else round(100 * (after - before) / LOOK, 1)
     folder = path
     while not os.path.isdir(folder):
@@ -74,7 +117,7 @@ def look(processes: list[dict[str, Any]], path: str) -> dict[str, Any]:
     }
 
 
-def _container_counts() -> dict[str, Any]:
+def _container_counts() -> dict[str, int | str]:
     """Return the numbers of Warren's running and stopped containers.
 
     If containerd does not respond, return only ``silent``, the error. If ctr's output cannot be parsed, return only
@@ -90,12 +133,12 @@ def _container_counts() -> dict[str, Any]:
     return {name: states.count(name) for name in (containerd.RUNNING, containerd.STOPPED)}
 
 
-def _process_row(spec: dict[str, Any]) -> dict[str, Any]:
+def _process_row(spec: dict[str, Any]) -> ProcessState:
     target = sampling.Target(**{key: value for key, value in spec.items() if key != "version"})
     pid, why = sampling.find(target)
     usage = process_table.usage(pid) if pid else None
     log = log_lines.place(target.log_file, pid, target.kind)
-    row: dict[str, Any] = {
+    row: ProcessState = {
         "name": target.name,
         "kind": target.kind,
         "pid": pid,
@@ -110,7 +153,8 @@ def _process_row(spec: dict[str, Any]) -> dict[str, Any]:
         "version": "",
     }
     if pid and target.kind in ("manager", "worker"):
-        row["version"] = (host.program(pid)[0] or {}).get("version", "")
+        program, _why = host.program(pid)
+        row["version"] = program["version"] if program else ""
     if pid and target.metrics_url:
         try:
             row["metrics"] = metrics_page.values(metrics_page.get(target.metrics_url, PATIENCE))
@@ -143,14 +187,14 @@ def _tail(path: str) -> bytes:
     return log_lines.tail(path, LARGEST_LOG)
 
 
-def _find_symptoms(path: str, pid: int | None) -> dict[str, dict[str, Any]]:
+def _find_symptoms(path: str, pid: int | None) -> dict[str, Symptom]:
     """Search a log for the known symptoms in SIGNS.
 
     Returns, for each symptom found, the ``count`` of matching lines, the ``last`` such line, and a lower bound for that
     line's ``age`` in seconds (None if unknown).
     """
     lines = _recent_lines(path, pid)
-    found = {}
+    found: dict[str, Symptom] = {}
     for name, pattern in SIGNS.items():
         search = re.compile(pattern).search
         if matches := [(line, age) for line, age in lines if search(line)]:
@@ -194,7 +238,7 @@ def _last_log_lines(path: str) -> list[str]:
     return [log_lines.shown(line) for line in _tail(path).decode("utf-8", "replace").splitlines()[-3:]]
 
 
-def pack(processes: list[dict[str, Any]], seen: dict[str, Any], target: str, only_logs: bool = False) -> None:
+def pack(processes: list[dict[str, Any]], seen: HostState, target: str, only_logs: bool = False) -> None:
     """Write an archive of logs, metrics, goroutine dumps and disk usage, with secrets masked. Raises OSError."""
     fd = os.open(target, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
     with open(fd, "wb") as raw, tarfile.open(fileobj=raw, mode="w:gz") as archive:

@@ -12,13 +12,17 @@ import os
 import re
 import struct
 import time
-from typing import Any, NamedTuple
+from typing import IO, TYPE_CHECKING, NamedTuple, TypedDict
 
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 from . import commands, containerd, containers, process_table
 from .profiler import profiling
 from .sampler import metrics_page, sampling
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
 
 PATIENCE = 15.0  # timeout in seconds for a pprof page; the heap page waits for a garbage collection
 LARGEST = 128 << 20  # maximum bytes of a pprof page; a finely sampled heap is large, and its totals come last
@@ -36,6 +40,38 @@ MAGIC = 0xED0CDAED
 FREELIST = 0x10
 NO_FREELIST = (1 << 64) - 1
 MANY = 0xFFFF  # a page count with this value means that the real length is in the free list's first entry
+
+
+class Row(TypedDict):
+    """The resources that one process holds. Sizes are in bytes; None means unknown."""
+
+    name: str
+    kind: str
+    pid: int
+    start: str | None
+    rss: int | None
+    private: int | None
+    open_files: int | None
+    threads: int | None
+    goroutines: int | None
+    heap: int | None
+    heap_objects: int | None
+    database: int | None
+    database_file: int | None
+    raft_log: int | None
+    raft_log_file: int | None
+    log: int | None
+    containers: int | None
+    containers_known: int | None
+
+
+class Footprint(TypedDict):
+    """The resources that a host's processes hold at Unix time ``time``."""
+
+    rows: list[Row]
+    unavailable: list[str]
+    unreadable: Sequence[Mapping[str, object]]
+    time: float
 
 
 class Database(NamedTuple):
@@ -60,7 +96,7 @@ def database(path: str) -> Database | None:
     return None
 
 
-def read(stream: Any) -> Database | None:
+def read(stream: IO[bytes]) -> Database | None:
     """Return the statistics of an open bbolt file, or None if it cannot be parsed. Does not retry."""
     size = os.fstat(stream.fileno()).st_size
     first = _read_meta(stream, 0)
@@ -84,7 +120,7 @@ def read(stream: Any) -> Database | None:
     return Database(size, max(0, pages - free) * page_size, transaction)
 
 
-def _read_meta(stream: Any, offset: int) -> tuple[int, int, int, int] | None:
+def _read_meta(stream: IO[bytes], offset: int) -> tuple[int, int, int, int] | None:
     """Parse a bbolt meta page into (page size, free list's page, page count, transaction id); None if invalid."""
     stream.seek(offset + PAGE.size)
     raw = stream.read(META.size)
@@ -94,7 +130,7 @@ def _read_meta(stream: Any, offset: int) -> tuple[int, int, int, int] | None:
     return (page_size, freelist, pages, transaction) if magic == MAGIC else None
 
 
-def look(targets: list[sampling.Target]) -> dict[str, Any]:
+def look(targets: list[sampling.Target]) -> Footprint:
     """Return the footprint of each target, measuring the heap after a forced garbage collection.
 
     The result has ``rows`` (one for each running process), ``unavailable`` (messages about what could not be measured)
@@ -114,7 +150,7 @@ def look(targets: list[sampling.Target]) -> dict[str, Any]:
     return {"rows": rows, "unavailable": unavailable, "unreadable": unreadable.rows(), "time": time.time()}
 
 
-def _footprint_row(target: sampling.Target, pid: int, unreadable: Tally) -> dict[str, Any]:
+def _footprint_row(target: sampling.Target, pid: int, unreadable: Tally) -> Row:
     for _collection in range(COLLECTIONS - 1):
         _pprof_page(target, pid, "heap?gc=1")
     heap_page = _pprof_page(target, pid, "heap?gc=1&debug=1")

@@ -17,27 +17,33 @@ import platform
 import re
 import resource
 import shutil
-from typing import Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.warren.load.plugins.module_utils.node import commands, process_table
+
+if TYPE_CHECKING:
+    from .host_report import HostFacts, ProgramFacts
+
 
 MEGABYTE = 1 << 20
 
 
-def look(path: str, name: str) -> tuple[dict[str, Any], list[str]]:
+def look(path: str, name: str) -> tuple[HostFacts, list[str]]:
     """Return the host's facts for ``environment.hosts[]`` in the results, and a message for each unknown fact.
 
     Memory and disk space are in MB. ``path`` selects the disk, and need not exist yet. ``name`` is the host's name, for
     the messages.
     """
     system = platform.uname()
-    facts: dict[str, Any] = {
+    total, available = memory()
+    facts: HostFacts = {
         "os": _os_name(system.system),
         "kernel": system.release,
         "arch": system.machine,
         "cpu_model": _cpu_model(),
         "cores": os.cpu_count(),
-        **dict(zip(("memory", "memory_available"), memory(), strict=False)),
+        "memory": total,
+        "memory_available": available,
         "disk_free": disk_free(path),
         "disk_path": path,
         "open_files_limit": _finite_limit(resource.getrlimit(resource.RLIMIT_NOFILE)[0]),
@@ -49,7 +55,7 @@ def look(path: str, name: str) -> tuple[dict[str, Any], list[str]]:
         "memory_available": "The free memory",
         "disk_free": f"The free disk space for {path}",
     }
-    return facts, [f"{what} is unknown for {name}." for key, what in names.items() if facts[key] is None]
+    return facts, [f"{what} is unknown for {name}." for key, what in names.items() if facts.get(key) is None]
 
 
 def open_files_limit(pid: int) -> int | None:
@@ -77,7 +83,7 @@ def data_dir(pid: int) -> str | None:
     return None
 
 
-def program(pid: int) -> tuple[dict[str, Any] | None, str]:
+def program(pid: int) -> tuple[ProgramFacts | None, str]:
     """Identify the program that a process runs: ``({path, sha256, version}, "")``, or ``(None, reason)``.
 
     For a Python script, the script counts as the program, and the version is empty. Other programs are run with
@@ -110,7 +116,7 @@ def program(pid: int) -> tuple[dict[str, Any] | None, str]:
 
 
 @functools.cache
-def _sha256(path: str, *_cache_key: Any) -> str:
+def _sha256(path: str, *_cache_key: float) -> str:
     digest = hashlib.sha256()
     with open(path, "rb") as stream:
         while chunk := stream.read(MEGABYTE):

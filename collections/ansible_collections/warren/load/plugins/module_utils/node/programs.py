@@ -13,7 +13,7 @@ import mmap
 import os
 import platform
 import re
-from typing import Any
+from typing import TypedDict
 
 from ansible_collections.warren.load.plugins.module_utils.node import commands
 
@@ -27,6 +27,15 @@ PATIENCE = 20.0  # timeout in seconds for the program's --help and --version
 SOCKET = "/var/run/warren.sock"  # v1.4 and later exit if they cannot create it; no flag changes the path
 FLAGS = ("--manager-only", "--external-containerd")
 LIST_RPCS = {"containers": b"WarrenAPI/ListContainers", "tasks": b"WarrenAPI/ListTasks"}
+
+
+class Features(TypedDict):
+    """A Warren program's dialect, optional flags and version, and the fixed paths that it writes to."""
+
+    dialect: str
+    flags: list[str]
+    version: str
+    writes: list[str]
 
 
 class ProgramError(Exception):
@@ -95,7 +104,7 @@ def sha256(path: str) -> str:
     return digest.hexdigest()
 
 
-def features(path: str) -> dict[str, Any]:
+def features(path: str) -> Features:
     """Detect the program's features from its help text, because every release binary reports its version as "dev".
 
     Returns ``{dialect, flags, version, writes}``. Raises ProgramError unless it is a Warren that runs on this host.

@@ -10,10 +10,14 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from collections.abc import Iterable
-from typing import Any
+from collections.abc import Iterable, Sequence
+from typing import TYPE_CHECKING
 
 from .model import NetnsError, Network
+
+if TYPE_CHECKING:
+    from .iproute import Interface, Route
+
 
 AUTO = "auto"  # in place of a range: that of the existing hosts, or else the first free one of DEFAULT_RANGES
 DEFAULT_RANGES = tuple(f"10.{number}.0.0/16" for number in range(213, 229))
@@ -32,7 +36,7 @@ def addresses(network: Network, names: Iterable[str]) -> dict[str, str]:
     return given
 
 
-def overlap(wanted: str, interfaces: list[dict[str, Any]], routes: list[dict[str, Any]], own: str) -> str:
+def overlap(wanted: str, interfaces: Sequence[Interface], routes: Sequence[Route], own: str) -> str:
     """Describe what already uses the address range ``wanted``, such as `interface eth0`; "" if the range is free.
 
     ``interfaces`` and ``routes`` are the output of `ip -json address` and `ip -json route`. Our interface, ``own``, is
@@ -56,6 +60,6 @@ def overlap(wanted: str, interfaces: list[dict[str, Any]], routes: list[dict[str
     return ""
 
 
-def free_range(interfaces: list[dict[str, Any]], routes: list[dict[str, Any]], own: str) -> str:
+def free_range(interfaces: Sequence[Interface], routes: Sequence[Route], own: str) -> str:
     """Return the first default range that has no overlap(), or the first one if they all have."""
     return next((one for one in DEFAULT_RANGES if not overlap(one, interfaces, routes, own)), DEFAULT_RANGES[0])

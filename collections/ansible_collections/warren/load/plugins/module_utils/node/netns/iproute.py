@@ -10,9 +10,36 @@ from __future__ import annotations
 
 import json
 import subprocess
-from typing import Any
+from typing import TypedDict
 
 from .model import Host, NetnsError
+
+
+class Address(TypedDict):
+    """One address of an interface, as `ip -json address` prints it."""
+
+    local: str
+    prefixlen: int
+
+
+class Interface(TypedDict, total=False):
+    """The fields that we read from `ip -json link` and `ip -json address`."""
+
+    ifname: str
+    master: str
+    flags: list[str]
+    addr_info: list[Address]
+
+
+class Route(TypedDict, total=False):
+    """The fields that we read from `ip -json route`."""
+
+    dst: str
+    dev: str
+
+
+class Entry(Interface, Route):
+    """One element of the output of `ip -json`, which has the fields of an interface or of a route."""
 
 
 def can_shape() -> bool:
@@ -43,7 +70,7 @@ def ip(*words: str, may_fail: bool = False) -> None:
     run(["ip", *words], may_fail=may_fail)
 
 
-def ip_json(*words: str, inside: int = 0, may_fail: bool = False) -> list[dict[str, Any]]:
+def ip_json(*words: str, inside: int = 0, may_fail: bool = False) -> list[Entry]:
     family = [] if words[0] == "link" else ["-4"]
     text = run([*(nsenter(inside) if inside else []), "ip", *family, "-json", *words], may_fail=may_fail)
     return [each for each in json.loads(text or "[]") if each]

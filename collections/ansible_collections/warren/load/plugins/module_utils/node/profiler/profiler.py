@@ -15,7 +15,7 @@ import sys
 import tarfile
 import time
 from collections.abc import Iterator, Sequence
-from typing import Any
+from typing import TYPE_CHECKING, TypedDict
 from urllib.parse import urlsplit
 
 from ansible_collections.warren.load.plugins.module_utils.node import (
@@ -28,12 +28,26 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import sa
 
 from . import profiling
 
+if TYPE_CHECKING:
+    from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Settings
+
+    from .profiling import ProfileRow
+
+
 READY_TIMEOUT = 15.0
 GRACE = 20.0  # seconds that the profiler gets to exit, in addition to the duration of a CPU profile
 ARCHIVE = "profiles.tar"
 
 
-def take(folder: str, targets: list[sampling.Target], moment: str, cpu_seconds: float) -> dict[str, Any]:
+class Packed(TypedDict):
+    """A host's profiles, the path of their archive, and messages about missing profiles."""
+
+    rows: list[ProfileRow]
+    archive: str
+    unavailable: list[str]
+
+
+def take(folder: str, targets: list[sampling.Target], moment: str, cpu_seconds: float) -> Packed:
     """Capture the profiles for ``moment`` into a fresh folder, and return them as packed() does. Raises OSError."""
     supervision.remove([folder])
     state_folder.make(folder)
@@ -104,7 +118,7 @@ def stop(folder: str, patiently: bool = False) -> str:
     return record.labels.get("run_id", "?") if record is not None else ""
 
 
-def collect(folder: str, run_id: str) -> dict[str, Any]:
+def collect(folder: str, run_id: str) -> Packed:
     """Stop the profiler, capture the final profiles, and return all of the run's profiles as packed() does."""
     try:
         targets, settings = sampling.load(os.path.join(folder, "settings.json"))
@@ -120,7 +134,7 @@ def collect(folder: str, run_id: str) -> dict[str, Any]:
 
 
 def _missing_profile_notes(
-    folder: str, targets: list[sampling.Target], settings: dict[str, Any], *, ran: bool
+    folder: str, targets: list[sampling.Target], settings: Settings, *, ran: bool
 ) -> Iterator[str]:
     """Yield a message for each manager that has neither a CPU profile of the load nor a recorded error.
 
@@ -148,7 +162,7 @@ def _missing_profile_notes(
         yield f"The profiler on {platform.node()} was no longer running when the run ended."
 
 
-def packed(folder: str, lost: Sequence[str] = ()) -> dict[str, Any]:
+def packed(folder: str, lost: Sequence[str] = ()) -> Packed:
     """Pack the profiles into one archive for transfer, and return ``rows``, ``archive`` and ``unavailable``.
 
     ``unavailable`` lists the errors of failed captures, followed by the messages in ``lost``.

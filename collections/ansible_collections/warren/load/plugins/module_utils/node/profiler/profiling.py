@@ -22,13 +22,17 @@ import signal
 import sys
 import threading
 import time
-from typing import Any
+from typing import TYPE_CHECKING, TypedDict
 from urllib.parse import urlsplit
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import metrics_page, sampling
 
 from . import download
+
+if TYPE_CHECKING:
+    from types import FrameType
+
 
 READY = "Profiling"
 ROWS = "profiles.jsonl"
@@ -61,6 +65,28 @@ MOMENTS: dict[str, tuple[str, ...]] = {
 # Moments at which a garbage collection is forced first, so that the heap profile shows only live memory.
 COLLECTED = ("baseline", "settled", "after", "now")
 PORTS = {"manager": 9090, "worker": 6060}
+
+
+class ProfileRow(TypedDict, total=False):
+    """One line of ROWS: a captured profile, or the ``error`` that prevented the capture."""
+
+    process: str
+    kind: str
+    moment: str
+    pid: int | None
+    profile: str
+    url: str
+    began: float
+    error: str
+    file: str
+    seconds: float
+    bytes: int
+    rss_before: int | None
+    rss_after: int | None
+    cpu: float | None
+    cost: float | None
+    load: dict[str, float | None]
+    silent: bool  # the process does not respond, so skip its other profiles (never saved)
 
 
 def base_url(target: sampling.Target) -> str:
@@ -147,12 +173,12 @@ class Taker:
         self.seconds = seconds
         self._lock = threading.Lock()
 
-    def take(self, moment: str, kind: str = "", profiles: tuple[str, ...] = ()) -> list[dict[str, Any]]:
+    def take(self, moment: str, kind: str = "", profiles: tuple[str, ...] = ()) -> list[ProfileRow]:
         """Capture profiles, and return a row for each attempt, including failed ones. Raises OSError.
 
         ``kind`` selects the processes (default: all). ``profiles`` defaults to MOMENTS[moment].
         """
-        rows: list[dict[str, Any]] = []
+        rows: list[ProfileRow] = []
         errors: list[OSError] = []
 
         def work(target: sampling.Target) -> None:
@@ -175,10 +201,10 @@ class Taker:
         return rows
 
     def _capture_target(
-        self, target: sampling.Target, moment: str, profiles: tuple[str, ...], rows: list[dict[str, Any]]
+        self, target: sampling.Target, moment: str, profiles: tuple[str, ...], rows: list[ProfileRow]
     ) -> None:
         pid, why = sampling.find(target)
-        base = {"process": target.name, "kind": target.kind, "moment": moment, "pid": pid}
+        base: ProfileRow = {"process": target.name, "kind": target.kind, "moment": moment, "pid": pid}
         if pid is not None and not sampling.owns_page(target, pid):
             self._append_row(rows, {**base, "profile": "", "error": taken_port(target, pid)})
             return
@@ -203,7 +229,7 @@ class Taker:
 
     def _capture_one(
         self, target: sampling.Target, profile: str, moment: str, found: tuple[int | None, str], idle: float
-    ) -> dict[str, Any] | None:
+    ) -> ProfileRow | None:
         pid, why = found
         url = f"{base_url(target)}/{SERVED[profile]}"
         seconds = self.seconds if profile == "cpu" else 0.0
@@ -214,7 +240,7 @@ class Taker:
         load = load_of(target)  # read the counts first, because they change during a CPU profile
         before, used = (process_table.usage(pid), cpu_of(pid)) if pid else (None, None)
         began, clock = time.time(), time.monotonic()
-        row: dict[str, Any] = {"url": url, "began": round(began, 3), "error": "", "file": ""}
+        row: ProfileRow = {"url": url, "began": round(began, 3), "error": "", "file": ""}
         content = b""
         try:
             if url.endswith("?gc=1"):
@@ -242,14 +268,16 @@ class Taker:
             row["silent"] = True
         cpu = used_after - used if used is not None and used_after is not None else None
         row.update(
-            seconds=round(spent, 4),
-            bytes=len(content),
-            rss_before=before.rss if before else None,
-            rss_after=after.rss if after else None,
-            cpu=None if cpu is None else round(cpu, 6),
-            # The overhead of a CPU profile cannot be separated from the load that it measures.
-            cost=None if cpu is None or seconds else round(max(0.0, cpu - idle * spent), 6),
-            load=load,
+            {
+                "seconds": round(spent, 4),
+                "bytes": len(content),
+                "rss_before": before.rss if before else None,
+                "rss_after": after.rss if after else None,
+                "cpu": None if cpu is None else round(cpu, 6),
+                # The overhead of a CPU profile cannot be separated from the load that it measures.
+                "cost": None if cpu is None or seconds else round(max(0.0, cpu - idle * spent), 6),
+                "load": load,
+            }
         )
         if not row["error"]:
             row["file"] = self._save(
@@ -273,7 +301,7 @@ class Taker:
             return name
         raise OSError(f"{self.folder} holds too many profiles")
 
-    def _append_row(self, rows: list[dict[str, Any]], row: dict[str, Any]) -> None:
+    def _append_row(self, rows: list[ProfileRow], row: ProfileRow) -> None:
         with self._lock:
             rows.append(row)
             with open(os.path.join(self.folder, ROWS), "a", encoding="utf-8") as stream:
@@ -285,7 +313,7 @@ def _safe_file_name(name: str) -> str:
     return re.sub(r"[^A-Za-z0-9._-]+", "_", name).lstrip(".") or "process"
 
 
-def read_rows(folder: str, damaged: list[str] | None = None) -> list[dict[str, Any]]:
+def read_rows(folder: str, damaged: list[str] | None = None) -> list[ProfileRow]:
     """Return the rows that describe the folder's captures. Lines that cannot be parsed are added to ``damaged``."""
     rows = []
     for line in process_table.read_text(os.path.join(folder, ROWS)).splitlines():
@@ -302,7 +330,7 @@ class _StopFlag:
 
     asked = False
 
-    def ask(self, _number: int, _frame: Any) -> None:
+    def ask(self, _number: int, _frame: FrameType | None) -> None:
         self.asked = True
 
 
@@ -341,10 +369,10 @@ def run(taker: Taker, interval: float, seconds: float, ends: _StopFlag) -> None:
         cpu.join()
 
 
-def _try_capture(taker: Taker, *arguments: Any) -> bool:
+def _try_capture(taker: Taker, moment: str, kind: str = "", profiles: tuple[str, ...] = ()) -> bool:
     """Capture profiles. Return False if they cannot be saved, as when the disk is full or the folder was removed."""
     try:
-        taker.take(*arguments)
+        taker.take(moment, kind, profiles)
     except OSError as error:
         sys.stderr.write(f"profiles cannot be kept: {error.strerror or error}\n")
         sys.stderr.flush()
@@ -352,7 +380,7 @@ def _try_capture(taker: Taker, *arguments: Any) -> bool:
     return True
 
 
-def settings_of(targets: list[sampling.Target], **rest: Any) -> dict[str, Any]:
+def settings_of(targets: list[sampling.Target], **rest: object) -> dict[str, object]:
     """Return the content of the settings file that main() reads."""
     return {"targets": [dataclasses.asdict(target) for target in targets], **rest}
 

@@ -9,17 +9,21 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer: this run
 from __future__ import annotations
 
 import math
-from typing import Any
+from typing import TYPE_CHECKING
 
 from . import sampling
 from .figures import measurement
 from .series_files import Series, read_metric
 
+if TYPE_CHECKING:
+    from .row_types import ProcessRow
+
+
 MAX_WAIT_POINTS = 7200  # a manager's cpu_wait series is downsampled to at most this many points
 
 
 def add_disturbance(
-    rows: list[dict[str, Any]], series: dict[str, Series], path: str, window: tuple[float | None, float | None]
+    rows: list[ProcessRow], series: dict[str, Series], path: str, window: tuple[float | None, float | None]
 ) -> None:
     """Add to each manager's row how long the manager waited for a CPU because of contention, or None if unknown.
 

@@ -8,7 +8,7 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer: this run
 
 from __future__ import annotations
 
-from typing import Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.warren.load.plugins.module_utils.node import (
     host,
@@ -17,6 +17,10 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
 )
 
 from . import metrics_page, sampling
+
+if TYPE_CHECKING:
+    from .row_types import ProcessRow
+
 
 LOST = (
     "Errors and warnings in the log of {} were counted only in part: the log was rotated, and some files are gone or "
@@ -49,7 +53,7 @@ def is_hybrid(target: sampling.Target) -> bool:
         return False
 
 
-def missing_data_notes(target: sampling.Target, row: dict[str, Any]) -> list[str]:
+def missing_data_notes(target: sampling.Target, row: ProcessRow) -> list[str]:
     """Return messages about the data that is missing from a process's row, with {} in place of the process name."""
     notes = []
     if row["source"] == "metrics":

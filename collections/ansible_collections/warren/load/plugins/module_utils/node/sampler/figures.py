@@ -8,16 +8,20 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer: this run
 
 from __future__ import annotations
 
-from typing import Any
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from .row_types import Figure
+
 
 MEGABYTE = 1 << 20  # MB as in Warren's load testing guide, whose script divides ps's KiB by 1024
 
 
-def megabytes(size: float, count: int) -> dict[str, Any]:
+def megabytes(size: float, count: int) -> Figure:
     return {"value": round(size / MEGABYTE, 2), "unit": "MB", "low": None, "high": None, "n": count}
 
 
-def measurement(value: float | None, unit: str, count: int | None, digits: int) -> dict[str, Any] | None:
+def measurement(value: float | None, unit: str, count: int | None, digits: int) -> Figure | None:
     if value is None:
         return None
     return {"value": round(value, digits), "unit": unit, "low": None, "high": None, "n": count}

@@ -8,15 +8,13 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer.
 
 from __future__ import annotations
 
-from typing import Any
-
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 
 # Stats that accumulate over the lifetime of the process.
 COUNTERS = ("heartbeats", "polls", "missed_deadlines", "errors", "cpu_seconds")
 
 
-def read(path: str) -> dict[str, Any]:
+def read(path: str) -> dict[str, object]:
     """Return the content of a stats file, or an empty dict if the file is missing or corrupt."""
     try:
         found = untrusted.load_json(untrusted.read_file(path))
@@ -25,17 +23,17 @@ def read(path: str) -> dict[str, Any]:
     return found if isinstance(found, dict) else {}
 
 
-def since(before: dict[str, Any], now: dict[str, Any]) -> dict[str, Any]:
+def since(before: dict[str, object], now: dict[str, object]) -> dict[str, object]:
     """Return the stats ``now`` minus ``before`` if both are from one process, which can serve many runs."""
     if before.get("pid") != now.get("pid"):
         return now
     found = {**now, **{name: _subtract(now[name], before.get(name)) for name in COUNTERS if name in now}}
-    if isinstance(found.get("errors"), dict):
-        found["errors"] = {text: count for text, count in found["errors"].items() if count}
+    if isinstance(errors := found.get("errors"), dict):
+        found["errors"] = {text: count for text, count in errors.items() if count}
     return found
 
 
-def _subtract(now: Any, before: Any) -> Any:
+def _subtract(now: object, before: object) -> object:
     if isinstance(now, dict) and isinstance(before, dict):
         return {name: _subtract(count, before.get(name)) for name, count in now.items()}
     return now - before if isinstance(now, (int, float)) and isinstance(before, (int, float)) else now

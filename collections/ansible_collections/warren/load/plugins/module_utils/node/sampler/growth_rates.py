@@ -8,12 +8,18 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer: this run
 
 from __future__ import annotations
 
-from typing import Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.warren.load.plugins.module_utils.stats import trends
 
 from .figures import MEGABYTE, measurement
 from .series_files import Series
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from .row_types import Figure, Growth
+
 
 SHORTEST = 300.0  # minimum seconds for a memory trend: 2.5 times Go's longest gap between garbage collections
 SHORTEST_COUNT = 90.0  # minimum seconds for a trend in open files or goroutines, which GC does not affect
@@ -23,13 +29,13 @@ LIMITS = (4.0, 1.0)
 RESOLUTION = LIMITS[0]  # MB/min; a confidence interval that includes both 0 and this rate is too wide to report
 
 
-def growth(series: Series, window: tuple[float | None, float | None], shortest: float = SHORTEST) -> dict[str, Any]:
+def growth(series: Series, window: tuple[float | None, float | None], shortest: float = SHORTEST) -> Growth:
     """Return the growth rate of a process's anonymous memory under steady load, or ``why`` the rate is unknown.
 
     ``rate`` is in MB/min, and comes from the half of the window with the slower growth (see stats/trends.py). If the
     window was too short, ``needs`` is the number of seconds that would be enough to judge every limit.
     """
-    result: dict[str, Any] = {"rate": None, "window": None, "needs": None, "why": ""}
+    result: Growth = {"rate": None, "window": None, "needs": None, "why": ""}
     begin, end = window
     if begin is None:
         return {**result, "why": "the load was never steady, because not all containers ran"}
@@ -51,10 +57,11 @@ def growth(series: Series, window: tuple[float | None, float | None], shortest: 
     if found.high is None or (found.high >= RESOLUTION and (found.low is None or found.low <= 0)):
         # The width of a slope's confidence interval is proportional to the observation time to the power of -3/2.
         reach = found.high - found.slope if found.high is not None else 0.0
-        first, result["needs"] = (-(-span * max(1.5, (reach / limit) ** (2 / 3)) // 30) * 30 for limit in LIMITS)
+        first, longest = (-(-span * max(1.5, (reach / limit) ** (2 / 3)) // 30) * 30 for limit in LIMITS)
         needs = f"about {first:.0f} s to detect"
-        if result["needs"] > first:
-            needs += f" growth of {LIMITS[0]:g} MB a minute, and {result['needs']:.0f} s to detect {LIMITS[1]:g}"
+        result["needs"] = longest
+        if longest > first:
+            needs += f" growth of {LIMITS[0]:g} MB a minute, and {longest:.0f} s to detect {LIMITS[1]:g}"
         return {**result, "why": f"{short}, and its memory changes so unevenly that a trend needs {needs}"}
     value, low, high = (None if part is None else round(part, 3) for part in rate)
     result["rate"] = {"value": value, "unit": "MB/min", "low": low, "high": high, "n": int(found.effective)}
@@ -62,8 +69,11 @@ def growth(series: Series, window: tuple[float | None, float | None], shortest: 
 
 
 def count_growth(
-    series: Series, values: list[Any], window: tuple[float | None, float | None], shortest: float = SHORTEST_COUNT
-) -> dict[str, Any] | None:
+    series: Series,
+    values: Sequence[float | None],
+    window: tuple[float | None, float | None],
+    shortest: float = SHORTEST_COUNT,
+) -> Figure | None:
     """Return the growth per minute of a count, such as open files, under steady load; None if data is insufficient."""
     begin, end = window
     steady = [

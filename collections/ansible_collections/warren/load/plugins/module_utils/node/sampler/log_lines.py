@@ -24,7 +24,7 @@ import os
 import re
 import zlib
 from dataclasses import dataclass, field
-from typing import IO, Any, NamedTuple, cast
+from typing import IO, NamedTuple, cast
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
@@ -115,7 +115,7 @@ class Counts:
         if level is not None and level not in self.first:
             self.first[level] = shown(line.decode("utf-8", "replace"))
 
-    def row(self) -> dict[str, Any]:
+    def row(self) -> dict[str, object]:
         """Return the counts and first lines in the format of a run's results."""
         return {"place": self.place, **self.counts, **{f"first_{level}": self.first.get(level) for level in LEVELS}}
 

@@ -9,7 +9,7 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer: this run
 from __future__ import annotations
 
 import platform
-from typing import Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.warren.load.plugins.module_utils.node import (
     process_table,
@@ -19,6 +19,10 @@ from . import counters, sampling
 from .figures import measurement, megabytes
 from .growth_rates import SHORTEST, SHORTEST_COUNT, count_growth, growth, values_at
 from .series_files import Series, read_metric
+
+if TYPE_CHECKING:
+    from .row_types import Containers, ProcessRow, SamplerRow
+
 
 # CPU seconds that a typical host needs for the benchmark sampling.WORK; an emulated host needs ten times as long.
 ORDINARY = 0.005
@@ -31,14 +35,16 @@ def row_of(
     window: tuple[float | None, float | None],
     alive: dict[float, float | None] | None = None,
     shortest: float = SHORTEST,
-) -> dict[str, Any]:
+) -> ProcessRow:
     """Summarise a process's samples as a result row. ``alive`` maps the time of each change to its goroutine count."""
     cpu, peak, peak_at = cpu_use(series)
     span = series.times[-1] - series.times[0]
     count = len(series.times)
     instances = len(dict.fromkeys(series.identities))
     goroutines = pages.get(sampling.GOROUTINES)
-    row = {
+    open_files, open_files_peak = _last_and_peak(series.open_files)
+    threads, threads_peak = _last_and_peak(series.threads)
+    row: ProcessRow = {
         "name": target.name,
         "kind": target.kind,
         "pid": series.identities[-1][0],
@@ -50,8 +56,10 @@ def row_of(
         "cpu_share": measurement(100 * cpu / span if cpu is not None and span else None, "%", count, 2),
         "cpu_share_peak": measurement(peak, "%", count, 1),
         "cpu_share_peak_at": peak_at,
-        **_last_and_peak("open_files", series.open_files),
-        **_last_and_peak("threads", series.threads),
+        "open_files": open_files,
+        "open_files_peak": open_files_peak,
+        "threads": threads,
+        "threads_peak": threads_peak,
         "goroutines": int(goroutines["end"]) if goroutines else None,
         "goroutines_peak": int(goroutines["max"]) if goroutines else None,
         "goroutines_peak_at": max(alive.items(), key=lambda seen: seen[1] or 0)[0] if alive and goroutines else None,
@@ -77,7 +85,7 @@ def row_of(
     return row
 
 
-def containers_of(pages: dict[str, dict[str, float]]) -> dict[str, Any] | None:
+def containers_of(pages: dict[str, dict[str, float]]) -> Containers | None:
     """Return the number and peak memory of a worker's containers, or None if no containers were seen."""
     count, memory, shims = (pages.get(name) for name in sampling.CONTAINERS)
     if count is None or memory is None or shims is None:
@@ -90,7 +98,7 @@ def containers_of(pages: dict[str, dict[str, float]]) -> dict[str, Any] | None:
     }
 
 
-def row_of_page(target: sampling.Target, pages: dict[str, dict[str, float]]) -> dict[str, Any] | None:
+def row_of_page(target: sampling.Target, pages: dict[str, dict[str, float]]) -> ProcessRow | None:
     """Build a result row from a process's metrics page alone, as when only its address is known; None without data."""
     rss, cpu = pages.get("process_resident_memory_bytes"), pages.get("process_cpu_seconds_total")
     if rss is None:
@@ -146,7 +154,7 @@ def cpu_use(series: Series) -> tuple[float | None, float | None, float | None]:
     return (total, *max(shares)) if shares else (total, None, None)
 
 
-def add_counters(rows: list[dict[str, Any]], series: dict[str, Series], path: str) -> None:
+def add_counters(rows: list[ProcessRow], series: dict[str, Series], path: str) -> None:
     """Add ``counters`` to each manager's row: ``cpu`` (s), ``allocated`` and ``rss`` (bytes); see counters.py."""
     managers = [row for row in rows if row["kind"] == "manager"]
     if not managers:
@@ -168,7 +176,7 @@ def add_counters(rows: list[dict[str, Any]], series: dict[str, Series], path: st
         }
 
 
-def sampler_row(own: Series, pages: dict[str, dict[str, float]], interval: float) -> dict[str, Any] | None:
+def sampler_row(own: Series, pages: dict[str, dict[str, float]], interval: float) -> SamplerRow | None:
     """Return a result row with the sampler's own overhead, or None if it recorded no samples."""
     if not own.times:
         return None
@@ -193,6 +201,6 @@ def sampler_row(own: Series, pages: dict[str, dict[str, float]], interval: float
     }
 
 
-def _last_and_peak(name: str, values: list[int | None]) -> dict[str, int | None]:
+def _last_and_peak(values: list[int | None]) -> tuple[int | None, int | None]:
     known = [value for value in values if value is not None]
-    return {name: known[-1] if known else None, f"{name}_peak": max(known) if known else None}
+    return (known[-1], max(known)) if known else (None, None)

@@ -17,7 +17,7 @@ import sys
 import time
 from collections.abc import Sequence
 from dataclasses import asdict
-from typing import Any
+from typing import TYPE_CHECKING
 
 from ansible_collections.warren.load.plugins.module_utils.node import (
     containerd,
@@ -37,6 +37,10 @@ from .data_gaps import LOST, is_hybrid, missing_data_notes, no_data_message
 from .growth_rates import SHORTEST
 from .process_rows import add_counters, row_of, row_of_page, sampler_row
 from .series_files import Series, data_lines, read_metric, read_metrics, read_series, read_unreadable
+
+if TYPE_CHECKING:
+    from .row_types import Collected
+
 
 FILES = {"resources": "resources.csv", "metrics": "metrics.csv"}
 LOG = "the log"  # how the report of unparsable records names a process's log
@@ -107,7 +111,7 @@ def stop(folder: str) -> str:
 
 def collect(
     folder: str, run_id: str, window: tuple[float | None, float | None], shortest: float = SHORTEST
-) -> dict[str, Any]:
+) -> Collected:
     """Stop the sampler, and return a summary of its data.
 
     The result has ``rows``, ``containerd``, ``sampler``, ``unavailable``, ``files`` (gzipped) and ``unreadable``, which
@@ -135,7 +139,7 @@ def collect(
     metrics = read_metrics(os.path.join(folder, FILES["metrics"]), unreadable.of(FILES["metrics"]))
     goroutines = read_metric(os.path.join(folder, FILES["metrics"]), sampling.GOROUTINES)
     own = series.pop(sampling.OWN, Series())
-    result: dict[str, Any] = {"rows": [], "containerd": None, "unavailable": [], "sampler": None, "files": []}
+    result: Collected = {"rows": [], "containerd": None, "unavailable": [], "sampler": None, "files": []}
     missing: dict[str, list[str]] = {}
     for target in targets:
         known = series.get(target.name, Series())
@@ -158,7 +162,7 @@ def collect(
         row["log"] = counts.row() if counts is not None else None
         if counts is not None and counts.unreadable:
             unreadable.add(LOG, counts.first["unreadable"], target.name, counts.unreadable)
-        if counts is not None and counts.lost:
+        if row["log"] is not None and counts is not None and counts.lost:
             row["log"]["lost"] = True
         result["rows"].append(row)
         for sentence in [*missing_data_notes(target, row), *([LOST] if counts is not None and counts.lost else [])]:
@@ -185,11 +189,11 @@ def collect(
     if settings["images"]:
         events = Tally()
         lines = data_lines(os.path.join(folder, containerd_events.WATCH_FILE), events.of(containerd_events.WATCH_FILE))
-        seen = containerd_events.lives(lines, events.add) | {"unreadable": events.rows()}
+        seen = containerd_events.lives(lines, events.add)
         stale = bool(own.times) and now - own.times[-1] > settings["interval"] + STALE
         if (stale or not ran) and seen["until"] is None:
             seen["until"] = own.times[-1] if own.times else seen["since"]
-        result["containerd"] = {**seen, "image_at_hand": settings["image_at_hand"]}
+        result["containerd"] = {**seen, "unreadable": events.rows(), "image_at_hand": settings["image_at_hand"]}
     return result
 
 
@@ -211,7 +215,7 @@ def _is_running(identity: tuple[int, str]) -> bool:
     return process_table.start_time(identity[0]) == identity[1]
 
 
-def _empty_result(sentence: str) -> dict[str, Any]:
+def _empty_result(sentence: str) -> Collected:
     return {"rows": [], "containerd": None, "unavailable": [sentence], "unreadable": [], "sampler": None, "files": []}
 
 

@@ -25,7 +25,7 @@ import signal
 import sys
 import time
 from dataclasses import dataclass, field
-from typing import IO, Any
+from typing import IO, TYPE_CHECKING, TypedDict
 from urllib.parse import urlsplit
 
 from ansible_collections.warren.load.plugins.module_utils.node import (
@@ -38,6 +38,10 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
 )
 
 from . import metrics_page
+
+if TYPE_CHECKING:
+    from types import FrameType
+
 
 READY = "Sampling"
 OWN = "-"
@@ -68,6 +72,35 @@ PAGE_RETRY = 60.0  # maximum backoff in seconds before a failed scrape is retrie
 WORK = 50_000  # number of squares to sum in the benchmark of the host's CPU speed
 PROFILE_EVERY = 3  # fetch a goroutine profile only on every Nth scrape, because it briefly pauses the program
 SLOW = 10.0  # minimum seconds between samples on hosts without /proc, where each sample runs ps
+
+
+class TargetFields(TypedDict, total=False):
+    """A Target as a module option."""
+
+    name: str
+    kind: str
+    pid_file: str | None
+    match: str | None
+    listens: str | None
+    metrics_url: str | None
+    pprof_url: str | None
+    log_file: str | None
+    transient: bool
+    pid: int | None
+    stats_file: str | None
+
+
+class Settings(TypedDict, total=False):
+    """The settings file of a sampler or profiler, without the targets. All times are in seconds."""
+
+    run_id: str
+    interval: float
+    seconds: float
+    scrape: float  # sampler
+    images: list[str]  # sampler
+    image_at_hand: bool | None  # sampler
+    stats: dict[str, dict[str, object]]  # sampler: the stats of hollow workers at the start
+    cpu_seconds: float  # profiler
 
 
 @dataclass(frozen=True)
@@ -398,14 +431,14 @@ class Sampler:
             pass
 
 
-def load(path: str) -> tuple[list[Target], dict[str, Any]]:
+def load(path: str) -> tuple[list[Target], Settings]:
     """Return the targets and the other settings from a settings file. Raises StateFolderError, OSError, ValueError."""
     with state_folder.reading(path) as stream:
-        settings: dict[str, Any] = json.load(stream)
+        settings = json.load(stream)
     return [Target(**raw) for raw in settings.pop("targets")], settings
 
 
-def _exit_on_signal(_number: int, _frame: Any) -> None:
+def _exit_on_signal(_number: int, _frame: FrameType | None) -> None:
     raise SystemExit(0)
 
 

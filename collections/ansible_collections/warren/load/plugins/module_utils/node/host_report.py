@@ -1,0 +1,62 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The types of the result of module host_info, whose documentation describes each field.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer.
+"""
+
+from __future__ import annotations
+
+from typing import TypedDict
+
+
+class HostFacts(TypedDict, total=False):
+    """A host and its resources, in MB. Module host_info adds ``name``, ``kind`` and ``clock_offset``."""
+
+    name: str
+    kind: str
+    os: str
+    kernel: str
+    arch: str
+    cpu_model: str | None
+    cores: int | None
+    memory: int | None
+    memory_available: int | None
+    disk_free: int | None
+    disk_path: str
+    open_files_limit: int | None
+    machine: str
+    clock_offset: dict[str, float]
+
+
+class ProgramFacts(TypedDict):
+    """The program file that a process runs. ``version`` is empty if unknown."""
+
+    path: str
+    sha256: str
+    version: str
+
+
+class ProcessFacts(TypedDict):
+    """A running manager or worker. ``disk_free`` is the MB that are free for ``data_dir``."""
+
+    name: str
+    kind: str
+    pid: int
+    open_files_limit: int | None
+    data_dir: str | None
+    disk_free: int | None
+    program: ProgramFacts | None
+
+
+class HostReport(TypedDict, total=False):
+    """The report of one host. An unreachable host has only ``name``, ``unreachable`` and ``msg``."""
+
+    host: HostFacts
+    processes: list[ProcessFacts]
+    absent: dict[str, str]
+    unavailable: list[str]
+    name: str
+    unreachable: bool
+    msg: str

@@ -1,0 +1,111 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The types of the sampler's results. The documentation of module sampler describes each field.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import TypedDict
+
+
+class Figure(TypedDict):
+    """A measured value with its unit, its confidence interval if known, and its sample count."""
+
+    value: float | None
+    unit: str
+    low: float | None
+    high: float | None
+    n: int | None
+
+
+class Growth(TypedDict):
+    """The growth rate of a process's memory, or ``why`` it is unknown and how many seconds it ``needs``."""
+
+    rate: Figure | None
+    window: Figure | None
+    needs: float | None
+    why: str
+
+
+class Containers(TypedDict):
+    """The number and peak memory of a worker's containers."""
+
+    count: int
+    count_peak: int
+    memory_peak: Figure
+    shims_peak: Figure
+
+
+class _ProcessFields(TypedDict):
+    """The fields that every process row has."""
+
+    name: str
+    kind: str
+    pid: int | None
+    source: str
+    rss: Figure
+    rss_peak: Figure
+    rss_peak_at: float | None
+    cpu: Figure | None
+    cpu_share: Figure | None
+    cpu_share_peak: Figure | None
+    open_files: int | None
+    open_files_peak: int | None
+    threads: int | None
+    threads_peak: int | None
+    goroutines: int | None
+    goroutines_peak: int | None
+    restarts: int
+    ended: bool
+    growth: Growth | None
+    open_files_growth: Figure | None
+    goroutines_growth: Figure | None
+
+
+class ProcessRow(_ProcessFields, total=False):
+    """The summary of one process. The optional fields depend on the process's kind and on the source of the data."""
+
+    host: str
+    log: dict[str, object] | None
+    cpu_share_peak_at: float | None
+    goroutines_peak_at: float | None
+    metrics: dict[str, dict[str, float]]
+    containers: Containers | None
+    counters: dict[str, str]
+    disturbed: Figure | None
+    stolen: Figure | None
+    cpu_wait: str
+
+
+class SamplerRow(TypedDict, total=False):
+    """The sampler's own overhead. ``missed`` is the seconds between its early exit and the end of the run."""
+
+    host: str
+    samples: int
+    began: float
+    ended: float
+    interval: Figure | None
+    duration: Figure | None
+    cpu_share: Figure | None
+    rss: Figure
+    scrapes: int
+    scrape_time: Figure | None
+    scrapes_failed: int
+    slowness: Figure | None
+    missed: float
+
+
+class Collected(TypedDict, total=False):
+    """Everything that one host's sampler reports at the end of a run."""
+
+    rows: list[ProcessRow]
+    containerd: Mapping[str, object] | None
+    sampler: SamplerRow | None
+    unavailable: list[str]
+    unreadable: Sequence[Mapping[str, object]]
+    files: list[str]
+    hollow: list[dict[str, object]]
