@@ -31,6 +31,7 @@ if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator, Collection, Iterable
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.phases.messages import NodeRecord, ServiceRecord
     from ansible_collections.warren.load.plugins.module_utils.phases.retries import Retries
 
 IMAGE = "warren-load/claim"  # never pulled, because a claim's service has no replicas
@@ -49,10 +50,10 @@ class Claimed(ValueError):
 
     def __init__(self, claim: Claim, now: float) -> None:
         super().__init__(claim.refusal(now))
-        self.returned: dict[str, t.Any] = {"claims": [dataclasses.asdict(claim)], "time": now}
+        self.returned: dict[str, object] = {"claims": [dataclasses.asdict(claim)], "time": now}
 
 
-def claim_of(service: t.Any) -> Claim | None:
+def claim_of(service: ServiceRecord) -> Claim | None:
     """Return the claim that a service represents, or None for an ordinary service."""
     run_id = claiming_run(service.name)
     if run_id is None:
@@ -71,13 +72,13 @@ def claim_of(service: t.Any) -> Claim | None:
     )
 
 
-def claims_among(services: Iterable[t.Any]) -> list[Claim]:
+def claims_among(services: Iterable[ServiceRecord]) -> list[Claim]:
     """Return the claims among the services, oldest first."""
     found = (claim_of(service) for service in services)
     return sorted((claim for claim in found if claim is not None), key=lambda claim: (claim.since, claim.service_id))
 
 
-def leaders_time(nodes: Iterable[t.Any]) -> float:
+def leaders_time(nodes: Iterable[NodeRecord]) -> float:
     """Estimate the leader's Unix time from the newest node heartbeat, which lags by a few seconds; 0 without nodes."""
     return max((nanoseconds(node.last_heartbeat) / 1e9 for node in nodes), default=0.0)
 
@@ -92,7 +93,7 @@ class Claimant:
     """
 
     run_id: str
-    owner: t.Mapping[str, t.Any]
+    owner: t.Mapping[str, object]
     seconds: float
     ended: Collection[str] = ()
 

@@ -31,6 +31,8 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
+    from .messages import ServiceRecord
+
 LEADER_PATIENCE = 30.0  # seconds
 SETTLES = ENQUEUE_TIMEOUT + ENQUEUE_SLACK  # seconds until a pending write can no longer take effect and may be resent
 
@@ -64,7 +66,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     retries = Retries(reporter)
     answer = await retries(lambda: cluster.write("DeleteService", barrier, deadline))
 
-    async def fetch() -> list[t.Any]:
+    async def fetch() -> list[ServiceRecord]:
         return list((await retries(lambda: cluster.read("ListServices", manager=answer.manager))).services)
 
     listed = await ConfirmedList().read(fetch)

@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine import journal,
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, censored, number, summary
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
-from .await_report import by_looks, by_ticks, missing, scheduler_ticks, ticks
+from .await_report import TickRow, by_looks, by_ticks, missing, scheduler_ticks, ticks
 from .container_ids import of_run
 from .create import CAP, CAPPED
 from .early_sightings import Seen, from_journal
@@ -31,6 +31,8 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
+    from .messages import ContainerRecord, NodeRecord
+
 LOOK_SHARE = 20  # the poll interval is at least this multiple of a poll's duration, so polling adds little load
 DECODE = 7.4e-6  # manager CPU seconds per record returned by a poll (measured with Warren's own decoder)
 NODES_EVERY = 10.0  # seconds between polls of the node list
@@ -41,6 +43,17 @@ COLUMNS = (
     *("container", "service", "node", "scheduling_latency_s", "create_to_running_s", "state", "placed_unix_s"),
     *("created_unix_s", "not_running_unix_s", "running_unix_s"),
 )
+
+
+class _Scheduler(t.TypedDict):
+    """The scheduler's ticks, and how fast it placed the containers."""
+
+    ticks: int
+    largest: int
+    placing: Number
+    rows: list[TickRow]
+    duration: Number
+    rate: Number
 
 
 @dataclasses.dataclass(frozen=True)
@@ -100,7 +113,7 @@ class _ContainerTracker:
 
     def __init__(self, options: Options, early: Seen) -> None:
         self._options = options
-        self.records: dict[str, t.Any] = {}  # the latest record of each container
+        self.records: dict[str, ContainerRecord] = {}  # the latest record of each container
         self.running_at = early.running_at  # Unix time of the first poll that saw each container running
         self.not_running_at = early.not_running_at  # Unix time of the poll before that in running_at, if any
         self.records_read = 0  # total over all polls, including other runs' records
@@ -112,7 +125,7 @@ class _ContainerTracker:
         self._ran: set[str] = set()
         self._polled_at = early.polled_at
 
-    def take(self, containers: list[t.Any]) -> list[t.Any]:
+    def take(self, containers: list[ContainerRecord]) -> list[ContainerRecord]:
         """Record a poll, and return the records that this phase sees running for the first time."""
         now = time.time()
         self.records_read += len(containers)
@@ -241,7 +254,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             slowest = max(slowest, interval)
             await reporter.pause(interval - (time.monotonic() - poll_started))
     duration, ended = time.monotonic() - started, time.time()
-    nodes: list[t.Any] | None = None
+    nodes: list[NodeRecord] | None = None
     try:
         nodes = await observer.nodes()
     except WarrenError as error:
@@ -313,7 +326,7 @@ def _clock_caveats(found: dict[str, t.Any], impossible: int) -> dict[str, t.Any]
 
 def _tick_rows(
     wanted: dict[str, _ExpectedService], stamps: dict[str, int], sightings: _ContainerTracker
-) -> list[dict[str, t.Any]]:
+) -> list[dict[str, float]]:
     """Return the ``ticks`` rows: cumulative container counts over time, starting at the first create.
 
     Creation and placement use the leader's timestamps. Running uses this host's poll times.
@@ -330,7 +343,7 @@ def _tick_rows(
 
 def _scheduler_summary(
     wanted: dict[str, _ExpectedService], stamps: dict[str, int], sightings: _ContainerTracker
-) -> dict[str, t.Any]:
+) -> _Scheduler:
     """Summarize the scheduler's ticks from the leader's timestamps, ignoring replacement containers."""
     first = min(stamps.values(), default=0)
     sent = min((one.sent for one in wanted.values() if one.sent is not None), default=first / 1e9)
@@ -353,9 +366,9 @@ def _scheduler_summary(
     }
 
 
-def _by_service(sightings: _ContainerTracker) -> dict[str, list[t.Any]]:
+def _by_service(sightings: _ContainerTracker) -> dict[str, list[ContainerRecord]]:
     """Group the container records by service name, oldest first."""
-    records: dict[str, list[t.Any]] = defaultdict(list)
+    records: dict[str, list[ContainerRecord]] = defaultdict(list)
     for one in sorted(sightings.records.values(), key=lambda each: nanoseconds(each.created_at)):
         records[one.service_name].append(one)
     return records
@@ -382,7 +395,7 @@ class _Times:
     unscheduled_for: float | None = None  # the shortest wait among containers that were never scheduled
     not_running_for: float | None = None  # the shortest wait among containers that never ran
     impossible: int = 0  # the number of durations that are negative or longer than the total wait
-    rows: list[tuple[t.Any, ...]] = dataclasses.field(default_factory=list)
+    rows: list[tuple[str | float, ...]] = dataclasses.field(default_factory=list)
 
     @property
     def resolution(self) -> float | None:
@@ -404,8 +417,8 @@ class _Times:
 
 
 def _sample_row(
-    record: t.Any, wanted: dict[str, _ExpectedService], stamps: dict[str, int], sightings: _ContainerTracker
-) -> tuple[t.Any, ...]:
+    record: ContainerRecord, wanted: dict[str, _ExpectedService], stamps: dict[str, int], sightings: _ContainerTracker
+) -> tuple[str | float, ...]:
     """Return a container's sample row, in the order of COLUMNS."""
     name = record.service_name
     seen, sent = sightings.running_at.get(record.id), wanted[name].sent if name in wanted else None

@@ -23,6 +23,8 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number
 
+    from .messages import ContainerRecord, NodeRecord
+
 ROW = 5.0  # seconds that a row of ticks() covers
 QUIET = 10.0  # report a node's heartbeat as late after this many seconds
 RECENT = 5.0  # the scheduler counts as busy for this many seconds after its last new record
@@ -30,7 +32,27 @@ MOST_TICKS = 200  # maximum number of rows; for a longer wait, each row of ticks
 MOST_NODES = 3  # maximum number of nodes that are reported individually
 PAUSE = 1.0  # a gap of this many seconds separates two scheduler ticks; records within a tick are ms apart
 
-Row = dict[str, t.Any]
+Row = dict[str, float]
+
+
+class TickRow(t.TypedDict):
+    """One scheduler tick. See scheduler_ticks()."""
+
+    t: float
+    duration: float
+    containers: int
+    services: int
+    nodes: dict[str, int]
+    running: int
+
+
+class SchedulerTicks(t.TypedDict):
+    """The result of scheduler_ticks()."""
+
+    count: int
+    largest: int
+    placing: float | None
+    rows: list[TickRow]
 
 
 def tick_length(seconds: float) -> float:
@@ -61,7 +83,7 @@ def ticks(created: Sequence[tuple[float, int]], assigned: Sequence[float], runni
     return rows
 
 
-def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[float]) -> dict[str, t.Any]:
+def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[float]) -> SchedulerTicks:
     """Group container placements into scheduler ticks, and return ``{count, largest, placing, rows}``.
 
     ``placed`` has a (time, service id, node) per container, and ``running`` is as for ticks(). The scheduler visits
@@ -77,7 +99,7 @@ def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[
         if last is None or one[1] < last[1] or one[0] - last[0] > PAUSE:
             groups.append([])
         groups[-1].append(one)
-    rows = [
+    rows: list[TickRow] = [
         {
             "t": group[0][0],
             "duration": group[-1][0] - group[0][0],
@@ -133,8 +155,8 @@ def by_looks(spread: dict[str, Number], between: float | None) -> dict[str, Numb
 
 
 def missing(
-    records: Iterable[t.Any],
-    nodes: Sequence[t.Any] | None,
+    records: Iterable[ContainerRecord],
+    nodes: Sequence[NodeRecord] | None,
     *,
     unscheduled: int,
     lost: int,
@@ -188,7 +210,7 @@ def _describe_unscheduled(count: int, ready: list[str] | None, silent: float) ->
     return f"{what}: the scheduler was still creating them."
 
 
-def _describe_node(node: t.Any, known: bool, now: float) -> str:
+def _describe_node(node: NodeRecord | None, known: bool, now: float) -> str:
     """Describe the state of a node whose containers are not running, as the end of a sentence."""
     if not known:
         return ""
@@ -202,12 +224,12 @@ def _describe_node(node: t.Any, known: bool, now: float) -> str:
     return ", though its last heartbeat is recent"
 
 
-def _describe_down_node(node: t.Any, now: float) -> str:
+def _describe_down_node(node: NodeRecord, now: float) -> str:
     age = now - nanoseconds(node.last_heartbeat) / 1e9
     return f"{node.id} is {node.status}: its last heartbeat was {age:.0f} s ago."
 
 
-def _describe_failures(failed: list[t.Any]) -> list[str]:
+def _describe_failures(failed: list[ContainerRecord]) -> list[str]:
     """Return a sentence for each of the three most common errors, and one for containers that gave no error."""
     texts = Counter(" ".join(one.error.split()) for one in failed)
     silent = texts.pop("", 0)

@@ -53,6 +53,23 @@ GAVE_UP = "the verdict was already certain (to send all calls anyway, set warren
 TRIES = 3  # attempts for each setup call, such as warming up a connection
 
 
+class SlowSpan(t.TypedDict):
+    """A period in Unix seconds, and how many of the slowest calls fall into it."""
+
+    start: float
+    end: float
+    calls: int
+
+
+class SlowCall(t.TypedDict):
+    """One of the slowest calls. ``due`` is in Unix seconds, ``waited`` in ms."""
+
+    due: float
+    waited: float
+    method: str
+    error: str
+
+
 @dataclasses.dataclass(frozen=True)
 class CallOptions:
     """The options of the ``calls`` doc fragment: which methods to call, on what schedule, and on which manager.
@@ -183,7 +200,7 @@ class Calls:
         counts = self.closed.most_common()
         return [f"{why} {'once' if times == 1 else f'{times} times'} while calls were made" for why, times in counts]
 
-    def slowest(self, recording: Recording) -> list[dict[str, t.Any]]:
+    def slowest(self, recording: Recording) -> list[SlowCall]:
         """Return the calls with the longest response times, for ``latency.slowest`` in the results."""
         return slowest_calls(recording, lambda index: self.plan[index])
 
@@ -223,7 +240,7 @@ class Calls:
             found.append(row | {key: times[key] for key in _BREAKDOWN_KEYS})
         return found
 
-    def rows(self, recording: Recording) -> list[tuple[t.Any, ...]]:
+    def rows(self, recording: Recording) -> list[tuple[object, ...]]:
         """Return ``(intended, sent, done, failure, method)`` for every call. Deprecated: use samples.calls_into()."""
         return [(*row, self.plan[index]) for row, index in zip(recording.rows(), recording.index, strict=True)]
 
@@ -265,7 +282,7 @@ def of_plan(
     }
 
 
-def slow_spans(recording: Recording) -> list[dict[str, t.Any]]:
+def slow_spans(recording: Recording) -> list[SlowSpan]:
     """Return when the slowest calls were in flight, as ``{start, end, calls}`` in Unix time, merging overlaps."""
     calls = zip(recording.intended, recording.done, strict=True)
     slowest = heapq.nlargest(math.ceil(TAIL * len(recording)), calls, key=lambda call: call[1] - call[0])
@@ -280,7 +297,7 @@ def slow_spans(recording: Recording) -> list[dict[str, t.Any]]:
     ]
 
 
-def slowest_calls(recording: Recording, method: Callable[[int], str]) -> list[dict[str, t.Any]]:
+def slowest_calls(recording: Recording, method: Callable[[int], str]) -> list[SlowCall]:
     """Return the SLOWEST calls with the longest response times. ``method`` maps a call's index to its method name."""
     columns = (recording.index, recording.intended, recording.done, recording.outcome)
     found = heapq.nlargest(SLOWEST, zip(*columns, strict=True), key=lambda call: call[2] - call[1])
@@ -295,7 +312,7 @@ def slowest_calls(recording: Recording, method: Callable[[int], str]) -> list[di
     ]
 
 
-def _stall_summary(cycle: server_stalls.Cycle, waits: Sequence[float]) -> dict[str, t.Any]:
+def _stall_summary(cycle: server_stalls.Cycle, waits: Sequence[float]) -> dict[str, float | None]:
     """Summarize a periodic server stall. ``slower`` is the ratio of median latency inside to outside the stalls."""
     within = [wait for index, wait in enumerate(waits) if index in cycle.calls]
     others = [wait for index, wait in enumerate(waits) if index not in cycle.calls]

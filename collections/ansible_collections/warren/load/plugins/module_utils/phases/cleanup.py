@@ -48,6 +48,8 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
+    from .messages import ContainerRecord, ServiceRecord
+
 WRITE_DEADLINE = 10.0  # seconds per write, including retries after a leader change
 HURRY = 0.1  # seconds between polls while workers keep resetting records to "running"
 LOOK_SHARE = 10  # the poll interval is at least this multiple of a poll's duration, so polling adds little load
@@ -161,11 +163,11 @@ class Cleanup:
         self._roll = Roll(reporter)
         self.deletes = TimedDeletes(cluster, reporter)
         self.leftovers = Leftovers()
-        self.services: dict[str, t.Any] = {}  # every owned service seen so far, by id
+        self.services: dict[str, ServiceRecord] = {}  # every owned service seen so far, by id
         self.containers: dict[str, Known] = {}  # every owned container record seen so far, by id
         self.services_left: set[str] = set()
         self.claims: set[str] = set()  # services that claim the cluster for a run
-        self.containers_left: dict[str, t.Any] = {}
+        self.containers_left: dict[str, ContainerRecord] = {}
         self.orphans = 0
         self.failed_once: set[str] = set()
         self.forced: set[str] = set()
@@ -228,7 +230,7 @@ class Cleanup:
             self._record_step(one.id, STOPPING if one.desired_state != "running" else 0)
         self._roll.take(self.containers_left.values())
 
-    async def _find_unlisted(self, listed: set[str]) -> list[t.Any]:
+    async def _find_unlisted(self, listed: set[str]) -> list[ServiceRecord]:
         """Return the acknowledged services that no list has included, but that GetService finds by id."""
         self._never_listed -= listed
         found = []
@@ -394,7 +396,7 @@ class Cleanup:
         return max(interval * random.uniform(0.5, 1.5), LOOK_SHARE * self._observer.last_time)
 
 
-def why_left(records: Iterable[t.Any]) -> list[str]:
+def why_left(records: Iterable[ContainerRecord]) -> list[str]:
     """Explain why container records remain, with one message per combination of desired and actual state."""
     states: Counter[tuple[bool, str]] = Counter()
     for one in records:

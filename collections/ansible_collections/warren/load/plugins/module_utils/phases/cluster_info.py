@@ -30,9 +30,20 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
 
+    from .cluster_view import ClusterView, ManagerRow, NodeRow
+    from .messages import ClusterInfo, ContainerRecord, NodeRecord
+
 PAUSE = 0.5  # seconds between polls while waiting
 MOST_ENDED = 50  # maximum number of ended containers to report
 ANSWER = 2.0  # seconds for a manager to report who the leader is
+
+
+class WaitFor(t.TypedDict, total=False):
+    """The conditions that the cluster must meet: a leader, and minimum numbers of managers and ready workers."""
+
+    leader: bool
+    managers: int | None
+    ready_workers: int | None
 
 
 @dataclasses.dataclass(frozen=True)
@@ -42,7 +53,7 @@ class Options:
     ``timeout`` is in seconds. ``tell_containers`` adds each run's container ids to the result.
     """
 
-    wait_for: dict[str, t.Any] | None = None
+    wait_for: WaitFor | None = None
     timeout: float = 10.0
     tell_containers: bool = False
 
@@ -50,7 +61,7 @@ class Options:
         check_positive(timeout=self.timeout)
 
 
-async def look(cluster: Cluster, leader_timeout: float, tell_containers: bool = False) -> dict[str, t.Any]:
+async def look(cluster: Cluster, leader_timeout: float, tell_containers: bool = False) -> ClusterView:
     """Return the cluster's state. At least one manager must answer. ``leader`` is None if there is no leader."""
     listed = set(cluster.managers)  # copied now, because finding the leader may add a manager
     leader: str | None = None
@@ -61,7 +72,7 @@ async def look(cluster: Cluster, leader_timeout: float, tell_containers: bool = 
         pass
     except UnlistedLeader as error:
         unlisted = error.details
-    managers = []
+    managers: list[ManagerRow] = []
     for name, manager in cluster.managers.items():
         resolved = cluster.resolved.get(name)
         view = await _manager_view(cluster, name)
@@ -87,7 +98,7 @@ async def look(cluster: Cluster, leader_timeout: float, tell_containers: bool = 
     services = [service for service in everything if claiming_run(service.name) is None]
     connection = cluster.resolved.get(leader or "") or next(iter(cluster.resolved.values()))
     service_ids = {service.id for service in services}
-    found = {
+    found: ClusterView = {
         "leader": leader,
         "unlisted_leader": unlisted,
         "managers": managers,
@@ -110,10 +121,10 @@ async def look(cluster: Cluster, leader_timeout: float, tell_containers: bool = 
     }
     if tell_containers:
         found["container_ids"] = _container_ids_by_run(containers)
-    return dict(untrusted.clean(found))
+    return untrusted.clean(found)
 
 
-def _container_ids_by_run(containers: t.Any) -> dict[str, list[str]]:
+def _container_ids_by_run(containers: list[ContainerRecord]) -> dict[str, list[str]]:
     """Group container ids by run id. Containers that belong to no run are listed under an empty string."""
     found: dict[str, list[str]] = {}
     for one in containers:
@@ -121,7 +132,7 @@ def _container_ids_by_run(containers: t.Any) -> dict[str, list[str]]:
     return found
 
 
-def _ended_containers(containers: t.Any, services: set[str]) -> dict[str, float]:
+def _ended_containers(containers: list[ContainerRecord], services: set[str]) -> dict[str, float]:
     """Return the age in seconds of the newest ended or failed containers of existing services, by container id."""
     now = time.time()
     ended = [one for one in containers if one.actual_state in ENDED and one.service_id in services]
@@ -129,14 +140,14 @@ def _ended_containers(containers: t.Any, services: set[str]) -> dict[str, float]
     return dict(sorted(ages.items(), key=lambda each: each[1])[:MOST_ENDED])
 
 
-def _node_rows(nodes: t.Any, containers: t.Any) -> list[dict[str, t.Any]]:
+def _node_rows(nodes: list[NodeRecord], containers: list[ContainerRecord]) -> list[NodeRow]:
     """Return one row per node, with its heartbeat age (seconds, by this host's clock) and container counts by state.
 
     ``held`` counts the containers that should be running. Warren also keeps records of other containers, and some of
     those still claim to be running.
     """
     now = time.time()
-    rows = []
+    rows: list[NodeRow] = []
     for node in nodes:
         beat = node.last_heartbeat.seconds + node.last_heartbeat.nanos / 1e9
         own = [one for one in containers if one.node_id == node.id]
@@ -154,12 +165,12 @@ def _node_rows(nodes: t.Any, containers: t.Any) -> list[dict[str, t.Any]]:
     return rows
 
 
-def _voters(info: t.Any) -> dict[str, str]:
+def _voters(info: ClusterInfo) -> dict[str, str]:
     """Return the Raft address of each voter, by node id."""
     return {server.id: server.address for server in info.servers if server.suffrage == "Voter"}
 
 
-async def _manager_view(cluster: Cluster, name: str) -> t.Any:
+async def _manager_view(cluster: Cluster, name: str) -> ClusterInfo | None:
     """Return one manager's GetClusterInfo reply, or None if it does not answer."""
     if name not in cluster.clients:
         return None
@@ -169,7 +180,7 @@ async def _manager_view(cluster: Cluster, name: str) -> t.Any:
         return None
 
 
-def _unmet_condition(found: dict[str, t.Any], wait_for: dict[str, t.Any]) -> str | None:
+def _unmet_condition(found: ClusterView, wait_for: WaitFor) -> str | None:
     """Describe the first condition of ``wait_for`` that is not met, or return None if all are met."""
     if wait_for.get("leader", True) and found["leader"] is None:
         return found["unlisted_leader"] or "it has no leader"
@@ -181,7 +192,7 @@ def _unmet_condition(found: dict[str, t.Any], wait_for: dict[str, t.Any]) -> str
     return None
 
 
-async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> dict[str, t.Any]:
+async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> ClusterView:
     """Return the result of look(), once it meets ``wait_for`` if given. Raise WarrenError or ValueError on timeout."""
     query = Query(options.timeout)
     retries = Retries(query, patient=options.wait_for is not None)
@@ -196,7 +207,7 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
         await query.pause(PAUSE)
 
 
-async def _wait_until_ready(cluster: Cluster, options: Options, query: Query) -> dict[str, t.Any]:
+async def _wait_until_ready(cluster: Cluster, options: Options, query: Query) -> ClusterView:
     """Poll until the cluster meets ``wait_for``, and return its state. Raise ValueError on timeout."""
     while True:
         found = await look(cluster, min(ANSWER, options.timeout), options.tell_containers)

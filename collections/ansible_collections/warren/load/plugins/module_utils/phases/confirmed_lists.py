@@ -15,6 +15,10 @@ import typing as t
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
+    from .messages import Identified
+
+    _Item = t.TypeVar("_Item", bound=Identified)
+
 MAX_READS = 4
 
 
@@ -29,7 +33,7 @@ class ConfirmedList:
         self._polled = polled
         self._ids: set[str] | None = None
 
-    async def read(self, fetch: Callable[[], Awaitable[list[t.Any]]]) -> list[t.Any]:
+    async def read(self, fetch: Callable[[], Awaitable[list[_Item]]]) -> list[_Item]:
         """Fetch the list. If in doubt, refetch until two non-empty reads agree, and return the union of all reads.
 
         Each item is returned in its latest form.

@@ -18,9 +18,25 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
+    from .messages import ContainerRecord
+
 EVENT = "containers"
 RECORDS = "records"  # the journal event that record_watch.py writes
 CLEANUP = "cleanup"  # the cleanup playbook's folder; its journal has the containers that appeared after their run died
+
+
+class ServiceRow(t.TypedDict, total=False):
+    """The journal's history of one service and its containers. See of_run()."""
+
+    id: str
+    sent: float | None
+    replicas: int | None
+    deleted: float | None
+    ids: list[str]
+    running: list[tuple[float, int]]
+    probe: bool
+    rollouts: list[list[t.Any]]
+    retired: list[str]
 
 
 class Roll:
@@ -34,7 +50,7 @@ class Roll:
         self._journal = into or reporter.journal
         self._known = {each for row in of_run(journal.read(self._journal.path)) for each in row["ids"]}
 
-    def take(self, records: Iterable[t.Any], at: float | None = None) -> None:
+    def take(self, records: Iterable[ContainerRecord], at: float | None = None) -> None:
         """Journal the new containers among ``records``, which were polled at Unix time ``at`` (default: now)."""
         new: dict[str, list[str]] = {}
         for one in records:
@@ -46,7 +62,7 @@ class Roll:
             self._journal.write(self._phase, {"event": EVENT, "of": new, "at": when})
 
 
-def of_run(events: Iterable[dict[str, t.Any]]) -> list[dict[str, t.Any]]:
+def of_run(events: Iterable[dict[str, t.Any]]) -> list[ServiceRow]:
     """Return one row for each service that had containers, built from journal events.
 
     A row has the service's ``id`` and ``replicas``, its container ``ids``, the times at which its create was ``sent``
@@ -54,8 +70,8 @@ def of_run(events: Iterable[dict[str, t.Any]]) -> list[dict[str, t.Any]]:
     scaled or updated service also has ``rollouts``, as [began, converged, replicas], and may have ``retired``, the
     containers that the rollouts stopped. A probe service has ``probe``. Times are Unix times, or None if unknown.
     """
-    sent: dict[str, dict[str, t.Any]] = {}  # by name
-    rows: dict[str, dict[str, t.Any]] = {}
+    sent: dict[str, ServiceRow] = {}  # by name
+    rows: dict[str, ServiceRow] = {}
     for event in events:
         name, kind, when = str(event.get("service", "")), event.get("event"), event.get("t")
         if kind == "create" and name:
@@ -96,7 +112,7 @@ def of_runs(runs_dir: str) -> dict[str, list[str]]:
     return {name: [each for row in rows for each in row["ids"]] for name, rows in found.items() if rows}
 
 
-def _row(rows: dict[str, dict[str, t.Any]], service_id: str) -> dict[str, t.Any]:
+def _row(rows: dict[str, ServiceRow], service_id: str) -> ServiceRow:
     return rows.setdefault(
         service_id, {"id": service_id, "sent": None, "replicas": None, "deleted": None, "ids": [], "running": []}
     )

@@ -22,6 +22,8 @@ from .record_watch import ENDED
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
+    from .messages import ContainerRecord
+
 Bounded = dict[str, t.Any]  # a Number without a sample count
 # A starting replica counts as taking over from another only if the polls are at most this many seconds apart. Workers
 # report a start up to 5 s late anyway.
@@ -49,12 +51,12 @@ class Target:
     downtime_bound: float = 0.0
     converged: tuple[float, float] | None = None  # the times of the two polls between which the service converged
 
-    def start(self, records: Iterable[t.Any]) -> None:
+    def start(self, records: Iterable[ContainerRecord]) -> None:
         """Record the service's state before the scale or update request is sent."""
         self.original = self.available = frozenset(one.id for one in records if is_running(one))
         self.fewest = self.fewest_bound = len(self.original)
 
-    def update(self, records: Sequence[t.Any], since: float, now: float) -> None:
+    def update(self, records: Sequence[ContainerRecord], since: float, now: float) -> None:
         """Update the state from the poll at ``now``. ``since`` is the time of the previous poll."""
         available = frozenset(one.id for one in records if is_running(one))
         ready = self.available | self.starting if now - since <= HANDOVER else self.available
@@ -75,10 +77,10 @@ class Target:
         done = self.updated == len(wanted) == self.replicas
         self.converged = (self.converged or (since, now)) if done else None
 
-    def _is_current(self, record: t.Any) -> bool:
+    def _is_current(self, record: ContainerRecord) -> bool:
         return not self.image or (record.image == self.image and record.id not in self.original)
 
-    def _retire(self, records: Sequence[t.Any]) -> None:
+    def _retire(self, records: Sequence[ContainerRecord]) -> None:
         """Classify stopped containers as ``retired`` (stopped by Warren as requested) or ``died``."""
         for one in records:
             crashed = one.actual_state == "failed" or (one.actual_state in ENDED and one.desired_state == "running")
@@ -91,9 +93,9 @@ class Target:
         self.retired.update(sorted(stopped)[: surplus - len(self.retired)])
 
 
-def by_service(records: Iterable[t.Any]) -> dict[str, list[t.Any]]:
+def by_service(records: Iterable[ContainerRecord]) -> dict[str, list[ContainerRecord]]:
     """Group container records by service id."""
-    grouped: dict[str, list[t.Any]] = defaultdict(list)
+    grouped: dict[str, list[ContainerRecord]] = defaultdict(list)
     for one in records:
         grouped[one.service_id].append(one)
     return grouped

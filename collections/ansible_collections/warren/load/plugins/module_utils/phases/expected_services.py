@@ -34,7 +34,7 @@ class Service:
 
     name: str
     id: str
-    fields: dict[str, t.Any]
+    fields: dict[str, object]
     acknowledged: float
     resent: bool = False
     delete_sent: float = math.inf
@@ -51,7 +51,7 @@ class Expected:
         self.services: dict[str, Service] = {}
         self.updates_began = math.inf
         self.faults = False
-        self._requested_fields: dict[str, dict[str, t.Any]] = {}
+        self._requested_fields: dict[str, dict[str, object]] = {}
         self._workloads: dict[str, list[tuple[range | None, Workload]]] = {}
         for event in events:
             try:
@@ -78,7 +78,7 @@ class Expected:
                 if kind == "deleted":
                     service.deleted = min(service.deleted, when)
 
-    def _fields(self, event: Mapping[str, t.Any]) -> dict[str, t.Any]:
+    def _fields(self, event: Mapping[str, t.Any]) -> dict[str, object]:
         fields = {key: event[key] for key in ("replicas", "image") if key in event}
         number = index_of(event["service"])
         for numbers, work in reversed(self._workloads.get(event["phase"], [])):

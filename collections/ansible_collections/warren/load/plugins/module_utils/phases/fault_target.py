@@ -21,9 +21,11 @@ from . import cluster_info
 from .recovery import LOAD_OVER
 
 if t.TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping
+    from collections.abc import Awaitable, Callable
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+
+    from .cluster_view import ClusterView
 
 ROLES = ("leader", "follower", "worker")
 LEADER_PATIENCE = 10.0  # seconds
@@ -31,6 +33,17 @@ LOAD_PATIENCE = 120.0  # seconds to wait for the first create to be sent
 LOOK = 0.1  # seconds between polls of the journal
 WORKERS_LEFT = 1
 ANYWAY = "set warren_load_fault_anyway to true to inject the fault anyway"
+
+
+class Chosen(t.TypedDict):
+    """The targets of a fault, and the cluster's state when they were chosen."""
+
+    targets: list[str]
+    notes: list[str]
+    leader: str | None
+    voters: list[str]
+    workers_ready: list[str]
+    held: dict[str, int]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -70,7 +83,7 @@ class Choice:
     notes: list[str]
 
 
-def choose(found: Mapping[str, t.Any], options: Options) -> Choice:
+def choose(found: ClusterView, options: Options) -> Choice:
     """Choose the targets from the result of cluster_info.look(). Raise ValueError if too few nodes have the role."""
     choice = _choose_workers(found, options) if options.role == "worker" else _choose_managers(found, options)
     if options.anyway:
@@ -78,7 +91,7 @@ def choose(found: Mapping[str, t.Any], options: Options) -> Choice:
     return choice
 
 
-def _choose_managers(found: Mapping[str, t.Any], options: Options) -> Choice:
+def _choose_managers(found: ClusterView, options: Options) -> Choice:
     leader, voters = found["leader"], list(found["voters"])
     if leader is None:
         raise ValueError(
@@ -136,7 +149,7 @@ def _choose_managers(found: Mapping[str, t.Any], options: Options) -> Choice:
     return Choice(targets, refusals, notes)
 
 
-def _choose_workers(found: Mapping[str, t.Any], options: Options) -> Choice:
+def _choose_workers(found: ClusterView, options: Options) -> Choice:
     ready = set(found["workers_ready"]) - set(options.gone)
     held = {row["name"]: row["held"] for row in found["node_list"] if row["name"] in ready}
     # Prefer the worker with the most containers, where a fault shows best. Break ties by name, for repeatability.
@@ -163,7 +176,7 @@ def _choose_workers(found: Mapping[str, t.Any], options: Options) -> Choice:
     return Choice(targets, refusals, notes)
 
 
-async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> dict[str, t.Any]:
+async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> Chosen:
     """Return the ``fault_target`` module's result. Raise ValueError with the first refusal, if there is any."""
     if options.beside:
         await _wait_until_due(Path(options.beside), options.after)

@@ -31,6 +31,8 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
+    from .messages import ContainerRecord
+
 LOOK_SHARE = 50  # polling uses at most 1/50 of the time
 ROWS = 120
 KEPT = 20_000  # number of recent samples kept for percentiles
@@ -352,7 +354,7 @@ class _Hold:
         }
 
 
-def _orphans(purge: Cleanup) -> list[t.Any]:
+def _orphans(purge: Cleanup) -> list[ContainerRecord]:
     """Return the remaining container records of deleted services."""
     return [one for one in purge.containers_left.values() if one.service_id not in purge.services_left]
 

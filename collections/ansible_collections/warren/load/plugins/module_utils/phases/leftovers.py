@@ -14,6 +14,10 @@ import math
 import time
 import typing as t
 
+if t.TYPE_CHECKING:
+    from .messages import ContainerRecord
+
+
 CANARY_TIMEOUT = 60.0  # seconds to wait for the canary; a real worker may keep overwriting its state
 SOON = 10.0  # a record that vanishes mid-purge within this many seconds of a delete counts as removed by Warren
 
@@ -27,7 +31,7 @@ class Leftovers:
         self._reconciler_ran = False  # whether the previous poll already showed the reconciler's pass
         self._warren_active = False  # whether the last poll showed Warren acting on more records
         self._deleted_at: float | None = None
-        self._present: dict[str, t.Any] = {}
+        self._present: dict[str, ContainerRecord] = {}
         self._seen: dict[str, bool] = {}  # whether each record's desired state was "running" when last seen
         self._orphaned: set[str] = set()  # records that were already orphaned before the first delete
         self._reported: set[str] = set()
@@ -41,7 +45,7 @@ class Leftovers:
     def _since_delete(self) -> float:
         return math.inf if self._deleted_at is None else time.monotonic() - self._deleted_at
 
-    def observe(self, records: dict[str, t.Any], services: set[str]) -> None:
+    def observe(self, records: dict[str, ContainerRecord], services: set[str]) -> None:
         """Update the state from a poll: the container records by id, and the ids of the services that still exist."""
         handled = len(self._handled)
         self._vanished -= records.keys()  # these reappeared, so a lagging follower had omitted them
@@ -66,7 +70,7 @@ class Leftovers:
     def _handled(self) -> set[str]:
         return self._stopped | self._vanished
 
-    def to_purge(self) -> list[t.Any]:
+    def to_purge(self) -> list[ContainerRecord]:
         """Return the records that may be purged now. Call this once per poll."""
         records = list(self._present.values())
         if self.waiting:
@@ -99,5 +103,5 @@ class Leftovers:
         return len(self._seen.keys() - self._orphaned - self.removed_by_warren)
 
 
-def _should_run(record: t.Any) -> bool:
+def _should_run(record: ContainerRecord) -> bool:
     return bool(record.desired_state == "running")

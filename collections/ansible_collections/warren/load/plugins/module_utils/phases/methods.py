@@ -21,6 +21,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import mess
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
+    from .messages import ServiceRecord
+
 READS = (
     "GetClusterInfo",
     "GetService",
@@ -75,7 +77,7 @@ def interleaved(mix: Mix, calls: int, seed: int) -> list[str]:
     return plan
 
 
-def requests(run_id: str, services: Sequence[t.Any]) -> dict[str, list[bytes]]:
+def requests(run_id: str, services: Sequence[ServiceRecord]) -> dict[str, list[bytes]]:
     """Return the encoded requests that each method cycles through.
 
     ``services`` must hold only this run's services. If it is empty, methods that need a service get an empty list.

@@ -26,6 +26,8 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
 
+    from .messages import ContainerRecord, NodeRecord, ServiceRecord, Timestamp
+
 try:
     import grpc
 except ImportError:
@@ -59,12 +61,12 @@ def most_frequent(texts: Counter[str], most: int = 20) -> dict[str, int]:
     return shown
 
 
-def nanoseconds(stamp: t.Any) -> int:
+def nanoseconds(stamp: Timestamp) -> int:
     """Convert a protobuf Timestamp to Unix time in ns. A float of seconds would lose precision."""
     return int(stamp.seconds) * 1_000_000_000 + int(stamp.nanos)
 
 
-def is_running(container: t.Any) -> bool:
+def is_running(container: ContainerRecord) -> bool:
     """Return whether a container record's actual and desired states are both "running"."""
     return bool(container.actual_state == "running" and container.desired_state == "running")
 
@@ -98,15 +100,15 @@ class Observer:
         self.bytes = 0
         self.last_time = 0.0
 
-    async def services(self) -> list[t.Any]:
+    async def services(self) -> list[ServiceRecord]:
         """Return all services in the cluster."""
         return await self._list("ListServices", "services")
 
-    async def containers(self) -> list[t.Any]:
+    async def containers(self) -> list[ContainerRecord]:
         """Return all container records, including those of deleted services."""
         return await self._list("ListContainers", "containers")
 
-    async def nodes(self) -> list[t.Any]:
+    async def nodes(self) -> list[NodeRecord]:
         """Return all nodes in the cluster."""
         return await self._list("ListNodes", "nodes")
 
@@ -157,12 +159,12 @@ class Observer:
         return max(LEAST, min(seconds, self._time_left()))
 
 
-def ready_workers(nodes: list[t.Any]) -> list[str]:
+def ready_workers(nodes: list[NodeRecord]) -> list[str]:
     """Return the ids of the ready nodes on which Warren's scheduler can place containers."""
     return sorted(node.id for node in nodes if node.role in SCHEDULABLE_ROLES and node.status == "ready")
 
 
-def by_run(services: list[t.Any], containers: list[t.Any]) -> dict[str, dict[str, int]]:
+def by_run(services: list[ServiceRecord], containers: list[ContainerRecord]) -> dict[str, dict[str, int]]:
     """Count the services and containers of each run, as ``{run id: {"services": n, "containers": n}}``."""
     runs: dict[str, dict[str, int]] = {}
     names = [("services", service.name) for service in services]
@@ -174,6 +176,6 @@ def by_run(services: list[t.Any], containers: list[t.Any]) -> dict[str, dict[str
     return runs
 
 
-def foreign(services: list[t.Any]) -> list[str]:
+def foreign(services: list[ServiceRecord]) -> list[str]:
     """Return the names of the services that no load test run created."""
     return sorted(service.name for service in services if owning_run(service.name) is None)

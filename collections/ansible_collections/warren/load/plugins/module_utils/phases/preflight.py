@@ -24,6 +24,8 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
 
+    from .cluster_view import ClusterView
+
 
 @dataclasses.dataclass(frozen=True)
 class Options(Wanted):
@@ -34,7 +36,7 @@ class Options(Wanted):
 
     leader_timeout: float = 15.0
     run_id: str | None = None
-    owner: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    owner: dict[str, object] = dataclasses.field(default_factory=dict)
     lasts: float = 3600.0
     ended: list[str] = dataclasses.field(default_factory=list)
     check_mode: bool = False
@@ -50,7 +52,7 @@ class Options(Wanted):
         return Claimant(self.run_id, self.owner, self.lasts, self.ended) if self.run_id is not None else None
 
 
-async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> dict[str, t.Any]:
+async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> dict[str, object]:
     """Return the result of look() with ``memory``, ``findings`` and ``retries``. Raises WarrenError or ValueError."""
     query = Query(options.leader_timeout)
     retries = Retries(query, patient=False)
@@ -67,8 +69,8 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
 
 
 async def _check_and_claim(
-    cluster: Cluster, found: dict[str, t.Any], options: Options, retries: Retries
-) -> dict[str, t.Any]:
+    cluster: Cluster, found: ClusterView, options: Options, retries: Retries
+) -> dict[str, object]:
     """Run all checks, claim the cluster if they pass, and return the result of run()."""
     if found["unlisted_leader"]:
         raise UnlistedLeader(found["unlisted_leader"])

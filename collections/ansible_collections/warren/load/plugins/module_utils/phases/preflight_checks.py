@@ -22,6 +22,10 @@ from ansible_collections.warren.load.plugins.module_utils.units import clock, ma
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
+    from ansible_collections.warren.load.plugins.module_utils.node.host_report import HostReport
+
+    from .cluster_view import ClusterView, ManagerRow
+
 NAMED = 5  # the most items that one message lists
 TARGET = 256  # MB, the guide's target for a manager
 CLOCKS = 1.0  # a clock offset above this many seconds is reported
@@ -29,6 +33,14 @@ DISK = 100  # MB for a manager's Raft log and snapshots, at any load
 DISK_EACH = 0.01  # extra MB per container, whose record is rewritten on every heartbeat
 LOG = 50e-6  # MB of log output per write: Warren's storage logs a line for every commit
 FILES = 64  # open files that a process needs besides its connections
+
+
+class MemoryNeed(t.TypedDict, total=False):
+    """The MB that the containers need on worker ``name``, and the MB available there. Empty if unknown."""
+
+    name: str
+    needed: int
+    available: int
 
 
 @dataclasses.dataclass(frozen=True)
@@ -51,7 +63,7 @@ class Wanted:
     outstanding: int = 1
     hold: float = 0.0
     allow_foreign: bool = False
-    hosts: list[dict[str, t.Any]] = dataclasses.field(default_factory=list)
+    hosts: list[HostReport] = dataclasses.field(default_factory=list)
 
 
 def disk_needed(containers: int, workers: int, hold: float = 0.0) -> float:
@@ -62,7 +74,7 @@ def disk_needed(containers: int, workers: int, hold: float = 0.0) -> float:
     return DISK + DISK_EACH * containers + LOG * (containers + workers) / HEARTBEAT * hold
 
 
-def refusals(found: dict[str, t.Any], wanted: Wanted) -> list[str]:
+def refusals(found: ClusterView, wanted: Wanted) -> list[str]:
     """Return every reason why the load test must not start, each with its remedy."""
     return [
         *_workers(found, wanted),
@@ -73,7 +85,7 @@ def refusals(found: dict[str, t.Any], wanted: Wanted) -> list[str]:
     ]
 
 
-def findings(found: dict[str, t.Any], wanted: Wanted, run_id: str | None = None) -> list[str]:
+def findings(found: ClusterView, wanted: Wanted, run_id: str | None = None) -> list[str]:
     """Return warnings for the report. The services of the run ``run_id`` do not count as leftovers."""
     return [
         *_left_behind(found, run_id),
@@ -84,7 +96,7 @@ def findings(found: dict[str, t.Any], wanted: Wanted, run_id: str | None = None)
     ]
 
 
-def memory_needed(found: dict[str, t.Any], wanted: Wanted) -> dict[str, t.Any]:
+def memory_needed(found: ClusterView, wanted: Wanted) -> MemoryNeed:
     """Return ``{name, needed, available}`` in MB for the real worker that gets the containers, or {} if unknown.
 
     Placement is not known before the load, so this assumes the worst: v1.6.0 puts all on the first ready node by name.
@@ -98,7 +110,7 @@ def memory_needed(found: dict[str, t.Any], wanted: Wanted) -> dict[str, t.Any]:
     return {}
 
 
-def nobody(details: str, hosts: list[dict[str, t.Any]]) -> str:
+def nobody(details: str, hosts: list[HostReport]) -> str:
     """Explain in one sentence why no manager answers, and give the remedy."""
     said = f"no manager can be reached: {details}"
     away = [host["name"] for host in hosts if host.get("unreachable")]
@@ -116,7 +128,7 @@ def nobody(details: str, hosts: list[dict[str, t.Any]]) -> str:
     return f"{said}; start the cluster, or correct warren_load_endpoint or the managers' addresses in the inventory"
 
 
-def leaderless(found: dict[str, t.Any], waited: float) -> str:
+def leaderless(found: ClusterView, waited: float) -> str:
     """Return a clause that explains why there is no leader."""
     answer = [manager["name"] for manager in found["managers"] if manager["reachable"]]
     return (
@@ -125,7 +137,7 @@ def leaderless(found: dict[str, t.Any], waited: float) -> str:
     )
 
 
-def _workers(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
+def _workers(found: ClusterView, wanted: Wanted) -> Iterator[str]:
     ready = found["workers_ready"]
     if ready and len(ready) >= wanted.workers - wanted.to_spare:
         return
@@ -155,7 +167,7 @@ def _missing(ready: list[str], wanted: Wanted) -> str:
     return f" ({some(missing)} {'is' if len(missing) == 1 else 'are'} missing)"
 
 
-def _members(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
+def _members(found: ClusterView, wanted: Wanted) -> Iterator[str]:
     """Yield a refusal for each manager of the inventory that is not a member of the cluster."""
     if not wanted.listed:
         return
@@ -177,7 +189,7 @@ def _members(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
             )
 
 
-def _services(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
+def _services(found: ClusterView, wanted: Wanted) -> Iterator[str]:
     names = found["services_foreign"]
     if names and not wanted.allow_foreign:
         yield (
@@ -189,7 +201,7 @@ def _services(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
         yield wrong
 
 
-def _hosts(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
+def _hosts(found: ClusterView, wanted: Wanted) -> Iterator[str]:
     """Yield a refusal for each host that has too little disk space or too few open files for the run."""
     # Concurrent calls share a connection, and so do the hollow workers of one process.
     connected = wanted.workers - sum(_is_hollow(name, wanted) for name in found["workers_ready"])
@@ -228,7 +240,7 @@ def _hosts(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
                 )
 
 
-def _memory(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
+def _memory(found: ClusterView, wanted: Wanted) -> Iterator[str]:
     there = memory_needed(found, wanted)
     if there and there["available"] < there["needed"]:
         yield (
@@ -239,7 +251,7 @@ def _memory(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
         )
 
 
-def _if_spread(found: dict[str, t.Any], wanted: Wanted) -> str:
+def _if_spread(found: ClusterView, wanted: Wanted) -> str:
     """Return advice for a Warren that spreads containers evenly, if the load would then fit on every worker."""
     ready = set(found["workers_ready"])
     each = math.ceil(wanted.containers / len(ready))
@@ -257,7 +269,7 @@ def _if_spread(found: dict[str, t.Any], wanted: Wanted) -> str:
     )
 
 
-def _left_behind(found: dict[str, t.Any], own: str | None) -> Iterator[str]:
+def _left_behind(found: ClusterView, own: str | None) -> Iterator[str]:
     runs = {run: left for run, left in found["leftovers"].items() if run != own}
     if runs:
         services = sum(run["services"] for run in runs.values())
@@ -270,7 +282,7 @@ def _left_behind(found: dict[str, t.Any], own: str | None) -> Iterator[str]:
         yield f"The cluster has {many(others, 'container record')} that no load test created. They are left alone."
 
 
-def _managers_seen(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
+def _managers_seen(found: ClusterView, wanted: Wanted) -> Iterator[str]:
     for manager in found["managers"]:
         if not manager["reachable"]:
             yield f"Manager {manager['name']} ({manager['api_address']}) does not answer."
@@ -294,7 +306,7 @@ def _managers_seen(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
             yield f"The certificate of {manager['name']} was trusted on first use: sha256:{manager['pin']}."
 
 
-def _workers_beside(found: dict[str, t.Any], wanted: Wanted) -> Iterator[str]:
+def _workers_beside(found: ClusterView, wanted: Wanted) -> Iterator[str]:
     ready = len(found["workers_ready"])
     if ready < wanted.workers:
         yield (
@@ -345,7 +357,7 @@ def _clocks(wanted: Wanted) -> Iterator[str]:
             )
 
 
-def _is_voter(manager: dict[str, t.Any], found: dict[str, t.Any]) -> bool:
+def _is_voter(manager: ManagerRow, found: ClusterView) -> bool:
     return manager["name"] in found["voters"] or manager["raft_address"] in found["voter_addresses"].values()
 
 
@@ -354,5 +366,5 @@ def _is_hollow(name: str, wanted: Wanted) -> bool:
     return bool(prefix) and name.startswith(prefix) and name[len(prefix) :].isdigit()
 
 
-def _line(text: t.Any) -> str:
+def _line(text: str | None) -> str:
     return " ".join(str(text or "no reason was given").split()).removeprefix("Task failed: ")[:200].rstrip(".")

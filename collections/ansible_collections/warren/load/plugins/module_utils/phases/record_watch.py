@@ -32,6 +32,8 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
+    from .messages import ContainerRecord
+
 ENDED = ("complete", "failed")
 SHARE = 100  # polling uses at most 1/100 of the time
 SLICE = 50  # records to process before yielding to the timed calls
@@ -50,7 +52,7 @@ class Changes:
         self._counts = Counter({row["id"]: row["running"][-1][1] for row in services if row["running"]})
         self._ran: dict[str, float] = {}  # the containers that were running at the last poll, with that poll's time
 
-    def take(self, records: Iterable[t.Any], at: float) -> None:
+    def take(self, records: Iterable[ContainerRecord], at: float) -> None:
         """Journal the changes since the last poll. ``records`` are all of the run's records at Unix time ``at``."""
         records = list(records)
         at = math.floor(at * 1e3) / 1e3  # round down, so the poll never appears later than the next event
@@ -91,7 +93,7 @@ async def watched(cluster: Cluster, run_id: str, reporter: Reporter) -> AsyncIte
     changes = Changes(reporter)
     replies: list[tuple[float, bytes]] = []  # of consecutive identical replies, only the first and last are kept
 
-    def ours(records: Iterable[t.Any]) -> Iterable[t.Any]:
+    def ours(records: Iterable[ContainerRecord]) -> Iterable[ContainerRecord]:
         return (one for one in records if run_id_of(one.service_name) == run_id)
 
     async def keep(at: float, reply: bytes) -> None:

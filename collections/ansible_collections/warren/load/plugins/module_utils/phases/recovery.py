@@ -40,6 +40,8 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
+    from .messages import ContainerRecord, NodeRecord
+
 FAULT_OVER = journal.FAULT_OVER  # deprecated
 
 LOAD_OVER, HIT = "load-over", "hit-"
@@ -50,6 +52,37 @@ NO_WORKER = RECONCILER_TICK + 2 * SCHEDULER_TICK  # give up after this long with
 DETECTION_TIMEOUT = 240.0  # seconds to wait for a slower Warren to mark a silent worker down
 UNCHANGED = 60.0  # give up after this many seconds without any change
 MOST = 200  # maximum number of node status changes in the results
+
+
+class _Effects(t.TypedDict):
+    """The effect of a fault on the workers and containers."""
+
+    expected: int
+    running: int
+    records: int
+    states: dict[str, int]
+    lost: list[str]
+    touched: int
+    replaced: int
+    last_replaced: float | None
+    placed_on_lost: int
+    restored_at: float | None
+    workers: int
+    ready_most: int
+    ready_end: int
+    changes: list[dict[str, float | str]]
+
+
+class Measurements(_Effects):
+    """The result of the phase. The documentation of module recovery describes each field."""
+
+    started: float
+    ended: float
+    duration: float
+    looks: int
+    resolution: float
+    settled: bool
+    why: str
 
 
 @dataclasses.dataclass(frozen=True)
@@ -96,8 +129,10 @@ class Sightings:
 
     def __init__(self, run_id: str) -> None:
         self._run_id = run_id
-        self.records: dict[str, t.Any] = {}  # the records from the latest poll
-        self.ever: dict[str, t.Any] = {}  # all records ever seen, as Warren removes those of a worker that returns
+        self.records: dict[str, ContainerRecord] = {}  # the records from the latest poll
+        self.ever: dict[
+            str, ContainerRecord
+        ] = {}  # all records ever seen, as Warren removes those of a worker that returns
         self.first_seen: dict[str, float] = {}
         self.absent_at: dict[str, float] = {}  # the time of the last poll before each record appeared
         self.running_at: dict[str, float] = {}  # when each container was first seen running on a ready node
@@ -108,10 +143,10 @@ class Sightings:
         self._intervals: deque[float] = deque(maxlen=MOST)  # recent intervals between a node's heartbeats, in seconds
         self._heartbeats: dict[str, tuple[int, float]] = {}  # each node's last heartbeat, and when it was first seen
         self.ready_at = self.changed_at = time.time()
-        self._last_state: tuple[t.Any, ...] = ()
+        self._last_state: tuple[object, ...] = ()
         self._last_poll_start = 0.0
 
-    def take(self, asked: float, nodes: list[t.Any], containers: list[t.Any]) -> None:
+    def take(self, asked: float, nodes: list[NodeRecord], containers: list[ContainerRecord]) -> None:
         """Update the state from a poll that started at Unix time ``asked``."""
         now = time.time()
         first = not self.status
@@ -141,7 +176,7 @@ class Sightings:
         if shown != self._last_state:
             self._last_state, self.changed_at = shown, now
 
-    def _record_heartbeat(self, node: t.Any, now: float) -> None:
+    def _record_heartbeat(self, node: NodeRecord, now: float) -> None:
         stamp, (before, _seen) = nanoseconds(node.last_heartbeat), self._heartbeats.get(node.id, (0, 0.0))
         if stamp != before:
             self._heartbeats[node.id] = stamp, now
@@ -174,13 +209,13 @@ class Sightings:
         return until
 
 
-async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
+async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measurements:
     """Poll until the cluster has recovered or cannot recover. Return the ``recovery`` module's measurements."""
     with contextlib.closing(journal.Journal(Path(options.beside) / "journal.jsonl")) as shared:
         return await _watch(cluster, options, reporter, Changes(reporter, shared))
 
 
-async def _watch(cluster: Cluster, options: Options, reporter: Reporter, changes: Changes) -> dict[str, t.Any]:
+async def _watch(cluster: Cluster, options: Options, reporter: Reporter, changes: Changes) -> Measurements:
     polls, sightings, over = Observer(cluster), Sightings(options.run_id), Over()
     folder, factor = Path(options.beside), options.clock_factor
     started = last = time.time()
@@ -257,9 +292,9 @@ def _expected_replicas(folder: Path, run_id: str) -> dict[str, int]:
     return acknowledged
 
 
-def _measurements(sightings: Sightings, wanted: dict[str, int], over: Over) -> dict[str, t.Any]:
+def _measurements(sightings: Sightings, wanted: dict[str, int], over: Over) -> _Effects:
     down = sightings.down(over.lost)
-    records: dict[str, list[t.Any]] = defaultdict(list)
+    records: dict[str, list[ContainerRecord]] = defaultdict(list)
     for one in sightings.ever.values():
         records[one.service_name].append(one)
     touched, on_lost, replacements = set(), 0, []

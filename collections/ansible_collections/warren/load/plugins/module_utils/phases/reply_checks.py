@@ -35,6 +35,8 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.replies import Reply
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
+    from .messages import ServiceRecord
+
 WRONG = "wrong reply"  # the prefix of the error message for a call with a wrong reply
 CLOCK_SLACK = 0.05  # seconds by which journal times and call times may disagree
 FOLLOWER_LAG = 5.0  # seconds that a follower may be behind the leader
@@ -47,6 +49,16 @@ LISTS = {
     "ListSecrets": "secret",
     "ListVolumes": "volume",
 }
+
+
+class ReplySummary(t.TypedDict):
+    """How many replies were checked, and how many were wrong (None if none were checked)."""
+
+    answered: int
+    checked: int
+    wrong: int | None
+    lag_allowed: float | None
+    examples: list[str]
 
 
 class Defect(t.NamedTuple):
@@ -86,7 +98,7 @@ class ReplyTally:
                     self._examples.setdefault(kind, f"{reply.method} {found[0].detail}")
         recording.reject(wrong)
 
-    def summary(self) -> dict[str, t.Any]:
+    def summary(self) -> ReplySummary:
         """Return the ``replies`` section of a phase's measurements. ``wrong`` is None if no reply was checked."""
         return {
             "answered": self._answered,
@@ -216,7 +228,7 @@ def _list_defects(method: str, items: Sequence[t.Any], expected: Expected, lag: 
                 yield from _service_defects(item, known, expected, lag)
 
 
-def _single_defects(reply: Reply, item: t.Any, expected: Expected, lag: float) -> Iterator[Defect]:
+def _single_defects(reply: Reply, item: ServiceRecord, expected: Expected, lag: float) -> Iterator[Defect]:
     request = message(METHODS[reply.method].request).FromString(reply.request)
     field = "id" if request.id else "name"
     requested, got = getattr(request, field), getattr(item, field)
@@ -226,7 +238,7 @@ def _single_defects(reply: Reply, item: t.Any, expected: Expected, lag: float) -
         yield from _service_defects(item, known, expected, lag)
 
 
-def _service_defects(item: t.Any, known: Service, expected: Expected, lag: float) -> Iterator[Defect]:
+def _service_defects(item: ServiceRecord, known: Service, expected: Expected, lag: float) -> Iterator[Defect]:
     if item.id != known.id:
         if not known.resent:
             yield Defect("has a wrong id", f"returned {known.name} with id {item.id!r}, not {known.id!r}")
@@ -236,7 +248,7 @@ def _service_defects(item: t.Any, known: Service, expected: Expected, lag: float
     yield from _field_defects(known.name, item, {"name": known.name, **known.fields}, expected)
 
 
-def _field_defects(what: str, item: t.Any, given: dict[str, t.Any], expected: Expected) -> Iterator[Defect]:
+def _field_defects(what: str, item: t.Any, given: dict[str, object], expected: Expected) -> Iterator[Defect]:
     for field, value in given.items():
         got = sorted(item.env) if field == "env" else getattr(item, field)
         if got != value:

@@ -28,6 +28,8 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
+    from .messages import ContainerRecord, ServiceRecord
+
 COLUMNS = ("origin_unix_s", "time_s", "desired", "running", "updated", "stopping", "fewest_of_a_service")
 CONCURRENCY = 16  # maximum number of requests in flight
 POLL_SHARE = 10  # polling takes at most a tenth of the time
@@ -42,13 +44,13 @@ class Rollout:
         self._observer = Observer(cluster, leader_only=True, time_left=reporter.time_left)  # a follower may lag
         self._retries = Retries(reporter)
         self._changes = Changes(reporter)
-        self._records: dict[str, list[t.Any]] = {}
+        self._records: dict[str, list[ContainerRecord]] = {}
         self._polled = self._origin = time.monotonic()
         self._resolution = 0.0
         self._request_times: list[float] = []
         self._refused: dict[str, WarrenError] = {}  # by service id
 
-    async def services(self) -> list[t.Any]:
+    async def services(self) -> list[ServiceRecord]:
         """Wait until each of the run's services runs all its replicas, and return them. Raise ValueError on timeout."""
         listed = await self._retries(self._observer.services)
         ours = [one for one in listed if run_id_of(one.name) == self._run_id and index_of(one.name)]

@@ -42,13 +42,13 @@ from .record_watch import watched
 from .retries import Retries
 
 if t.TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
+    from collections.abc import Awaitable, Callable, Mapping
 
-    Phase = Callable[[Cluster, t.Any, Reporter], Awaitable[dict[str, t.Any]]]
+    Phase = Callable[[Cluster, t.Any, Reporter], Awaitable[Mapping[str, object]]]
     OpenCluster = Callable[[], Awaitable[Cluster]]
-    Query = Callable[[OpenCluster, t.Any], Awaitable[dict[str, t.Any]]]
+    Query = Callable[[OpenCluster, t.Any], Awaitable[Mapping[str, object]]]
 
-Arguments = dict[str, dict[str, t.Any]]
+Arguments = dict[str, dict[str, object]]
 
 RETRY_PAUSE = 1.0  # seconds, for connect_patiently()
 CONNECTION: Arguments = {
@@ -259,7 +259,7 @@ def run_query(query: Query, kind: type[t.Any], arguments: Arguments, may_pin: bo
     module = _module({**CONNECTION, **arguments})
     params = {**module.params, "check_mode": module.check_mode}
 
-    async def body(_stop: Stop) -> dict[str, t.Any]:
+    async def body(_stop: Stop) -> Mapping[str, object]:
         return await query(lambda: connect(params, may_pin=may_pin), options_of(kind, params))
 
     module.exit_json(changed=False, **_guarded(module, body))

@@ -1,0 +1,65 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The types of the result of cluster_info.look(). The documentation of module cluster_info describes each field.
+
+PRIVATE to the collection.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+
+class ManagerRow(t.TypedDict):
+    """One manager. ``voters`` maps names to Raft addresses as this manager sees them; None if it is unreachable."""
+
+    name: str
+    api_address: str
+    raft_address: str | None
+    listed: bool
+    reachable: bool
+    voters: dict[str, str] | None
+    leader: bool
+    tls: bool | None
+    how: str | None
+    pin: str | None
+    pinned_now: bool
+
+
+class NodeRow(t.TypedDict):
+    """One registered node. ``containers`` counts its records by state, and ``held`` those that should run."""
+
+    name: str
+    role: str
+    status: str
+    address: str
+    heartbeat_age: float | None
+    containers: dict[str, int]
+    held: int
+
+
+class ClusterView(t.TypedDict):
+    """A snapshot of a cluster. ``time`` is the leader's clock in Unix seconds, as of the latest heartbeat."""
+
+    leader: str | None
+    unlisted_leader: str
+    managers: list[ManagerRow]
+    voters: list[str]
+    voter_addresses: dict[str, str]
+    dialect: str
+    security: str
+    workers_ready: list[str]
+    nodes: dict[str, int]
+    node_list: list[NodeRow]
+    orphans: int
+    services: int
+    services_foreign: list[str]
+    leftovers: dict[str, dict[str, int]]
+    time: float
+    container_records: int
+    containers: dict[str, int]
+    ended: dict[str, float]
+    claims: t.NotRequired[list[dict[str, t.Any]]]
+    container_ids: t.NotRequired[dict[str, list[str]]]
+    retries: t.NotRequired[dict[str, int]]
