@@ -82,13 +82,21 @@ ON_DEMAND_QUOTA = "L-1216C47A"
 SPOT_QUOTA = "L-34B43A08"
 
 
+class _Quota(t.TypedDict, total=False):
+    """The code and value of a vCPU quota, or the ``error`` that prevented reading it."""
+
+    code: str
+    vcpus: int
+    error: str
+
+
 def describe(ec2: t.Any, what: str, key: str, filters: dict[str, list[str]], **options: str) -> list[t.Any]:
     """All pages of a Describe call."""
     named = [{"Name": name, "Values": values} for name, values in filters.items()]
     return list(ec2.get_paginator(f"describe_{what}").paginate(Filters=named, **options).search(key))
 
 
-def read_quota(region: str, spot: bool) -> dict[str, t.Any]:
+def read_quota(region: str, spot: bool) -> _Quota:
     """The quota, or why it cannot be read: the permission is optional."""
     code = SPOT_QUOTA if spot else ON_DEMAND_QUOTA
     client = boto3.client("service-quotas", region, config=Config(connect_timeout=10, retries={"mode": "standard"}))

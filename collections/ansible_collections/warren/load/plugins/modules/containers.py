@@ -131,7 +131,11 @@ from ansible_collections.warren.load.plugins.module_utils.node import containerd
 from ansible_collections.warren.load.plugins.module_utils.phases.container_ids import of_runs
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
-ARGUMENTS: dict[str, t.Any] = {
+if t.TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+
+ARGUMENTS: dict[str, dict[str, object]] = {
     "runs_dir": {"type": "path"},
     "doing": {"type": "bool", "default": False},
     "pull": {"type": "str"},
@@ -142,7 +146,32 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
-def clean(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
+class _Params(t.TypedDict):
+    """The module's options, after Ansible has validated them."""
+
+    runs_dir: str | None
+    doing: bool
+    pull: str | None
+    ids: list[str]
+    known: list[str] | None
+    orphans: bool
+    patience: float
+
+
+class _Result(t.TypedDict):
+    """The module's result. See RETURN."""
+
+    changed: bool
+    running: int
+    stopped: int
+    left: int
+    orphans: dict[str, str]
+    orphans_left: int
+    silent: str
+    unreadable: Sequence[Mapping[str, object]]
+
+
+def clean(params: _Params, check_mode: bool) -> _Result:
     """Remove what the options name; the module's result. Raises ContainerdError."""
     address = containerd.socket()
     ids = set(params["ids"])

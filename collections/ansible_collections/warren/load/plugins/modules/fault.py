@@ -210,7 +210,7 @@ from ansible_collections.warren.load.plugins.module_utils.faults import fault_ki
 from ansible_collections.warren.load.plugins.module_utils.faults.kind import Ask, FaultError
 from ansible_collections.warren.load.plugins.module_utils.node import identity, state_folder
 
-ARGUMENTS: dict[str, t.Any] = {
+ARGUMENTS: dict[str, dict[str, object]] = {
     "state": {"type": "str", "choices": ["armed", "renewed", "undone", "queried"], "default": "armed"},
     "dir": {"type": "path", "required": True},
     "id": {"type": "str"},
@@ -236,6 +236,16 @@ ARGUMENTS: dict[str, t.Any] = {
 SHOWN = ("id", "kind", "run_id", "state", "began", "ended", "seconds", "undone_by", "outcome")
 
 
+class _Result(t.TypedDict, total=False):
+    """The module's result. See RETURN."""
+
+    changed: bool
+    faults: list[dict[str, object]]
+    possible: bool
+    reason: str
+    pid: int
+
+
 def ask_of(params: dict[str, t.Any]) -> Ask:
     """The fault that the task's options describe."""
     names = {field.name for field in dataclasses.fields(Ask)} - {"name"}
@@ -253,7 +263,7 @@ def refusal(params: dict[str, t.Any]) -> str:
         return str(error)
 
 
-def told(folder: str, found: list[watchdog.State]) -> list[dict[str, t.Any]]:
+def told(folder: str, found: list[watchdog.State]) -> list[dict[str, object]]:
     """The faults as the task returns them."""
     return [
         {
@@ -265,7 +275,7 @@ def told(folder: str, found: list[watchdog.State]) -> list[dict[str, t.Any]]:
     ]
 
 
-def run(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
+def run(params: dict[str, t.Any], check_mode: bool) -> _Result:
     """Do what the task asks for. Raises FaultError."""
     folder, run_id, state = params["dir"], params["run_id"], params["state"]
     found = watchdog.states(folder)

@@ -139,7 +139,6 @@ clock:
 
 import re
 import time
-import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -147,7 +146,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node import host
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
 
-ARGUMENTS: dict[str, t.Any] = {
+ARGUMENTS: dict[str, dict[str, object]] = {
     "name": {"type": "str", "required": True},
     "kind": {"type": "str", "choices": ["generator", "manager", "worker"], "default": "generator"},
     "path": {"type": "path", "required": True},

@@ -138,13 +138,12 @@ removed:
   sample: []
 """
 
-import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils.node import netns_hosts, state_folder
 
-ARGUMENTS: dict[str, t.Any] = {
+ARGUMENTS: dict[str, dict[str, object]] = {
     "state": {"type": "str", "choices": ["present", "absent", "queried"], "default": "present"},
     "name": {"type": "str", "default": "warren"},
     "directory": {"type": "path", "default": "/var/lib/warren-load-netns"},

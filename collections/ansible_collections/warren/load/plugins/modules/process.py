@@ -253,7 +253,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils.node import identity, state_folder, supervision
 
-ARGUMENTS: dict[str, t.Any] = {
+ARGUMENTS: dict[str, dict[str, object]] = {
     "name": {"type": "str", "required": True},
     "state": {"type": "str", "choices": ["started", "stopped", "queried", "signalled"], "default": "started"},
     "argv": {"type": "list", "elements": "str"},
@@ -285,7 +285,53 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
-def program_of(params: dict[str, t.Any]) -> supervision.Program:
+class _Params(t.TypedDict):
+    """The module's options, after Ansible has validated them."""
+
+    name: str
+    state: str
+    argv: list[str] | None
+    compared_argv: list[str] | None
+    secrets: list[str]
+    environment: dict[str, object]
+    chdir: str | None
+    directories: list[str]
+    pid_file: str
+    log_file: str | None
+    identity: str
+    labels: dict[str, object]
+    only_labels: dict[str, object]
+    on_change: str
+    kept_labels: list[str]
+    files: dict[str, str]
+    wipe: list[str]
+    unused: list[str]
+    wipe_labels: dict[str, object]
+    free_ports: list[str]
+    writes: list[str]
+    port_remedies: dict[str, str]
+    unit: str
+    ready_pattern: str | None
+    ready_ports: list[str]
+    ready_timeout: float
+    signal: str  # None unless the state is signalled
+    stop_timeout: float
+
+
+class _Result(t.TypedDict, total=False):
+    """The module's result. See RETURN."""
+
+    changed: bool
+    started: bool
+    stopped: bool
+    killed: bool
+    running: bool
+    pid: int
+    labels: dict[str, str]
+    ready_seconds: float
+
+
+def program_of(params: _Params) -> supervision.Program:
     """The program that the task's options describe."""
     return supervision.Program(
         name=params["name"],
@@ -312,11 +358,11 @@ def program_of(params: dict[str, t.Any]) -> supervision.Program:
     )
 
 
-def start(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
+def start(params: _Params, check_mode: bool) -> _Result:
     """Bring the program up, as asked for by O(state=started)."""
     program = program_of(params)
     record = identity.running_record(program.pid_file)
-    result: dict[str, t.Any] = {"changed": False, "started": False, "stopped": False, "killed": False, "running": True}
+    result: _Result = {"changed": False, "started": False, "stopped": False, "killed": False, "running": True}
     if record is None:
         record = identity.lost_record(program.pid_file)
         if record is not None and params["on_change"] != "restart":
@@ -348,7 +394,7 @@ def start(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
     }
 
 
-def stop(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
+def stop(params: _Params, check_mode: bool) -> _Result:
     """End the program and remove what it left, as asked for by O(state=stopped)."""
     pid_file, wipe = params["pid_file"], [*params["wipe"], *_passing(params)]
     supervision.check_wipe(pid_file, wipe)
@@ -357,7 +403,12 @@ def stop(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
         return {**query(params), "changed": False}
     record = record or identity.lost_record(pid_file, params["ready_ports"])
     leftovers = supervision.existing([pid_file, *wipe])
-    result = {"changed": record is not None or bool(leftovers), "started": False, "stopped": False, "killed": False}
+    result: _Result = {
+        "changed": record is not None or bool(leftovers),
+        "started": False,
+        "stopped": False,
+        "killed": False,
+    }
     if check_mode:
         return {**result, "running": record is not None}
     stopped = supervision.stop(pid_file, params["stop_timeout"], wipe, params["ready_ports"])
@@ -365,24 +416,24 @@ def stop(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
     return {**result, "running": False}
 
 
-def _passing(params: dict[str, t.Any]) -> list[str]:
+def _passing(params: _Params) -> list[str]:
     """What goes because the program that wrote it was a passing one."""
     return params["unused"] if params["wipe_labels"] and _labelled(params["pid_file"], params["wipe_labels"]) else []
 
 
-def _labelled(pid_file: str, labels: dict[str, t.Any]) -> bool:
+def _labelled(pid_file: str, labels: dict[str, object]) -> bool:
     record = identity.read_record(pid_file)
     return record is not None and all(record.labels.get(key) == str(value) for key, value in labels.items())
 
 
-def query(params: dict[str, t.Any]) -> dict[str, t.Any]:
+def query(params: _Params) -> _Result:
     """What runs, as asked for by O(state=queried)."""
     record = identity.running_record(params["pid_file"])
-    found = {"pid": record.pid, "labels": record.labels} if record else {}
+    found: _Result = {"pid": record.pid, "labels": record.labels} if record else {}
     return {"changed": False, "started": False, "stopped": False, "killed": False, "running": bool(record), **found}
 
 
-def tell(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
+def tell(params: _Params, check_mode: bool) -> _Result:
     """Send the signal, as asked for by O(state=signalled)."""
     told = query(params)
     if told["running"] and not check_mode:

@@ -141,7 +141,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import state_fold
 from ansible_collections.warren.load.plugins.module_utils.node.profiler import profiler
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
 
-ARGUMENTS: dict[str, t.Any] = {
+ARGUMENTS: dict[str, dict[str, object]] = {
     "state": {"type": "str", "choices": ["taken", "started", "load", "settled", "stopped"], "default": "taken"},
     "dir": {"type": "path", "required": True},
     "run_id": {"type": "str"},

@@ -125,7 +125,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.warren.load.plugins.module_utils.files import replacing
 from ansible_collections.warren.load.plugins.module_utils.node import identity, programs, state_folder
 
-ARGUMENTS: dict[str, t.Any] = {
+ARGUMENTS: dict[str, dict[str, object]] = {
     "files": {"type": "dict", "required": True},
     "dest": {"type": "path", "required": True},
     "in_place": {"type": "bool", "default": False},

@@ -90,7 +90,11 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils.node import pythons, state_folder
 
-ARGUMENTS: dict[str, t.Any] = {
+if t.TYPE_CHECKING:
+    pass
+
+
+ARGUMENTS: dict[str, dict[str, object]] = {
     "requirements": {"type": "list", "elements": "str", "required": True},
     "dest": {"type": "path", "required": True},
     "cache": {"type": "path", "required": True},
@@ -102,7 +106,15 @@ ARGUMENTS: dict[str, t.Any] = {
 }
 
 
-def settle(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
+class _Result(t.TypedDict, total=False):
+    """The module's result. See RETURN."""
+
+    changed: bool
+    python: str
+    missing: str
+
+
+def settle(params: dict[str, t.Any], check_mode: bool) -> _Result:
     """Use what is there, or take what has arrived; without either, tell for what kind of host libraries are missing."""
     python = pythons.find(params["python"] or "")
     folder = pythons.place(params["dest"], params["asked"], python)

@@ -110,7 +110,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.module_utils.ownership import lock as locks
 
-ARGUMENTS: dict[str, t.Any] = {
+ARGUMENTS: dict[str, dict[str, object]] = {
     "path": {"type": "path", "required": True},
     "cluster": {"type": "str"},
     "run_id": {"type": "str"},
@@ -127,7 +127,15 @@ ARGUMENTS: dict[str, t.Any] = {
 PATIENCE = 15.0  # seconds for an engine to notice that its lease is gone, flush and exit
 
 
-def take(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
+class _Result(t.TypedDict, total=False):
+    """The module's result. See RETURN."""
+
+    changed: bool
+    note: str
+    owner: str
+
+
+def take(params: dict[str, t.Any], check_mode: bool) -> _Result:
     """Take the lock; raises Locked."""
     wrong = state_folder.name_error("run_id", params["run_id"])
     if wrong:
@@ -152,7 +160,7 @@ def take(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
     return {"changed": True, "note": note or "", "owner": lock.owner}
 
 
-def give_up(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
+def give_up(params: dict[str, t.Any], check_mode: bool) -> _Result:
     """Give up the run's lock, or any stale one; raises Locked for one in use."""
     now, run_id = locks.uptime(), params["run_id"]
     if check_mode:

@@ -275,7 +275,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.warren.load.plugins.module_utils.node import identity, state_folder, supervision
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import growth_rates, sampler, sampling
 
-ARGUMENTS: dict[str, t.Any] = {
+ARGUMENTS: dict[str, dict[str, object]] = {
     "state": {"type": "str", "choices": ["started", "stopped"], "default": "started"},
     "dir": {"type": "path", "required": True},
     "run_id": {"type": "str"},

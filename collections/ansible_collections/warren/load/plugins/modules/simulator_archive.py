@@ -76,7 +76,6 @@ size:
 import base64
 import hashlib
 import os
-import typing as t
 import zlib
 
 from ansible.module_utils.basic import AnsibleModule
@@ -84,7 +83,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.warren.load.plugins.module_utils.files import replacing
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 
-ARGUMENTS: dict[str, t.Any] = {
+ARGUMENTS: dict[str, dict[str, object]] = {
     "dest": {"type": "path", "required": True},
     "own_folder": {"type": "bool", "default": False},
     "mode": {"type": "str", "removed_in_version": "1.0.0", "removed_from_collection": "warren.load"},
