@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Reads the limits of an AWS account. amazon.aws has no module for quotas or for the zones that offer a type."""
+"""Read the limits of an AWS account. amazon.aws has no module for quotas or for the zones that offer a type."""
 
 from __future__ import annotations
 
@@ -77,7 +77,7 @@ except ImportError:
 else:
     HAS_BOTO3 = True
 
-# vCPUs of the Standard instance families
+# Quota codes for the vCPUs of the Standard instance families.
 ON_DEMAND_QUOTA = "L-1216C47A"
 SPOT_QUOTA = "L-34B43A08"
 
@@ -91,13 +91,13 @@ class _Quota(t.TypedDict, total=False):
 
 
 def describe(ec2: t.Any, what: str, key: str, filters: dict[str, list[str]], **options: str) -> list[t.Any]:
-    """All pages of a Describe call."""
+    """Return the items of all pages of an EC2 Describe call."""
     named = [{"Name": name, "Values": values} for name, values in filters.items()]
     return list(ec2.get_paginator(f"describe_{what}").paginate(Filters=named, **options).search(key))
 
 
 def read_quota(region: str, spot: bool) -> _Quota:
-    """The quota, or why it cannot be read: the permission is optional."""
+    """Return the vCPU quota, or the reason why it cannot be read. Users need not have permission to read it."""
     code = SPOT_QUOTA if spot else ON_DEMAND_QUOTA
     client = boto3.client("service-quotas", region, config=Config(connect_timeout=10, retries={"mode": "standard"}))
     try:
@@ -112,7 +112,7 @@ def read_quota(region: str, spot: bool) -> _Quota:
 
 
 def read_capacity(region: str, name: str, types: list[str], spot: bool) -> dict[str, t.Any]:
-    """See RETURN."""
+    """Return the region's instance types, zones, subnets, running instances and quota, as RETURN describes."""
     ec2 = boto3.client("ec2", region, config=Config(retries={"mode": "standard", "max_attempts": 10}))
     alive = {"instance-state-name": ["pending", "running", "stopping", "stopped"]}
     instances = describe(ec2, "instances", "Reservations[].Instances[]", alive)
@@ -129,7 +129,7 @@ def read_capacity(region: str, name: str, types: list[str], spot: bool) -> dict[
             }
             for each in describe(ec2, "instance_types", "InstanceTypes", wanted)
         },
-        # Local and Wavelength Zones last, so that they are used only on request.
+        # List Local and Wavelength Zones last, so that they are used only on request.
         "zones": [
             zone["ZoneName"]
             for zone in sorted(zones, key=lambda zone: ("ParentZoneName" in zone, zone["ZoneName"]))
@@ -149,7 +149,6 @@ def read_capacity(region: str, name: str, types: list[str], spot: bool) -> dict[
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec={
             "region": {"type": "str", "required": True},

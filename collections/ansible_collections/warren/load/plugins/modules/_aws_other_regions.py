@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Searches all regions of an AWS account in parallel. A loop over ec2_instance_info takes seconds per region."""
+"""Search all regions of an AWS account in parallel. A loop over ec2_instance_info takes seconds per region."""
 
 from __future__ import annotations
 
@@ -105,14 +105,14 @@ def error_code(error: Exception) -> str:
 
 
 def search(region: str, states: list[str]) -> dict[str, t.Any]:
-    """Return the module's result."""
+    """Return the tagged instances in all enabled regions except ``region``, and the regions that failed."""
     try:
         enabled = {each["RegionName"] for each in client(region).describe_regions()["Regions"]}
     except (BotoCoreError, ClientError) as error:
         return {"instances": [], "unsearched": {"the other regions": f"ec2:DescribeRegions: {error_code(error)}"}}
     instances, unsearched = [], {}
     with ThreadPoolExecutor(len(enabled) or 1) as pool:
-        # Creating a client is not thread-safe, so that happens in this thread.
+        # Creating a client is not thread-safe, so create all clients in this thread.
         jobs = {name: pool.submit(list_instances, client(name), states) for name in sorted(enabled - {region})}
         for name, job in jobs.items():
             try:
@@ -123,7 +123,6 @@ def search(region: str, states: list[str]) -> dict[str, t.Any]:
 
 
 def main() -> None:
-    """Run the module."""
     module = AnsibleModule(
         argument_spec={
             "region": {"type": "str", "required": True},

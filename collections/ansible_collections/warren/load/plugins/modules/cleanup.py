@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Delete what runs created, and prove it."""
+"""Delete the services and container records of runs, and verify that they are gone."""
 
 from __future__ import annotations
 

@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Look at a cluster, or wait until it is as it should be."""
+"""Report a cluster's state, or wait until it has the required leader, managers and workers."""
 
 from __future__ import annotations
 

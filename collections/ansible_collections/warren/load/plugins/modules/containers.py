@@ -172,7 +172,7 @@ class _Result(t.TypedDict):
 
 
 def clean(params: _Params, check_mode: bool) -> _Result:
-    """Remove what the options name; the module's result. Raises ContainerdError."""
+    """Remove the containers that the options select, and return the module's result. Raises ContainerdError."""
     address = containerd.socket()
     ids = set(params["ids"])
     unreadable = Tally()
@@ -181,20 +181,20 @@ def clean(params: _Params, check_mode: bool) -> _Result:
     found = containerd.left_of(address, ids, params["patience"])
     orphans = {}
     if params["known"] is not None:
-        there = containerd.present(address)
+        present = containerd.present(address)
         known = ids | set(params["known"])
-        orphans = {container: state for container, state in there.items() if container not in known}
+        orphans = {container: state for container, state in present.items() if container not in known}
     spared = set() if params["orphans"] else set(orphans)
-    doomed = {*found, *orphans} - spared
-    stay = spared | (doomed if check_mode else containerd.remove(address, doomed))
+    to_remove = {*found, *orphans} - spared
+    remaining = spared | (to_remove if check_mode else containerd.remove(address, to_remove))
     states = list(found.values())
     return {
-        "changed": bool(doomed),
+        "changed": bool(to_remove),
         "running": states.count(containerd.RUNNING),
         "stopped": states.count(containerd.STOPPED),
-        "left": sum(container in stay for container in found),
+        "left": sum(container in remaining for container in found),
         "orphans": orphans,
-        "orphans_left": sum(container in stay for container in orphans),
+        "orphans_left": sum(container in remaining for container in orphans),
         "silent": "",
         "unreadable": unreadable.rows(),
     }
@@ -208,10 +208,10 @@ def main() -> None:
         module.exit_json(changed=False, runs=of_runs(module.params["runs_dir"]))
     if module.params["doing"]:
         try:
-            said = containerd.doing(containerd.socket())
+            activity = containerd.doing(containerd.socket())
         except containerd.ContainerdError as error:
-            said = f"containerd does not answer ({error})"
-        module.exit_json(changed=False, doing=said)
+            activity = f"containerd does not answer ({error})"
+        module.exit_json(changed=False, doing=activity)
     image = module.params["pull"]
     try:
         if image:
@@ -224,10 +224,10 @@ def main() -> None:
     except containerd.ContainerdError as error:
         if image:
             module.fail_json(msg=f"The image {image} cannot be pulled: {error}.")
-        # Their shims run on without it.
+        # Containers keep running while containerd is down, so count their shims.
         left = len(containers.shims(set(module.params["ids"])))
-        told = {"running": left, "stopped": 0, "left": left, "orphans": {}, "orphans_left": 0}
-        module.exit_json(changed=False, silent=str(error), **told)
+        counts = {"running": left, "stopped": 0, "left": left, "orphans": {}, "orphans_left": 0}
+        module.exit_json(changed=False, silent=str(error), **counts)
 
 
 if __name__ == "__main__":

@@ -247,14 +247,14 @@ class _Result(t.TypedDict, total=False):
 
 
 def ask_of(params: dict[str, t.Any]) -> Ask:
-    """The fault that the task's options describe."""
+    """Build the fault request from the module's options."""
     names = {field.name for field in dataclasses.fields(Ask)} - {"name"}
     given = {name: params[name] for name in names if params[name] is not None}
     return Ask(name=params["target"] or platform.node(), **given)
 
 
 def refusal(params: dict[str, t.Any]) -> str:
-    """Why the fault cannot be done here, other faults aside; empty where it can."""
+    """Return why this host cannot apply the fault, or "" if it can. Other active faults are not considered."""
     ask = ask_of(params)
     try:
         watchdog.check(params["id"] or ask.kind, params["seconds"], params["lease"])
@@ -264,7 +264,7 @@ def refusal(params: dict[str, t.Any]) -> str:
 
 
 def told(folder: str, found: list[watchdog.State]) -> list[dict[str, object]]:
-    """The faults as the task returns them."""
+    """Convert fault records to the rows of the module's result."""
     return [
         {
             **{name: getattr(state, name) for name in SHOWN},
@@ -276,7 +276,7 @@ def told(folder: str, found: list[watchdog.State]) -> list[dict[str, object]]:
 
 
 def run(params: dict[str, t.Any], check_mode: bool) -> _Result:
-    """Do what the task asks for. Raises FaultError."""
+    """Arm, renew, undo or query faults, and return the module's result. Raises FaultError."""
     folder, run_id, state = params["dir"], params["run_id"], params["state"]
     found = watchdog.states(folder)
     if state == "queried":
@@ -289,8 +289,8 @@ def run(params: dict[str, t.Any], check_mode: bool) -> _Result:
         return {"changed": False, "faults": told(folder, found), "possible": not reason, "reason": reason, "pid": pid}
     wanted = [one for one in found if one.going and run_id in (None, one.run_id)]
     if state == "renewed":
-        going = wanted if check_mode else watchdog.renew(folder, run_id)
-        return {"changed": bool(going), "faults": told(folder, going)}
+        renewed = wanted if check_mode else watchdog.renew(folder, run_id)
+        return {"changed": bool(renewed), "faults": told(folder, renewed)}
     if state == "undone":
         wanted = [one for one in wanted if params["id"] in (None, one.id)]
         undone = wanted if check_mode else watchdog.undo(folder, run_id, params["id"])
@@ -301,9 +301,9 @@ def run(params: dict[str, t.Any], check_mode: bool) -> _Result:
             raise FaultError(refused)
         return {"changed": True, "faults": []}
     ask = ask_of(params)
-    how = {name: params[name] for name in ("seconds", "lease", "together")}
-    armed, done = watchdog.arm(folder, params["id"] or ask.kind, ask, run_id, **how)
-    return {"changed": done, "faults": told(folder, [armed])}
+    timing = {name: params[name] for name in ("seconds", "lease", "together")}
+    armed, changed = watchdog.arm(folder, params["id"] or ask.kind, ask, run_id, **timing)
+    return {"changed": changed, "faults": told(folder, [armed])}
 
 
 def main() -> None:

@@ -234,7 +234,7 @@ except ImportError:
 
 
 def main() -> None:
-    """Check the rows; with measurements, judge them."""
+    """Validate the objectives and, if measurements are given, judge the run against them."""
     module = AnsibleModule(
         argument_spec={
             "measurements": {"type": "dict"},
@@ -253,12 +253,12 @@ def main() -> None:
     if jmespath is None:
         module.fail_json(msg=lacking("jmespath"))
     try:
-        module.exit_json(changed=False, **_judged(module.params))
+        module.exit_json(changed=False, **_judge_or_validate(module.params))
     except ObjectiveError as error:
         module.fail_json(msg=str(error))
 
 
-def _judged(options: dict[str, t.Any]) -> dict[str, t.Any]:
+def _judge_or_validate(options: dict[str, t.Any]) -> dict[str, t.Any]:
     rows = load_rows(merge(options["objectives"], options["changes"]), options["steps"])
     added = {row.id for row in rows} - {row.get("id") for row in options["objectives"]}
     applying = per_step.applying(rows, options["scenario"], options["absent"], added)

@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Measure the latency of RPCs by planned arrivals."""
+"""Measure the latency of RPCs that are sent on a fixed schedule (open loop)."""
 
 from __future__ import annotations
 

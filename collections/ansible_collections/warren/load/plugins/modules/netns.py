@@ -165,7 +165,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     params = module.params
-    place = (params["directory"], params["name"])
+    location = (params["directory"], params["name"])
     outcome = netns_hosts.Outcome()
     try:
         if params["state"] == "present":
@@ -173,10 +173,10 @@ def main() -> None:
             wanted = netns_hosts.Wanted(
                 params["owner"], params["range"], hosts, params["latency"], params["loss"], params["containers"]
             )
-            outcome = netns_hosts.up(*place, wanted, only_look=module.check_mode)
+            outcome = netns_hosts.up(*location, wanted, only_look=module.check_mode)
         elif params["state"] == "absent":
-            outcome = netns_hosts.down(*place, params["owner"], only_look=module.check_mode)
-        there = netns_hosts.listed(params["directory"])
+            outcome = netns_hosts.down(*location, params["owner"], only_look=module.check_mode)
+        networks = netns_hosts.listed(params["directory"])
     except (netns_hosts.NetnsError, state_folder.StateFolderError) as error:
         module.fail_json(msg=str(error))
     except OSError as error:
@@ -189,7 +189,7 @@ def main() -> None:
         hosts=[
             {"network": name, "owner": network.owner, "running": host.running}
             | {"name": host.name, "group": host.group, "address": host.address}
-            for name, network in there.items()
+            for name, network in networks.items()
             for host in network.hosts.values()
             if name == params["name"] or params["state"] == "queried"
         ],

@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Look whether a cluster is fit for a load test."""
+"""Check that a cluster is ready for a load test."""
 
 from __future__ import annotations
 

@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""See when a cluster can be written and read, and who leads it."""
+"""Record when a cluster accepts writes and reads, and which manager is the leader."""
 
 from __future__ import annotations
 

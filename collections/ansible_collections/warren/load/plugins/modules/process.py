@@ -332,7 +332,7 @@ class _Result(t.TypedDict, total=False):
 
 
 def program_of(params: _Params) -> supervision.Program:
-    """The program that the task's options describe."""
+    """Build the description of the program to supervise from the module's options."""
     return supervision.Program(
         name=params["name"],
         argv=params["argv"] or [],
@@ -344,7 +344,7 @@ def program_of(params: _Params) -> supervision.Program:
         labels={str(key): str(value) for key, value in params["labels"].items()},
         directories=params["directories"],
         files={path: base64.b64decode(content) for path, content in params["files"].items()},
-        wipe=[*params["wipe"], *_passing(params)],
+        wipe=[*params["wipe"], *_temporary_paths(params)],
         unused=params["unused"],
         free_ports=params["free_ports"],
         writes=params["writes"],
@@ -359,7 +359,7 @@ def program_of(params: _Params) -> supervision.Program:
 
 
 def start(params: _Params, check_mode: bool) -> _Result:
-    """Bring the program up, as asked for by O(state=started)."""
+    """Start the program, unless it is already running (state=started)."""
     program = program_of(params)
     record = identity.running_record(program.pid_file)
     result: _Result = {"changed": False, "started": False, "stopped": False, "killed": False, "running": True}
@@ -395,11 +395,11 @@ def start(params: _Params, check_mode: bool) -> _Result:
 
 
 def stop(params: _Params, check_mode: bool) -> _Result:
-    """End the program and remove what it left, as asked for by O(state=stopped)."""
-    pid_file, wipe = params["pid_file"], [*params["wipe"], *_passing(params)]
+    """Stop the program and remove its files (state=stopped)."""
+    pid_file, wipe = params["pid_file"], [*params["wipe"], *_temporary_paths(params)]
     supervision.check_wipe(pid_file, wipe)
     record = identity.running_record(pid_file)
-    if params["only_labels"] and not _labelled(pid_file, params["only_labels"]):
+    if params["only_labels"] and not _has_labels(pid_file, params["only_labels"]):
         return {**query(params), "changed": False}
     record = record or identity.lost_record(pid_file, params["ready_ports"])
     leftovers = supervision.existing([pid_file, *wipe])
@@ -416,29 +416,29 @@ def stop(params: _Params, check_mode: bool) -> _Result:
     return {**result, "running": False}
 
 
-def _passing(params: _Params) -> list[str]:
-    """What goes because the program that wrote it was a passing one."""
-    return params["unused"] if params["wipe_labels"] and _labelled(params["pid_file"], params["wipe_labels"]) else []
+def _temporary_paths(params: _Params) -> list[str]:
+    """Return the ``unused`` paths to remove if the pid file has ``wipe_labels``, which mark a temporary program."""
+    return params["unused"] if params["wipe_labels"] and _has_labels(params["pid_file"], params["wipe_labels"]) else []
 
 
-def _labelled(pid_file: str, labels: dict[str, object]) -> bool:
+def _has_labels(pid_file: str, labels: dict[str, object]) -> bool:
     record = identity.read_record(pid_file)
     return record is not None and all(record.labels.get(key) == str(value) for key, value in labels.items())
 
 
 def query(params: _Params) -> _Result:
-    """What runs, as asked for by O(state=queried)."""
+    """Report whether the program is running, and if so its pid and labels (state=queried)."""
     record = identity.running_record(params["pid_file"])
     found: _Result = {"pid": record.pid, "labels": record.labels} if record else {}
     return {"changed": False, "started": False, "stopped": False, "killed": False, "running": bool(record), **found}
 
 
 def tell(params: _Params, check_mode: bool) -> _Result:
-    """Send the signal, as asked for by O(state=signalled)."""
-    told = query(params)
-    if told["running"] and not check_mode:
+    """Send the signal to the program, if it is running (state=signalled)."""
+    status = query(params)
+    if status["running"] and not check_mode:
         supervision.send(params["pid_file"], params["signal"])
-    return {**told, "changed": told["running"]}
+    return {**status, "changed": status["running"]}
 
 
 def main() -> None:

@@ -136,7 +136,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 
 
 def settle(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
-    """Use the program that is there, or take the one that has arrived."""
+    """Install the uploaded Warren program unless the host already has it, and return the module's result."""
     files, own = params["files"], programs.own_architecture()
     wanted = files.get(own) or files.get(programs.ANY)
     if wanted is None:
@@ -162,18 +162,18 @@ def settle(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
 
 
 def prepare(folder: str, check_mode: bool) -> bool:
-    """Make the folder; whether it has, or in check mode would have, to be made. Raises StateFolderError, OSError."""
-    there = state_folder.check(folder)
+    """Create the folder, except in check mode, and return whether it was missing. Raises StateFolderError, OSError."""
+    existed = state_folder.check(folder)
     foreign = state_folder.foreign(folder)
     if foreign:
         raise state_folder.StateFolderError(foreign)
     if not check_mode:
         state_folder.make(folder)
-    return not there
+    return not existed
 
 
 def take(arrived: str, path: str) -> None:
-    """Put the file in its place, whole or not at all."""
+    """Copy the uploaded program to ``path`` atomically, and make it executable."""
     state_folder.make(os.path.dirname(path))
     with open(arrived, "rb") as source, replacing(path, 0o700) as target:
         target.writelines(iter(lambda: source.read(1 << 20), b""))

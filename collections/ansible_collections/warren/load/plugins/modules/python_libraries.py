@@ -115,7 +115,7 @@ class _Result(t.TypedDict, total=False):
 
 
 def settle(params: dict[str, t.Any], check_mode: bool) -> _Result:
-    """Use what is there, or take what has arrived; without either, tell for what kind of host libraries are missing."""
+    """Install the uploaded libraries unless the host has them. Without an upload, report the platform they need."""
     python = pythons.find(params["python"] or "")
     folder = pythons.place(params["dest"], params["asked"], python)
     launcher = pythons.launcher(folder)

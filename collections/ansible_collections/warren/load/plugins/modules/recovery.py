@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""See what a fault does to workers and containers."""
+"""Measure how a fault affects workers and containers, and how they recover."""
 
 from __future__ import annotations
 

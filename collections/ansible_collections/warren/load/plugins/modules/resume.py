@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Find out whether a run that was killed can go on."""
+"""Find out whether a run that was killed can be resumed."""
 
 from __future__ import annotations
 
@@ -96,8 +96,8 @@ from ansible_collections.warren.load.plugins.module_utils.phases.create import O
 PATIENCE = 15.0  # seconds for an engine to notice that its lease is gone
 
 
-def _asked(params: dict[str, t.Any]) -> dict[str, t.Any]:
-    """The options of a create, as the journal holds them."""
+def _create_options(params: dict[str, t.Any]) -> dict[str, t.Any]:
+    """Return the create phase's options in the form that the journal stores."""
     return Options(
         params["run_id"], params["services"], params["replicas"], params["image"], kinds=params["kinds"]
     ).journaled()
@@ -120,8 +120,8 @@ def main() -> None:
     )
     params = module.params
     run_id, runs_dir = params["run_id"], params["runs_dir"]
-    if wrong := state_folder.name_error("warren_load_resume", run_id):
-        module.fail_json(msg=wrong)
+    if name_error := state_folder.name_error("warren_load_resume", run_id):
+        module.fail_json(msg=name_error)
     folder = os.path.join(runs_dir, run_id)
     try:
         held = locks.read(params["lock_file"])
@@ -131,10 +131,10 @@ def main() -> None:
             module.fail_json(msg=f"Run {run_id} of {held.owner} is still running: wait for it to end.")
         events = journal.read(os.path.join(folder, "journal.jsonl"))
         if params["steps"]:
-            steps = [{**step, "asked": _asked(params | step)} for step in params["steps"]]
+            steps = [{**step, "asked": _create_options(params | step)} for step in params["steps"]]
             phases = finished_steps(run_id, events, steps)
         else:
-            phases = resumed(run_id, events, params["scenario"], _asked(params))
+            phases = resumed(run_id, events, params["scenario"], _create_options(params))
         if not module.check_mode:
             locks.end_runs(runs_dir, PATIENCE)
             lease = os.path.join(folder, "lease")

@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Roll the services of a run to another image, and measure their availability."""
+"""Update a run's services to another image, and measure their availability."""
 
 from __future__ import annotations
 

@@ -136,10 +136,10 @@ class _Result(t.TypedDict, total=False):
 
 
 def take(params: dict[str, t.Any], check_mode: bool) -> _Result:
-    """Take the lock; raises Locked."""
-    wrong = state_folder.name_error("run_id", params["run_id"])
-    if wrong:
-        raise state_folder.StateFolderError(wrong)
+    """Acquire the lock. Raises Locked if another run holds it."""
+    name_error = state_folder.name_error("run_id", params["run_id"])
+    if name_error:
+        raise state_folder.StateFolderError(name_error)
     now = locks.uptime()
     cluster, run_id, expiry = params["cluster"], params["run_id"], params["expiry"]
     lock = locks.new_lock(cluster, run_id, expiry, now, locks.controller_pid(), params["silence"])
@@ -161,16 +161,16 @@ def take(params: dict[str, t.Any], check_mode: bool) -> _Result:
 
 
 def give_up(params: dict[str, t.Any], check_mode: bool) -> _Result:
-    """Give up the run's lock, or any stale one; raises Locked for one in use."""
+    """Release the run's lock or, without a run id, any stale lock. Raises Locked if the lock is in use."""
     now, run_id = locks.uptime(), params["run_id"]
     if check_mode:
         held = locks.read(params["path"])
         return {"changed": held is not None and run_id in (None, held.run_id), "note": ""}
-    gone = locks.release(params["path"], run_id, now, params["runs_dir"], params["dead"])
-    notes = [f"The lock of run {gone[0].run_id} was removed: {gone[1]}."] if gone and run_id is None else []
+    released = locks.release(params["path"], run_id, now, params["runs_dir"], params["dead"])
+    notes = [f"The lock of run {released[0].run_id} was removed: {released[1]}."] if released and run_id is None else []
     ended = locks.end_runs(params["runs_dir"], PATIENCE) if run_id is None and params["runs_dir"] else []
     notes += [f"The engine of run {run} was stopped." for run in ended]
-    return {"changed": gone is not None or bool(ended), "note": " ".join(notes)}
+    return {"changed": released is not None or bool(ended), "note": " ".join(notes)}
 
 
 def main() -> None:

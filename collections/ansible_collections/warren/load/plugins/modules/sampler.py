@@ -308,7 +308,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 
 
 def start(params: dict[str, t.Any]) -> dict[str, t.Any]:
-    """Let a sampler run, as asked for by O(state=started)."""
+    """Validate the options and start a sampler (state=started)."""
     targets = [sampling.Target(**raw) for raw in params["processes"]]
     for target in targets:
         try:

@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Delete the services of a run as a user does, and count what is left."""
+"""Delete the services of a run as a user would, and count the container records that Warren leaves behind."""
 
 from __future__ import annotations
 

@@ -87,25 +87,28 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "dest": {"type": "path", "required": True},
     "own_folder": {"type": "bool", "default": False},
     "mode": {"type": "str", "removed_in_version": "1.0.0", "removed_from_collection": "warren.load"},
-    "content": {"type": "str", "no_log": True},  # it would fill the host's log
+    "content": {"type": "str", "no_log": True},  # the archive would flood the host's log
 }
 
 
 def put(folder: str, files: dict[str, bytes], check_mode: bool) -> bool:
-    """Whether one of the files had, or in check mode would have, to be written. Raises StateFolderError, OSError."""
+    """Write the files that are missing or differ, except in check mode, and return whether there were any.
+
+    Raises StateFolderError or OSError.
+    """
     foreign = state_folder.foreign(folder)
     if foreign:
         raise state_folder.StateFolderError(foreign)
-    others = [name for name, content in files.items() if not _holds(os.path.join(folder, name), content)]
-    if others and not check_mode:
+    outdated = [name for name, content in files.items() if not _has_content(os.path.join(folder, name), content)]
+    if outdated and not check_mode:
         state_folder.make(folder)
-        for name in others:
+        for name in outdated:
             state_folder.write(os.path.join(folder, name), files[name])
-    return bool(others)
+    return bool(outdated)
 
 
-def _put_anywhere(dest: str, content: bytes, check_mode: bool) -> bool:
-    """As put(), in an existing folder of the user's choice, which is not marked as ours. Raises OSError."""
+def _put_in_user_folder(dest: str, content: bytes, check_mode: bool) -> bool:
+    """Like put(), but write one file to a user's existing folder, without marking it as ours. Raises OSError."""
     if os.path.isfile(dest) and not os.path.islink(dest) and os.stat(dest).st_uid == os.geteuid():
         with open(dest, "rb") as stream:
             if stream.read() == content:
@@ -116,7 +119,7 @@ def _put_anywhere(dest: str, content: bytes, check_mode: bool) -> bool:
     return True
 
 
-def _holds(path: str, content: bytes) -> bool:
+def _has_content(path: str, content: bytes) -> bool:
     if not state_folder.has(path):
         return False
     with open(path, "rb") as stream:
@@ -132,7 +135,7 @@ def main() -> None:
         if module.params["own_folder"] or not os.path.isdir(folder):
             changed = put(folder, {name: content}, module.check_mode)
         else:
-            changed = _put_anywhere(dest, content, module.check_mode)
+            changed = _put_in_user_folder(dest, content, module.check_mode)
         mode = module.params["mode"] or ("0644" if changed else None)
         if os.path.exists(dest):
             changed = module.set_mode_if_different(dest, mode, changed)

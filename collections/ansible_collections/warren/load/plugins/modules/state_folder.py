@@ -65,17 +65,17 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 
 
 def act(path: str, present: bool, check_mode: bool) -> bool:
-    """Whether the task changes, or in check mode would change, something. Raises StateFolderError, OSError."""
-    there = state_folder.check(path)
+    """Create or remove the folder, and return whether that is a change. Raises StateFolderError or OSError."""
+    existed = state_folder.check(path)
     if present:
         foreign = state_folder.foreign(path)
         if foreign:
             raise state_folder.StateFolderError(foreign)
     else:
         state_folder.check_removal(path)
-    if (there or present) and not check_mode:  # one that is there may still need its marker
+    if (existed or present) and not check_mode:  # an existing folder may still lack its marker file
         (state_folder.make if present else state_folder.remove)(path)
-    return there != present
+    return existed != present
 
 
 def main() -> None:

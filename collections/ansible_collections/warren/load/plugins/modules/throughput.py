@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Find the highest rate of RPCs, and measure their latency at half of it."""
+"""Find the highest RPC rate, and measure latency at half that rate."""
 
 from __future__ import annotations
 
