@@ -17,9 +17,8 @@ from ansible_collections.warren.load.plugins.module_utils.ownership import claim
 from ansible_collections.warren.load.plugins.module_utils.phases import cleanup
 from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer
 from ansible_collections.warren.load.plugins.module_utils.phases.retries import Query, Retries
-
-from .conftest import OTHER_RUN_ID, RUN_ID
-from .test_cleanup import fill, ticking
+from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.conftest import OTHER_RUN_ID, RUN_ID
+from ansible_collections.warren.load.tests.unit.plugins.module_utils.phases.test_cleanup import fill, ticking
 
 ANN = {"owner": "ann@laptop:4711", "machine": "a", "pid": 4711, "start": "123"}
 BOB: dict[str, t.Any] = {"owner": "bob@desk:99", "machine": "b", "pid": 99, "start": "456"}

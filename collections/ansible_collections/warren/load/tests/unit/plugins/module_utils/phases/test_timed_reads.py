@@ -1,26 +1,23 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads that are timed while services are created or deleted."""
+
 from __future__ import annotations
 
 import asyncio
-import csv
-import gzip
 import itertools
 import random
 import time
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.api.errors import NoLeader, Rejected
+from ansible_collections.warren.load.plugins.module_utils.api.errors import Rejected
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.phases import (
     await_containers,
-    cleanup,
     create,
-    early_sightings,
-    settle,
     timed_reads,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import over_rounds
@@ -39,11 +36,6 @@ def options(services=3, **more):
 def verdict(measurements, objective, scenario="load", audit=None):
     judged = judge(measurements, audit or {}, rows(), scale="small", scenario=scenario)["judgements"]
     return next((row["verdict"] for row in judged if row["id"] == objective), None)
-
-
-def samples(path):
-    with gzip.open(path, "rt") as file:
-        return list(csv.DictReader(file))
 
 
 def slow_creates(cluster, monkeypatch, seconds, then=lambda _service: None):
@@ -135,95 +127,6 @@ def test_the_worst_round_is_judged():
     merged = over_rounds([{"measurements": one} for one in rounds])["measurements"]
     assert verdict({"settle": merged}, "reads-during-delete-p99", "leak-detection") == "fail"
     assert merged["reads"]["calls"] == sum(one["reads"]["calls"] for one in rounds)
-
-
-@pytest.mark.parametrize(
-    ("phase", "chosen"), [(cleanup, cleanup.Options(RUN_ID, interval=0.01)), (settle, settle.Options(RUN_ID, 0.01))]
-)
-def test_a_repeated_delete_counts_from_its_first_attempt(run_phase, cluster, monkeypatch, tmp_path, phase, chosen):
-    run_phase(create, options())
-    write, refused = cluster.write, []
-
-    async def refuse_once(method, request=None, deadline_s=30.0):
-        if not refused:
-            refused.append(request.id)
-            await asyncio.sleep(0.1)
-            raise NoLeader("no leader elected yet")
-        return await write(method, request, deadline_s)
-
-    monkeypatch.setattr(cluster, "write", refuse_once)
-    monkeypatch.setattr(cleanup, "QUIET", 0.0)
-    slowest = run_phase(phase, chosen).measurements["delete_time"]["max"]
-    assert (slowest["n"], "at_least" in slowest) == (3, False)
-    assert slowest["value"] >= 99
-    (path,) = tmp_path.glob("*-deletes-samples.csv.gz")
-    assert [row["service_id"] for row in samples(path) if row["error"]] == refused
-
-
-def test_containers_are_seen_while_services_are_created(run_phase, cluster, monkeypatch, tmp_path):
-    monkeypatch.setattr(early_sightings, "INTERVAL", 0.02)
-    slow_creates(cluster, monkeypatch, 0.1, lambda service: cluster.add_container(service, delay=0.0))
-    created = run_phase(create, options(5)).measurements
-    run_phase(await_containers, AWAIT)
-    containers = samples(tmp_path / "await_containers-samples.csv.gz")
-    assert float(containers[0]["running_unix_s"]) < created["last_acknowledged"]
-    for row in containers:
-        assert float(row["created_unix_s"]) < float(row["placed_unix_s"]) <= float(row["running_unix_s"])
-        assert float(row["not_running_unix_s"] or 0) <= float(row["placed_unix_s"])
-
-
-def test_create_lingers_until_its_last_containers_run(run_phase, cluster, monkeypatch, tmp_path):
-    monkeypatch.setattr(early_sightings, "INTERVAL", 0.02)
-    cluster.add_container(cluster.add_service(f"wl-{RUN_ID}-0001", 1))
-    create_service, late = cluster.create_service, []
-
-    async def after_two_polls(request, deadline_s=30.0):
-        while len(late) < 2:  # noqa: ASYNC110 - the double has no events
-            await asyncio.sleep(0.01)
-        return await create_service(request, deadline_s)
-
-    def start_late(_polls):
-        late.append(len(cluster.services))
-        if late.count(3) == 3:
-            cluster.add_container(list(cluster.services.values())[-1])
-
-    cluster.on_look = start_late
-    monkeypatch.setattr(cluster, "create_service", after_two_polls)
-    ran = run_phase(create, options(2, linger=15.0))
-    seen = early_sightings.from_journal(journal.read(tmp_path / "journal.jsonl"), lambda _name: True)
-    assert (len(seen.running_at), ran.reporter.ended_early) == (2, None)
-
-
-def test_the_gap_between_the_modules_describes_only_its_own_containers(run_phase, cluster, tmp_path):
-    began = time.time() - 60
-    events = []
-    for number in range(1, 11):
-        name = f"wl-{RUN_ID}-{number:04d}"
-        container = cluster.add_container(cluster.add_service(name, 1, began), delay=1.0)
-        events += [{"t": began, "event": kind, "service": name, "replicas": 1} for kind in ("create", "created")]
-        running = {name: [container.id]} if number < 10 else {}
-        events.append({"event": early_sightings.EVENT, "at": began + number, "running": running})
-    kept = journal.Journal(tmp_path / "journal.jsonl")
-    kept.write("create", *events)
-    kept.close()
-    measured = run_phase(await_containers, AWAIT).measurements
-    assert measured["create_to_running_resolution"]["value"] == pytest.approx(1)
-    assert measured["create_to_running_resolution_max"]["value"] >= 50
-    median, slowest = (measured["create_to_running"][name] for name in ("p50", "max"))
-    assert (median["value"], slowest["low"]) == pytest.approx((5, 10))
-    assert slowest["value"] >= 60
-
-
-def test_a_container_without_a_record_has_a_sample(run_phase, tmp_path):
-    run_phase(create, options(2))
-    run_phase(await_containers, AWAIT, deadline=0.05)
-    found = samples(tmp_path / "await_containers-samples.csv.gz")
-    assert [(row["state"], float(row["created_unix_s"]) > 1e9) for row in found] == [("unscheduled", True)] * 2
-
-
-@pytest.mark.parametrize(("took", "records", "interval"), [(0.8, 150, 1), (0.01, 10_000, 1), (0.2, 10_000, 4)])
-def test_polls_back_off_for_work_and_not_for_waiting(took, records, interval):
-    assert early_sightings.poll_interval(took, records) == pytest.approx(interval)
 
 
 def test_a_paced_rate_never_exceeds_its_cap(run_phase):

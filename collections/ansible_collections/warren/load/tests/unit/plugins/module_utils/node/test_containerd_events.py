@@ -2,13 +2,16 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The parsers of ctr's output, on recordings of containerd 1.6, 1.7 and 2.x (fixtures/ctr)."""
+"""Container events, and the parsers of ctr's output on recordings of containerd 1.6, 1.7 and 2.x (fixtures/ctr)."""
 
 from __future__ import annotations
 
 import json
+import queue
 import re
+import socket
 import sys
+import threading
 from pathlib import Path
 
 import pytest
@@ -131,3 +134,113 @@ def test_events_that_ctr_drops_are_counted_and_its_other_messages_are_not(ctr, m
 def test_times_keep_their_zone():
     same = ("2026-12-18T04:53:41.5Z", "2026-12-18T05:53:41.5+01:00", "2026-12-17 23:23:41.5 -0530 XST")
     assert {containerd_events.unix(text) for text in same} == {1797569621.5}
+
+
+# As ctr 1.6.20 printed them.
+STARTED = '2026-12-18 04:53:41.238883261 +0000 UTC warren /tasks/start {"container_id":"one","pid":68}'
+
+EXITED = (
+    '2026-12-18 04:53:41.433712393 +0000 UTC warren /tasks/exit {"container_id":"one","id":"%s","pid":68,'
+    '"exit_status":137,"exited_at":"2026-12-18T04:53:41.433675634Z"}'
+)
+
+
+def test_events_become_lines():
+    for line, when, told in (
+        (STARTED, 1797569621.238883, ("start", "one", "")),
+        (EXITED % "one", 1797569621.433675, ("exit", "one", "137")),
+    ):
+        found = containerd_events.event(line)
+        assert found[0] == pytest.approx(when, abs=1e-5)
+        assert found[1:] == told
+    for nothing in (EXITED % "exec-1", "", STARTED.replace("start", "create")):
+        assert containerd_events.event(nothing)[1:] == ("", "", "")
+    assert (
+        containerd_events.unix("2026-12-18 04:53:41 +0000 UTC")
+        == containerd_events.unix("2026-12-18T04:53:41Z")
+        == 1797569621.0
+    )
+
+
+def test_lines_become_lives():
+    told = containerd_events.lives(
+        [
+            "10.0,answers,,\n",
+            "12.0,seen,old,stopped\n",
+            "12.0,seen,runs,running\n",
+            "13.0,start,a,\n",
+            "14.5,oom,a,\n",
+            "14.6,exit,a,137\n",
+            "14.7,exit,b,14.8,exit,b,1\n",  # a full disk took the end of a line
+            "15.0,silent,,it has ended, and more\n",
+            "17.0,answers,,\n",
+            "19.0,silent,,gone\n",
+            "20.0,exi",
+        ]
+    )
+    assert told == {
+        "since": 10.0,
+        "until": None,
+        "silent": [[15.0, 17.0, "it has ended, and more"], [19.0, None, "gone"]],
+        "lives": [
+            ["old", None, 12.0, None, False],
+            ["runs", None, None, None, False],
+            ["a", 13.0, 14.6, 137, True],
+        ],
+    }
+
+
+def test_a_containerd_that_is_not_there_is_silent_once(tmp_path, monkeypatch):
+    monkeypatch.setattr(containerd_events, "RETRY", 0.01)
+    asked = threading.Semaphore(0)
+    lines: list[str] = []
+
+    def refuse(*_words):
+        asked.release()
+        raise containerd.ContainerdError("nobody listens")
+
+    monkeypatch.setattr(containerd, "ask", refuse)
+    watch = containerd_events.Watch(lines.append, str(tmp_path / "no.sock"))
+    watch.start()
+    for _time in range(3):
+        assert asked.acquire(timeout=30)
+    watch.close()
+    watch.join(30)
+    assert [line.partition(",")[2] for line in lines] == ["silent,,nobody listens\n"]
+
+
+@pytest.mark.parametrize("order", [1, -1])
+def test_a_container_that_was_listed_before_it_started_has_not_died(order):
+    lines = ["12,seen,a,stopped", "12.5,start,a,"][::order]
+    assert containerd_events.lives(lines)["lives"] == [["a", 12.5, None, None, False]]
+    assert containerd_events.lives([*lines, "40,seen,a,stopped"])["lives"] == [["a", 12.5, 40.0, None, False]]
+
+
+def test_a_watch_that_is_full_says_so(monkeypatch):
+    monkeypatch.setattr(containerd_events, "MOST", 2)
+    lines: list[str] = []
+    watch = containerd_events.Watch(lines.append)
+    for when in (1.0, 2.0, 3.0):
+        watch._write_event(when, "start", str(when), "")
+    assert containerd_events.lives(lines)["until"] == 2.0
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")
+def test_a_containerd_that_hangs_is_silent_until_it_answers(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)  # the path of a socket must be short
+    monkeypatch.setattr(containerd_events, "PULSE", 0.001)
+    monkeypatch.setattr(containerd, "PATIENCE", 0.01)
+    monkeypatch.setattr(containerd, "ask", lambda *_words, **_options: "")
+    monkeypatch.setattr(containerd, "ctr_command", lambda *_words: ["sleep", "600"])
+    lines: queue.Queue[str] = queue.Queue()
+    watch = containerd_events.Watch(lambda line: lines.put(line.partition(",")[2]), "sock")
+    with socket.socket(socket.AF_UNIX) as server:
+        server.bind("sock")
+        server.listen()
+        watch.start()
+        try:
+            assert [lines.get(timeout=30), lines.get(timeout=30)] == ["answers,,\n", "silent,,it hangs\n"]
+            monkeypatch.setattr(containerd, "hangs", lambda _address: False)
+            assert lines.get(timeout=30) == "answers,,\n"
+        finally:
+            watch.close()

@@ -1,0 +1,30 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reading the lists of a cluster."""
+
+from __future__ import annotations
+
+import asyncio
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.api.errors import (
+    WarrenError,
+)
+from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer
+
+from .conftest import DoubleClient
+
+
+def test_a_list_without_a_message_is_no_answer(cluster):
+    """gRPC takes it for one: a proxy may end a call well that nobody answered. The next manager is asked."""
+
+    async def nothing(_request, timeout):
+        return None
+
+    cluster.clients["manager-1"].raw = lambda _method: nothing
+    with pytest.raises(WarrenError, match="ListServices: the reply is an incomplete message"):
+        asyncio.run(Observer(cluster).services())
+    cluster.clients["manager-2"] = DoubleClient(cluster, "manager-2")
+    assert asyncio.run(Observer(cluster).services()) == []
