@@ -10,7 +10,8 @@ fault would have it last for as long.
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction, playbook_pid
+from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import playbook_pid
+from ansible_collections.warren.load.plugins.plugin_utils.actions.reaching import ReachingAction
 
 
 class ActionModule(ReachingAction):

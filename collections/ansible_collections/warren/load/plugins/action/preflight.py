@@ -9,7 +9,8 @@ from __future__ import annotations
 import functools
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.owners import find_ended, owner
-from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ReachingAction, playbook_pid
+from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import playbook_pid
+from ansible_collections.warren.load.plugins.plugin_utils.actions.reaching import ReachingAction
 
 
 class ActionModule(ReachingAction):

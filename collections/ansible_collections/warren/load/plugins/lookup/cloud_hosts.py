@@ -86,7 +86,14 @@ import socket
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, inventory_sources
-from ansible_collections.warren.load.plugins.plugin_utils.hosts import cloud_hosts, failures, hetzner, other_regions
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import (
+    cloud_hosts,
+    cloud_listing,
+    cloud_plan,
+    failures,
+    hetzner,
+    other_regions,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.provider import Facts
 from ansible_collections.warren.load.plugins.plugin_utils.settings import services_file
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
@@ -117,9 +124,9 @@ class LookupModule(LookupBase):
         )
         facts = cloud_hosts.derive(public_variables(self._templar, self._loader, variables), around)
         machines = self.get_option("machines")
-        there = None if machines is None else cloud_hosts.rows(facts["provider"], machines)
+        there = None if machines is None else cloud_listing.rows(facts["provider"], machines)
         elsewhere = self.get_option("_elsewhere")
-        facts["elsewhere"] = cloud_hosts.rows(facts["provider"], elsewhere.get("instances", []))
+        facts["elsewhere"] = cloud_listing.rows(facts["provider"], elsewhere.get("instances", []))
         facts["unsearched"] = elsewhere.get("unsearched", {})
         facts["_other_regions"] = other_regions.notes(facts)
         refused = self.get_option("refused")
@@ -142,8 +149,8 @@ class LookupModule(LookupBase):
         facts["capacity"] = self.get_option("_capacity")
         facts["network"] = self.get_option("_network") or facts["network"]
         facts["there"] = there
-        facts["plan"] = cloud_hosts.plan(facts, there, now)
+        facts["plan"] = cloud_plan.plan(facts, there, now)
         where = "the regions that could be searched" if facts["unsearched"] else self.get_option("where")
-        table = cloud_hosts.table([*there, *facts["elsewhere"]], now, where)
+        table = cloud_listing.table([*there, *facts["elsewhere"]], now, where)
         facts["table"] = "\n".join([table, *other_regions.unsearched(facts)])
         return [facts]

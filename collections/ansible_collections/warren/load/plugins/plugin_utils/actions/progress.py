@@ -2,52 +2,75 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run a module on its host and show live how far it is.
+"""Run a module on its host and show its progress live.
 
-Modules cannot print, and ``async`` with ``poll`` says only that a job still runs. So the action plugin starts the
-module of its own name asynchronously, and then looks about once a second, with one shell command, at the engine's
-``status.json`` and at the job's result. The same command renews the lease without which the engine stops: neither
-Ctrl-C nor the death of this process reaches an asynchronous module. Where this process lives to see that
-ansible-playbook ends, it takes the lease away, and the engine stops at its next look.
-
-A host that cannot be reached is a failure here: Ansible's own "unreachable" passes rescue sections by, and a run has
-its results to write and its verdict to give.
+Modules cannot print, and ``async`` with ``poll`` reports only that a job is still running. So the action plugin starts
+its module asynchronously, and polls the engine's ``status.json`` and the job's result about once a second, with one
+shell command. That command also renews a lease. The engine stops when the lease expires, because neither Ctrl-C nor
+the death of this process reaches an asynchronous module. If this process sees ansible-playbook end, it revokes the
+lease, and the engine stops at its next check.
 """
 
 from __future__ import annotations
 
 import contextlib
-import dataclasses
-import json
-import math
-import multiprocessing
 import os
-import re
-import signal
 import time
 import typing as t
 
 from ansible.errors import AnsibleConnectionFailure
-from ansible.plugins.action import ActionBase
-from ansible.utils.display import Display
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.engine.status import lease_text
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
-from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import NAME, Board, Row
-
-if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-FIRST_POLL = (
-    0.2  # seconds; later polls are further apart, so that a short phase ends at once and a long one costs little
+from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import (
+    Ended,
+    playbook_pid,
+    signals_raise,
 )
-POLL = 1.0  # seconds between polls
-POLL_HERE = 0.25  # the same at first on this very machine, where a poll costs 4 to 10 ms of CPU instead of a trip
-POLL_SHARE = 1 / 20  # of a phase's age: no poll need come sooner than that, so that watching a long phase is cheap
-FIRST_LINE = 1.0  # seconds until the first progress line, so that a quick step prints only its last
-LINE = 15.0  # seconds between two progress lines in a log
+from ansible_collections.warren.load.plugins.plugin_utils.actions.polling import (
+    FIRST_POLL,
+    MARK,
+    POLL,
+    POLL_HERE,
+    POLL_SHARE,
+    STATUS,
+    Poll,
+    longest_pause,
+    parse_poll,
+    poll_command,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress_display import (
+    FIRST_LINE,
+    LINE,
+    Lines,
+    StepProgress,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.actions.reaching import ReachingAction, unreached
+
+# The released names that other files define now are re-exported.
+__all__ = [
+    "FIRST_LINE",
+    "FIRST_POLL",
+    "LINE",
+    "POLL",
+    "POLL_HERE",
+    "POLL_SHARE",
+    "STATUS",
+    "Ended",
+    "Lines",
+    "Poll",
+    "ProgressAction",
+    "ReachingAction",
+    "longest_pause",
+    "parse_poll",
+    "playbook_pid",
+    "poll_command",
+    "signals_raise",
+    "unreached",
+]
+
 SHARE, STILL = 1 / 15, 30.0  # deprecated and ignored
 LONELY = 60.0  # seconds without an answer of the host after which it is given up; its engine stops itself after 30
 GONE = 5.0  # seconds for the result of a process that is gone to appear
@@ -55,202 +78,8 @@ START = 60.0  # seconds that a job may take until it says anything at all
 GRACE = 60.0  # seconds on top of its own deadline after which a module is killed
 DEADLINE = 3600.0  # seconds, for a module that was given no deadline
 LONGEST = 86400.0  # seconds for a module whose deadline moves
-STATUS = 65536  # bytes of status.json that are read
 
 JOBS = "~/.ansible_async"  # where Ansible keeps the results of asynchronous modules
-_MARK = "--warren.load--"
-
-
-@dataclasses.dataclass(frozen=True)
-class Poll:
-    """What one look at the host brought."""
-
-    status: dict[str, object]
-    result: dict[str, object] | None
-    """The module's result, None as long as it runs."""
-    raw: str
-    alive: bool | None
-    """Whether the engine's process is there, None where it did not say which it is."""
-
-
-def poll_command(quote: Callable[[str], str], work_dir: str, results_file: str, pid: int | None) -> str:
-    """One shell command that renews the lease and prints status, result and whether the process is there."""
-    alive = f"kill -0 {pid} 2>/dev/null && echo yes || echo no" if pid else "echo unknown"
-    return (
-        f"touch {quote(work_dir + '/lease')} 2>/dev/null; "
-        f"head -c {STATUS} {quote(work_dir + '/status.json')} 2>/dev/null; "
-        f"echo; echo {_MARK}; head -c {untrusted.REPLY} {quote(results_file)} 2>/dev/null; echo; echo {_MARK}; {alive}"
-    )
-
-
-def parse_poll(stdout: str) -> Poll | None:
-    """The parts of what poll_command printed; None if it did not run to its end."""
-    parts = re.split(rf"^{_MARK}\s*$", stdout, flags=re.MULTILINE)
-    if len(parts) != 3:
-        return None
-    raw = parts[1].strip()
-    result = _mapping(raw)
-    # The wrapper's own stub says {"started": true, "finished": false}; a module's result says neither.
-    done = bool(result) and not ("started" in result and not result.get("finished"))
-    alive = {"yes": True, "no": False}.get(parts[2].strip())
-    return Poll(_mapping(parts[0]), result if done else None, raw, alive)
-
-
-def longest_pause(age: float, *, here: bool) -> float:
-    """Seconds between two polls at most, of a phase ``age`` s old, ``here`` or on another machine."""
-    return min(POLL, max(POLL_HERE, age * POLL_SHARE)) if here else POLL
-
-
-class Lines:
-    """Decides when a progress line is due. ``clock`` in seconds."""
-
-    def __init__(self, phase: str, show: Callable[[str], None], clock: Callable[[], float] = time.monotonic) -> None:
-        self._phase = phase
-        self._show = show
-        self._clock = clock
-        self._text = ""
-        self._shown = ""
-        self._changed_at = clock()
-        self._shown_at = self._changed_at + FIRST_LINE - LINE
-
-    def update(self, text: str, *, last: bool = False, left: str = "") -> None:
-        """Show ``text`` and the time ``left`` if the last line is old enough, and at the end in any case."""
-        now = self._clock()
-        if text != self._text:
-            self._text, self._changed_at = text, now
-        if not text:
-            return
-        if last:
-            line = text
-        elif now - self._shown_at < LINE:
-            return
-        elif now - self._changed_at >= LINE:
-            line = f"{text} (unchanged for {now - self._changed_at:.0f} s)"
-        else:
-            line = f"{text}, {left}" if left else text
-        if not (last and line == self._shown):
-            self._shown, self._shown_at = line, now
-            self._show(f"{self._phase:<{NAME}} {line}")
-
-
-class _Progress:
-    """Shows the progress of one step: as a row of the terminal's Board if there is one, else as plain lines."""
-
-    def __init__(self, step: str) -> None:
-        self._step = step
-        self._display = Display()
-        self._live = Board.active is not None
-        self._lines = Lines(step, self._print, time.monotonic)
-        self._begun = time.monotonic()
-        self._counting: tuple[object, int] | None = None
-        self._start = (self._begun, 0)  # when the count began to rise, and from where
-
-    def update(self, text: str, status: dict[str, object]) -> None:
-        done, total = (value if isinstance(value := status.get(key), int) else 0 for key in ("done", "total"))
-        seconds = self._seconds_left(done, total, status.get("unit"))
-        left = "" if seconds is None else f"{_clock_text(seconds)} left"
-        self._lines.update(text, left=left)
-        if self._live:
-            percent = max(0, 100 * done // total) if total > 0 else None
-            elapsed = f"{_clock_text(time.monotonic() - self._begun)} so far"
-            self._display.display(
-                Row(self._step, text or "starting", percent, left or elapsed).encode(), screen_only=True
-            )
-
-    def close(self, text: str = "") -> None:
-        """Remove the row, and print ``text`` as the step's last line."""
-        if self._live:
-            self._live = False
-            self._display.display(Row(self._step).encode(), screen_only=True)
-            self._lines = Lines(self._step, self._print, time.monotonic)  # the screen has seen none of its lines
-        self._lines.update(text, last=True)
-
-    def _print(self, line: str) -> None:
-        if self._live:
-            self._display.display(line, log_only=True)
-        else:
-            self._display.display(line)
-
-    def _seconds_left(self, done: int, total: int, unit: object) -> float | None:
-        now = time.monotonic()
-        if (unit, total) != self._counting or not done or done < self._start[1]:
-            self._counting, self._start = (unit, total), (now, done)
-        since, first = self._start
-        if done >= total:
-            return None
-        if unit == "s":
-            return total - done
-        return (total - done) * (now - since) / (done - first) if done > first else None
-
-
-def _clock_text(seconds: float) -> str:
-    minutes, rest = divmod(math.ceil(seconds), 60)
-    return f"{minutes // 60}:{minutes % 60:02}:{rest:02}" if minutes >= 60 else f"{minutes}:{rest:02}"
-
-
-class Ended(BaseException):
-    """ansible-playbook ends or has ended, and this worker of it with it."""
-
-
-def playbook_pid() -> int:
-    """The process of the ansible-playbook that this one works for. Raises Ended where that runs no more.
-
-    A killed ansible-playbook leaves the process of the task that it is at, which goes on.
-    """
-    pid = os.getppid()
-    playbook = multiprocessing.parent_process()
-    if playbook is not None and playbook.pid != pid:
-        raise Ended
-    return pid
-
-
-@contextlib.contextmanager
-def signals_raise() -> Iterator[None]:
-    """Have Ended raised by Ctrl-C and SIGTERM, which Ansible hands on to its workers."""
-
-    def end(_number: int, _frame: object) -> t.NoReturn:
-        raise Ended
-
-    before = {number: signal.signal(number, end) for number in (signal.SIGINT, signal.SIGTERM)}
-    try:
-        yield
-    finally:
-        for number, handler in before.items():
-            signal.signal(number, handler)
-
-
-def unreached(error: AnsibleConnectionFailure) -> str:
-    """Why a host cannot be reached, as a clause for a sentence."""
-    if "Failed to create temporary directory" in str(error):  # Ansible calls that unreachable, in five sentences
-        return "Ansible cannot create its temporary folder there (set ansible_remote_tmp to a writable folder)"
-    return f"the host cannot be reached ({' '.join(str(error).split()).rstrip('.')})"
-
-
-class ReachingAction(ActionBase):
-    """Base of action plugins that run the module of their own name, and fail where its host cannot be reached."""
-
-    TRANSFERS_FILES = False
-    _requires_connection = True
-    _supports_check_mode = True
-    _supports_async = False
-
-    def run(self, tmp: str | None = None, task_vars: dict[str, object] | None = None) -> dict[str, object]:
-        """Act, and turn a host that cannot be reached into a failed result."""
-        super().run(tmp, task_vars)
-        task_vars = task_vars or {}
-        try:
-            return self.act(task_vars)
-        except AnsibleConnectionFailure as error:
-            host = task_vars.get("inventory_hostname", "a host")
-            return {
-                "failed": True,
-                "unreached": True,
-                "msg": f"{host}: {unreached(error)}. Run cleanup.yml later if the run left anything.",
-            }
-
-    def act(self, task_vars: dict[str, object]) -> dict[str, t.Any]:
-        """Run the module."""
-        return dict(self._execute_module(task_vars=task_vars))
 
 
 class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
@@ -310,14 +139,14 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             f"test -O {quote(work_dir)} || {{ echo it belongs to another user; exit 1; }}; "
             f"rm -f {old} && touch {lease} && {{ printf %s {owner} >{lease}; }} 2>/dev/null || "
             f"test -f {lease} || exit 1; "
-            f"mkdir -p {JOBS} 2>/dev/null && test -w {JOBS} && echo {_MARK} || :"
+            f"mkdir -p {JOBS} 2>/dev/null && test -w {JOBS} && echo {MARK} || :"
         )
         if prepared.get("rc"):
             reason = (prepared.get("stderr") or prepared.get("stdout") or "").strip().splitlines()
             return self._failure(
                 f"the folder {work_dir} cannot be written ({reason[-1] if reason else 'no reason given'})"
             )
-        if _MARK not in str(prepared.get("stdout")):  # a home need not be writable
+        if MARK not in str(prepared.get("stdout")):  # a home need not be writable
             self._connection._shell.set_option("async_dir", work_dir)
         self._task.async_val = int(LONGEST if self.deadline_moves else limit)
         try:
@@ -331,7 +160,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
 
     def _end(self, work_dir: str, results_file: str, limit: float, playbook: int) -> dict[str, object]:
         """Wait for a module that runs; its result, or ``job`` where it goes on without this action."""
-        with contextlib.closing(_Progress(self.phase)) as progress:
+        with contextlib.closing(StepProgress(self.phase)) as progress:
             result = self._wait(work_dir, results_file, limit, playbook, progress)
         if "job" in result:
             return result
@@ -341,7 +170,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         return result
 
     def _wait(
-        self, work_dir: str, results_file: str, limit: float, playbook: int, progress: _Progress
+        self, work_dir: str, results_file: str, limit: float, playbook: int, progress: StepProgress
     ) -> dict[str, object]:
         """Poll until there is a result, or reason to give up."""
         shell = self._connection._shell
@@ -433,14 +262,6 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             "msg": f"The phase {self.phase} ended without a result: {reason}; its progress is recorded in {journal}. "
             "Run cleanup.yml to remove any leftovers.",
         }
-
-
-def _mapping(text: str) -> dict[str, object]:
-    try:
-        found = json.loads(text)
-    except ValueError:
-        return {}
-    return found if isinstance(found, dict) else {}
 
 
 def _seconds(value: object) -> float:

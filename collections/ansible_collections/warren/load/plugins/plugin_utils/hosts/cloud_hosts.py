@@ -13,9 +13,7 @@ import contextlib
 import datetime as dt
 import importlib.util
 import ipaddress
-import itertools
 import json
-import math
 import os
 import re
 import typing as t
@@ -25,17 +23,15 @@ from ansible.module_utils.compat.version import LooseVersion
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 
-from . import host_facts, other_regions, suitability
+from . import host_facts, suitability
 from .aws import Aws
 from .hetzner import Hetzner
-from .provider import ASLEEP, ROLES, STAMP, TAG, Facts, Findings, Plan, Provider, Row, moment
+from .provider import ROLES, STAMP, TAG, Facts, Provider
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
 NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?")
-BATCH = 20  # instances per launch request, which AWS grants or refuses as a whole
-CREATION_ORDER = ("manager", "generator", "worker")  # after a partial failure, only workers are missing
 NETWORK = "10.77.0.0/16"
 KEY_BYTES = 16384  # more than any SSH key file
 CLOUDS: dict[str, Provider] = {"aws": Aws(), "hetzner": Hetzner()}
@@ -264,155 +260,3 @@ def _key_flaw(path: str, cloud: Provider) -> str:
     if match[1] and cloud.key_types and match[1].removeprefix("ssh-") not in cloud.key_types:
         return f"has the type {clean(match[1])}, but {cloud.title} accepts only {' and '.join(cloud.key_types)} keys"
     return ""
-
-
-# ----------------------------------------------------------------------------------------- hosts that are there
-
-
-def rows(provider: str, machines: t.Iterable[t.Mapping[str, object]]) -> list[dict[str, str]]:
-    """Machines as the cloud's info module gives them, each as one row of strings, in the order of name and id."""
-    found = [CLOUDS[provider].row(machine) for machine in machines]
-    return sorted(
-        found, key=lambda row: (row["run"], ROLES.index(row["role"]) if row["role"] in ROLES else 9, row["id"])
-    )
-
-
-def expired(row: Row, now: dt.datetime) -> bool:
-    """Whether its time is over; a row without a readable expiry counts as over."""
-    end = moment(row["expires"])
-    return end is None or end <= now
-
-
-# --------------------------------------------------------------------------------------------------- the plan
-
-
-def plan(facts: Facts, there: t.Sequence[Row], now: dt.datetime) -> Plan:
-    """What hosts_up would make beside what is there: `missing` by role, `names`, `foreign`, `errors` and `text`.
-
-    ``facts``: what derive() gave, with `prices`, `ssh_from`, `image`, `network` and `capacity` from the role.
-    """
-    mine = [row for row in there if row["run"] == facts["name"]]
-    asleep = [row for row in mine if row["state"] in ASLEEP]
-    have = {role: [row for row in mine if row["role"] == role] for role in ROLES}
-    missing = {role: max(0, facts["counts"][role] - len(have[role])) for role in ROLES}
-    names = {role: _free_names(role, facts["counts"][role], have[role]) for role in CREATION_ORDER}
-    foreign = sorted({row["owner"] for row in mine} - {facts["owner"]})
-    cloud = CLOUDS[facts["provider"]]
-    limits = cloud.check_limits(facts, mine, missing)
-    suits = suitability.check(cloud, facts, mine, missing) if any(missing.values()) else Findings()
-    duplicate = other_regions.refusal(facts) if any(missing.values()) else []
-    errors = [*duplicate, *limits.errors, *suits.errors]
-    warnings = [*suits.warnings, *([] if duplicate else other_regions.notes(facts))]
-    facts = {**facts, "image": limits.values.get("image") or facts["image"]}
-    if cloud.terminates and (over := [row["id"] for row in asleep if (moment(row["expires"]) or now) < now]):
-        errors.append(
-            f"Stopped host {over[0]} has expired and would terminate when started: run hosts-down, then hosts-up."
-        )
-    before_login = 0 if have["manager"] else 1
-    after_login = {**missing, "manager": missing["manager"] - before_login}
-    return {
-        **limits.values,
-        "errors": errors,
-        "warnings": [f"Warning: {warning}" for warning in warnings],
-        "missing": missing,
-        "total": sum(missing.values()),
-        "before_login": before_login,  # hosts to create before the login is tested: one manager, unless one exists
-        "batches": [{"role": "manager", "count": 1}] * before_login
-        + [
-            {"role": role, "count": min(BATCH, after_login[role] - done)}
-            for role in CREATION_ORDER
-            for done in range(0, after_login[role], BATCH)
-        ],
-        "names": names,
-        "extra": {role: max(0, len(have[role]) - facts["counts"][role]) for role in ROLES},
-        "asleep": [row["id"] for row in asleep],
-        "foreign": foreign,
-        "text": "\n".join(_plan_lines(facts, have, missing, names, [*limits.lines, *suits.lines], now)),
-    }
-
-
-def _free_names(role: str, count: int, have: t.Sequence[Row]) -> list[str]:
-    """manager-1, manager-2 ... as far as they are not taken, to make up the number."""
-    taken = {row["name"] for row in have}
-    free = (name for number in range(1, count + len(have) + 1) if (name := f"{role}-{number}") not in taken)
-    return list(itertools.islice(free, max(0, count - len(have))))
-
-
-def _plan_lines(
-    facts: Facts,
-    have: t.Mapping[str, t.Sequence[Row]],
-    missing: t.Mapping[str, int],
-    names: t.Mapping[str, list[str]],
-    checked: t.Iterable[tuple[str, str]],
-    now: dt.datetime,
-) -> t.Iterator[str]:
-    cloud = CLOUDS[facts["provider"]]
-    yield f"Hosts of {facts['name']} on {facts['title']}, {facts['place']}, owner {facts['owner']}"
-    for role in ROLES:
-        there = f", {len(have[role])} there" if have[role] else ""
-        make = f"{missing[role]} to create" if missing[role] else "none to create"
-        kind = f"  {facts['types'][role]}" if missing[role] else ""
-        listed = f"  {_span(names[role])}" if missing[role] and cloud.names_hosts else ""
-        yield f"  {role + 's':<11} {make}{there}{kind}{listed}"
-    yield f"  {'image':<11} {clean(facts['image'])}"
-    yield from (f"  {name:<11} {clean(text)}" for name, text in checked)
-    yield f"  {'SSH from':<11} {', '.join(facts['ssh_from'])}, and from nowhere else"
-    yield f"  {'cost':<11} {cost(facts, missing)}"
-    end = moment(facts["expires"])
-    if end is not None:
-        hours = round((end - now).total_seconds() / 3600, 1)
-        yield f"  {'until':<11} {end:%Y-%m-%d %H:%M} UTC, in {hours:g} h: {cloud.at_expiry}"
-
-
-def _span(names: t.Sequence[str]) -> str:
-    return ", ".join(names) if len(names) <= 4 else f"{names[0]} … {names[-1]}"
-
-
-def cost(facts: Facts, missing: t.Mapping[str, int]) -> str:
-    """What the missing hosts cost, in words."""
-    unknown = sorted(
-        {facts["types"][role] for role in ROLES if missing[role] and facts["types"][role] not in facts["prices"]}
-    )
-    cloud = CLOUDS[facts["provider"]]
-    if unknown:
-        return (
-            f"unknown for {', '.join(unknown)}: give the hourly price in warren_load_machine_prices, such as -e "
-            f'\'{{"warren_load_machine_prices": {{"{unknown[0]}": 0.1}}}}\''
-        )
-    hour = math.fsum(missing[role] * facts["prices"][facts["types"][role]] for role in ROLES if missing[role])
-    hour += sum(missing.values()) * cloud.surcharge(facts)
-    currency, note = cloud.currency, cloud.cost_note(facts)
-    return f"about {hour:.2f} {currency} an hour, {hour * facts['hours']:.2f} {currency} until then ({note})"
-
-
-def table(there: t.Sequence[Row], now: dt.datetime, where: str) -> str:
-    """The hosts of all names as a table, forgotten ones marked and counted."""
-    if not there:
-        return f"No warren.load hosts exist ({where})."
-    over = [row for row in there if expired(row, now)]
-    head = ("name", "role", "host", "type", "state", "address", "place", "owner", "expires")
-    lines = [head, *(_cells(row, now) for row in there)]
-    widths = [max(len(line[column]) for line in lines) for column in range(len(head))]
-    text = ["  ".join(f"{cell:<{width}}" for cell, width in zip(line, widths, strict=True)).rstrip() for line in lines]
-    counted = f"{len(there)} host{'s' if len(there) != 1 else ''} ({where})"
-    if over:
-        runs = sorted({row["run"] for row in over})
-        counted += (
-            f", {len(over)} of them expired: playbook hosts-down -e warren_load_cluster={runs[0]} removes the hosts "
-            f"of {runs[0]}" + (f", and so on for {', '.join(runs[1:])}" if runs[1:] else "")
-        )
-    if regions := sorted({row["region"] for row in there if row.get("region")}):
-        counted += f". hosts-down removes the hosts in {', '.join(regions)} only if aws_ec2.yml names their region"
-    return "\n".join([*text, f"{counted}."])
-
-
-def _cells(row: Row, now: dt.datetime) -> tuple[str, ...]:
-    expires = moment(row["expires"])
-    if expires is None:
-        end = "EXPIRED (no readable date)"
-    else:
-        end = f"{expires:%Y-%m-%d %H:%M} UTC"
-        if expires <= now:
-            end = f"EXPIRED {end}"
-    cells = (row[key] for key in ("run", "role", "name", "type", "state", "address", "place", "owner"))
-    return (*(clean(cell) or "-" for cell in cells), end)

@@ -17,7 +17,7 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible_collections.warren.load.plugins.action import cleanup
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 from ansible_collections.warren.load.plugins.module_utils.ownership import lock
-from ansible_collections.warren.load.plugins.plugin_utils.actions import progress
+from ansible_collections.warren.load.plugins.plugin_utils.actions import progress, progress_display
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import (
     Lines,
     ProgressAction,
@@ -168,7 +168,7 @@ def screen(monkeypatch):
     monkeypatch.setattr("time.sleep", lambda seconds: setattr(clock, "now", clock.now + seconds))
     monkeypatch.setattr("ansible.plugins.action.ActionBase.run", lambda *args: {})
     display = type("Display", (), {"display": staticmethod(shown.append)})
-    monkeypatch.setattr(progress, "Display", display)
+    monkeypatch.setattr(progress_display, "Display", display)
     return shown
 
 

@@ -15,7 +15,12 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.warren.load.plugins.plugin_utils.hosts import aws, cloud_hosts, expiry
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import (
+    aws,
+    cloud_hosts,
+    cloud_plan,
+    expiry,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import Surroundings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import known
@@ -56,7 +61,7 @@ def plan(provider="aws", there=(), account=None, network=cloud_hosts.NETWORK, el
     settings = facts(provider, **values)
     assert settings["errors"] == []
     settings |= {"capacity": CAPACITY[provider] | (account or {}), "network": network, "elsewhere": elsewhere}
-    return cloud_hosts.plan(settings, there, NOW)
+    return cloud_plan.plan(settings, there, NOW)
 
 
 def refusal(*arguments, **values):

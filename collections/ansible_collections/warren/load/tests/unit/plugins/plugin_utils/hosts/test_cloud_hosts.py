@@ -13,7 +13,13 @@ import yaml
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.warren.load.plugins.plugin_utils.hosts import cloud_hosts, failures, hetzner
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import (
+    cloud_hosts,
+    cloud_listing,
+    cloud_plan,
+    failures,
+    hetzner,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SHORT_NAMES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
@@ -171,7 +177,7 @@ def test_an_inventory_without_its_file_is_a_sentence() -> None:
 def test_only_what_is_missing_is_planned_and_paid_for() -> None:
     settings = facts(workers=3, warren_load_ssh_from="203.0.113.7")
     there = [row("manager", f"i-{number}") for number in range(3)] + [row("worker", "i-9"), row("worker", run="other")]
-    plan = cloud_hosts.plan(settings, there, NOW)
+    plan = cloud_plan.plan(settings, there, NOW)
     assert plan["missing"] == {"manager": 0, "worker": 2, "generator": 1}
     assert plan["total"] == 3
     assert plan["foreign"] == []
@@ -182,24 +188,24 @@ def test_only_what_is_missing_is_planned_and_paid_for() -> None:
 
 
 def test_names_are_made_up_to_the_number_beside_those_that_are_taken() -> None:
-    plan = cloud_hosts.plan(facts("hetzner", workers=3), [row("worker", "worker-2")], NOW)
+    plan = cloud_plan.plan(facts("hetzner", workers=3), [row("worker", "worker-2")], NOW)
     assert plan["names"]["worker"] == ["worker-1", "worker-3"]
     assert plan["extra"] == {"manager": 0, "worker": 0, "generator": 0}
 
 
 def test_what_is_another_owners_too_much_or_asleep_is_told() -> None:
     there = [row("manager", "i-1", owner="you"), row("manager", "i-2", state="stopped")]
-    plan = cloud_hosts.plan(facts(managers=1), there, NOW)
+    plan = cloud_plan.plan(facts(managers=1), there, NOW)
     assert (plan["foreign"], plan["extra"]["manager"], plan["asleep"]) == (["you"], 1, ["i-2"])
 
 
 def test_an_unknown_price_is_no_number() -> None:
-    plan = cloud_hosts.plan(facts(warren_load_machine_types="x9.huge"), [], NOW)
+    plan = cloud_plan.plan(facts(warren_load_machine_types="x9.huge"), [], NOW)
     assert "cost        unknown for x9.huge: give the hourly price in warren_load_machine_prices" in plan["text"]
     settings = facts(
         warren_load_machine_types="x9.huge", warren_load_machine_prices={"x9.huge": 10}, managers=1, workers=0
     )
-    assert "about 20.01 USD an hour" in cloud_hosts.plan(settings, [], NOW)["text"]
+    assert "about 20.01 USD an hour" in cloud_plan.plan(settings, [], NOW)["text"]
 
 
 def test_the_table_marks_what_has_expired() -> None:
@@ -208,12 +214,12 @@ def test_the_table_marks_what_has_expired() -> None:
         row("worker", "i-2", expires="20261123T110000Z", run="old"),
         row("worker", expires="?"),
     ]
-    text = cloud_hosts.table(there, NOW, "eu-central-1")
+    text = cloud_listing.table(there, NOW, "eu-central-1")
     assert "EXPIRED 2026-11-23 11:00 UTC" in text
     assert "EXPIRED (no readable date)" in text
     assert text.count("EXPIRED") == 2
     assert text.splitlines()[-1].startswith("3 hosts (eu-central-1), 2 of them expired: playbook hosts-down -e")
-    assert cloud_hosts.table([], NOW, "x") == "No warren.load hosts exist (x)."
+    assert cloud_listing.table([], NOW, "x") == "No warren.load hosts exist (x)."
 
 
 @pytest.mark.parametrize(
@@ -279,7 +285,7 @@ def test_rows_come_from_what_the_modules_return() -> None:
         "placement": {"availability_zone": "eu-central-1a"},
         "tags": {"warren-load-run": "a", "warren-load-role": "worker"},
     }
-    (one,) = cloud_hosts.rows("aws", [aws])
+    (one,) = cloud_listing.rows("aws", [aws])
     assert (one["run"], one["role"], one["name"], one["address"], one["place"]) == (
         "a",
         "worker",
@@ -288,7 +294,7 @@ def test_rows_come_from_what_the_modules_return() -> None:
         "eu-central-1a",
     )
     server = {"id": 5, "name": "a-worker-1", "status": "off", "labels": {"warren-load-host": "worker-1"}}
-    (one,) = cloud_hosts.rows("hetzner", [server])
+    (one,) = cloud_listing.rows("hetzner", [server])
     assert (one["id"], one["name"], one["state"], one["run"]) == ("5", "worker-1", "off", "")
 
 

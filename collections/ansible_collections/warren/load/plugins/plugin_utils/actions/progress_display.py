@@ -1,0 +1,108 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Show a step's progress as log lines or as a live row. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import math
+import time
+import typing as t
+
+from ansible.utils.display import Display
+
+from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import NAME, Board, Row
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable
+
+
+FIRST_LINE = 1.0  # seconds until the first progress line, so that a quick step prints only its last
+LINE = 15.0  # seconds between two progress lines in a log
+
+
+class Lines:
+    """Decides when a progress line is due. ``clock`` in seconds."""
+
+    def __init__(self, phase: str, show: Callable[[str], None], clock: Callable[[], float] = time.monotonic) -> None:
+        self._phase = phase
+        self._show = show
+        self._clock = clock
+        self._text = ""
+        self._shown = ""
+        self._changed_at = clock()
+        self._shown_at = self._changed_at + FIRST_LINE - LINE
+
+    def update(self, text: str, *, last: bool = False, left: str = "") -> None:
+        """Show ``text`` and the time ``left`` if the last line is old enough, and at the end in any case."""
+        now = self._clock()
+        if text != self._text:
+            self._text, self._changed_at = text, now
+        if not text:
+            return
+        if last:
+            line = text
+        elif now - self._shown_at < LINE:
+            return
+        elif now - self._changed_at >= LINE:
+            line = f"{text} (unchanged for {now - self._changed_at:.0f} s)"
+        else:
+            line = f"{text}, {left}" if left else text
+        if not (last and line == self._shown):
+            self._shown, self._shown_at = line, now
+            self._show(f"{self._phase:<{NAME}} {line}")
+
+
+class StepProgress:
+    """Shows the progress of one step: as a row of the terminal's Board if there is one, else as plain lines."""
+
+    def __init__(self, step: str) -> None:
+        self._step = step
+        self._display = Display()
+        self._live = Board.active is not None
+        self._lines = Lines(step, self._print, time.monotonic)
+        self._begun = time.monotonic()
+        self._counting: tuple[object, int] | None = None
+        self._start = (self._begun, 0)  # when the count began to rise, and from where
+
+    def update(self, text: str, status: dict[str, object]) -> None:
+        done, total = (value if isinstance(value := status.get(key), int) else 0 for key in ("done", "total"))
+        seconds = self._seconds_left(done, total, status.get("unit"))
+        left = "" if seconds is None else f"{_clock_text(seconds)} left"
+        self._lines.update(text, left=left)
+        if self._live:
+            percent = max(0, 100 * done // total) if total > 0 else None
+            elapsed = f"{_clock_text(time.monotonic() - self._begun)} so far"
+            self._display.display(
+                Row(self._step, text or "starting", percent, left or elapsed).encode(), screen_only=True
+            )
+
+    def close(self, text: str = "") -> None:
+        """Remove the row, and print ``text`` as the step's last line."""
+        if self._live:
+            self._live = False
+            self._display.display(Row(self._step).encode(), screen_only=True)
+            self._lines = Lines(self._step, self._print, time.monotonic)  # the screen has seen none of its lines
+        self._lines.update(text, last=True)
+
+    def _print(self, line: str) -> None:
+        if self._live:
+            self._display.display(line, log_only=True)
+        else:
+            self._display.display(line)
+
+    def _seconds_left(self, done: int, total: int, unit: object) -> float | None:
+        now = time.monotonic()
+        if (unit, total) != self._counting or not done or done < self._start[1]:
+            self._counting, self._start = (unit, total), (now, done)
+        since, first = self._start
+        if done >= total:
+            return None
+        if unit == "s":
+            return total - done
+        return (total - done) * (now - since) / (done - first) if done > first else None
+
+
+def _clock_text(seconds: float) -> str:
+    minutes, rest = divmod(math.ceil(seconds), 60)
+    return f"{minutes // 60}:{minutes % 60:02}:{rest:02}" if minutes >= 60 else f"{minutes}:{rest:02}"

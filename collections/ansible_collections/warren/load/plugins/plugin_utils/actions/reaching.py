@@ -1,0 +1,48 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The base of action plugins for which an unreachable host is a failure. PRIVATE to the collection.
+
+Ansible's own "unreachable" status skips rescue sections, but a run must still write its results and its verdict.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible.errors import AnsibleConnectionFailure
+from ansible.plugins.action import ActionBase
+
+
+def unreached(error: AnsibleConnectionFailure) -> str:
+    """Why a host cannot be reached, as a clause for a sentence."""
+    if "Failed to create temporary directory" in str(error):  # Ansible calls that unreachable, in five sentences
+        return "Ansible cannot create its temporary folder there (set ansible_remote_tmp to a writable folder)"
+    return f"the host cannot be reached ({' '.join(str(error).split()).rstrip('.')})"
+
+
+class ReachingAction(ActionBase):
+    """Base of action plugins that run the module of their own name, and fail where its host cannot be reached."""
+
+    TRANSFERS_FILES = False
+    _requires_connection = True
+    _supports_check_mode = True
+    _supports_async = False
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, object] | None = None) -> dict[str, object]:
+        """Act, and turn a host that cannot be reached into a failed result."""
+        super().run(tmp, task_vars)
+        task_vars = task_vars or {}
+        try:
+            return self.act(task_vars)
+        except AnsibleConnectionFailure as error:
+            host = task_vars.get("inventory_hostname", "a host")
+            return {
+                "failed": True,
+                "unreached": True,
+                "msg": f"{host}: {unreached(error)}. Run cleanup.yml later if the run left anything.",
+            }
+
+    def act(self, task_vars: dict[str, object]) -> dict[str, t.Any]:
+        """Run the module."""
+        return dict(self._execute_module(task_vars=task_vars))

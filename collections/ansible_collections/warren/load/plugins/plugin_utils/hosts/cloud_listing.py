@@ -1,0 +1,61 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""List the cloud hosts that exist. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import datetime as dt
+import typing as t
+
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
+
+from .cloud_hosts import CLOUDS
+from .provider import ROLES, Row, moment
+
+
+def rows(provider: str, machines: t.Iterable[t.Mapping[str, object]]) -> list[dict[str, str]]:
+    """Machines as the cloud's info module gives them, each as one row of strings, in the order of name and id."""
+    found = [CLOUDS[provider].row(machine) for machine in machines]
+    return sorted(
+        found, key=lambda row: (row["run"], ROLES.index(row["role"]) if row["role"] in ROLES else 9, row["id"])
+    )
+
+
+def expired(row: Row, now: dt.datetime) -> bool:
+    """Whether its time is over; a row without a readable expiry counts as over."""
+    end = moment(row["expires"])
+    return end is None or end <= now
+
+
+def table(there: t.Sequence[Row], now: dt.datetime, where: str) -> str:
+    """The hosts of all names as a table, forgotten ones marked and counted."""
+    if not there:
+        return f"No warren.load hosts exist ({where})."
+    over = [row for row in there if expired(row, now)]
+    head = ("name", "role", "host", "type", "state", "address", "place", "owner", "expires")
+    lines = [head, *(_cells(row, now) for row in there)]
+    widths = [max(len(line[column]) for line in lines) for column in range(len(head))]
+    text = ["  ".join(f"{cell:<{width}}" for cell, width in zip(line, widths, strict=True)).rstrip() for line in lines]
+    counted = f"{len(there)} host{'s' if len(there) != 1 else ''} ({where})"
+    if over:
+        runs = sorted({row["run"] for row in over})
+        counted += (
+            f", {len(over)} of them expired: playbook hosts-down -e warren_load_cluster={runs[0]} removes the hosts "
+            f"of {runs[0]}" + (f", and so on for {', '.join(runs[1:])}" if runs[1:] else "")
+        )
+    if regions := sorted({row["region"] for row in there if row.get("region")}):
+        counted += f". hosts-down removes the hosts in {', '.join(regions)} only if aws_ec2.yml names their region"
+    return "\n".join([*text, f"{counted}."])
+
+
+def _cells(row: Row, now: dt.datetime) -> tuple[str, ...]:
+    expires = moment(row["expires"])
+    if expires is None:
+        end = "EXPIRED (no readable date)"
+    else:
+        end = f"{expires:%Y-%m-%d %H:%M} UTC"
+        if expires <= now:
+            end = f"EXPIRED {end}"
+    cells = (row[key] for key in ("run", "role", "name", "type", "state", "address", "place", "owner"))
+    return (*(clean(cell) or "-" for cell in cells), end)
