@@ -43,7 +43,7 @@ __all__ = ["CallbackTaskResult", "DataLoader", "EncryptedString", "InventoryData
 
 class QuotedAsyncPython(ActionBase):
     def _configure_module(self, *args: object, **words: object) -> tuple[object, str]:
-        """Start a Python whose path needs quoting through sh: ansible-core 2.19 splits that path in async tasks."""
+        """Start Python through sh if its path needs quoting: ansible-core 2.19 splits that path in async tasks."""
         built, path = super()._configure_module(*args, **words)
         python = (built.shebang or "").removeprefix("#!")
         if self._task.async_val and shlex.quote(python) != python:
@@ -54,7 +54,7 @@ class QuotedAsyncPython(ActionBase):
 
 
 def module_result(action: ActionBase, output: str, decoded: dict[str, object]) -> dict[str, object]:
-    """A module's output with its warnings and errors as Ansible can show them, or else ``decoded``."""
+    """Parse a module's ``output`` as Ansible does, so that its warnings are shown. Fall back to ``decoded``."""
     try:
         parsed = action._parse_returned_data({"stdout": output, "stderr": "", "rc": 0}, "legacy")
         # A dict in ansible-core 2.19, an object in 2.21.
@@ -64,12 +64,12 @@ def module_result(action: ActionBase, output: str, decoded: dict[str, object]) -
 
 
 def pipelines(action: ActionBase) -> bool:
-    """Whether the action's modules are sent through standard input."""
+    """Return whether pipelining is on, which sends modules through standard input."""
     return action._is_pipelining_enabled("new")
 
 
 def raw_host_vars(hostvars: Mapping[str, Variables], host: str) -> tuple[Variables, Callable[[object], object]]:
-    """A host's untemplated variables, and a function that templates a value. ``hostvars[host]`` would run lookups."""
+    """Return a host's untemplated variables and a function to template them. ``hostvars[host]`` would run lookups."""
     if not isinstance(hostvars, HostVars):
         return hostvars[host], lambda value: value
     raw = hostvars.raw_get(host)
@@ -77,7 +77,7 @@ def raw_host_vars(hostvars: Mapping[str, Variables], host: str) -> tuple[Variabl
 
 
 def task_id(task: Task) -> str:
-    """An id that all copies of a task share."""
+    """Return the id that all copies of a task share."""
     return task._uuid
 
 
@@ -86,23 +86,23 @@ def playbook_path(playbook: Playbook) -> str:
 
 
 def first_host(variable_manager: VariableManager) -> Host | None:
-    """The first host of the inventory regardless of --limit, or None."""
+    """Return the inventory's first host regardless of --limit, or None if there is none."""
     inventory = getattr(variable_manager, "_inventory", None)
     return next(iter(inventory.get_hosts(ignore_limits=True)), None) if inventory else None
 
 
 def parsed_inventories(hostvars: HostVars) -> set[str]:
-    """The inventory sources that Ansible parsed. Parsing them again would repeat every call to a cloud."""
+    """Return the inventory sources that Ansible has parsed. Parsing them again would repeat the cloud API calls."""
     return set(hostvars._inventory._inventory.processed_sources)
 
 
 def inventory_entries(folder: str) -> list[str]:
-    """The names in an inventory folder that Ansible does not ignore."""
+    """Return the entries of an inventory folder that Ansible does not ignore."""
     return [name for name in sorted(os.listdir(folder)) if not IGNORED.search(os.fsencode(name))]
 
 
 def modules_in(path: str, task: Task, loader: DataLoader) -> list[str]:
-    """The modules that a task file calls. ValueError with the file, the line and the reason if Ansible rejects it."""
+    """Return the modules that a task file calls. Raises ValueError with the file and line if Ansible rejects it."""
     play = {"hosts": "localhost", "tasks": [{"ansible.builtin.import_tasks": path}]}
     try:
         tasks = list(_tasks(Play.load(play, variable_manager=task.get_variable_manager(), loader=loader).tasks))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Where this collection is, which version it has, and where its results go."""
+"""The collection's path and version, and the default folder for results."""
 
 from __future__ import annotations
 
@@ -15,15 +15,15 @@ COLLECTION = str(Path(os.path.abspath(__file__)).parents[3])
 
 
 def caller_folder() -> str:
-    """The folder in which the playbook was started; modules on this machine run in the playbook's own."""
+    """Return the folder in which the user started the playbook. Local modules run in the playbook's folder instead."""
     try:
         return os.getcwd()
-    except OSError:  # it was removed meanwhile
+    except OSError:  # the folder has been deleted
         return "/"
 
 
 def results_home() -> str:
-    """results/ beside the playbooks of the checkout that the collection is in, or else in the current directory."""
+    """Return the default results folder: in the collection's git checkout, or else in the current directory."""
     checkout = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(COLLECTION))))
     if os.path.isdir(os.path.join(checkout, "playbooks")) and os.path.isdir(os.path.join(checkout, "inventories")):
         return os.path.join(checkout, "results")
@@ -31,7 +31,7 @@ def results_home() -> str:
 
 
 def collection_version() -> str:
-    """The version of the collection, as it was installed or as its source says; empty where neither is there."""
+    """Return the collection's version from MANIFEST.json or galaxy.yml, or "" if neither can be read."""
     try:
         manifest = json.loads((Path(COLLECTION) / "MANIFEST.json").read_bytes())
         return str(manifest["collection_info"]["version"])

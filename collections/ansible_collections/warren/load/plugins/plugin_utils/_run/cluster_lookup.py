@@ -26,8 +26,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory imp
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import RunningNode, Settings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
-# What an inventory says of a host and no task changes. Asking Ansible for a host's variables takes 2 ms, and every host
-# asks for every other's.
+# Inventory variables that no task changes. They are cached, because fetching a host's variables takes 2 ms and every
+# host reads those of every other host.
 SETTLED = (
     "ansible_connection",
     "ansible_host",
@@ -42,15 +42,15 @@ SETTLED = (
     "warren_load_raft_address",
     "warren_load_worker_kind",
 )
-# What one task finds out, and none changes.
+# Variables that one task registers and that never change afterwards.
 FOUND_ONCE = ("cluster_login",)
-_settled: dict[str, dict[str, object]] = {}
-_found: dict[tuple[str, str], object] = {}
+_settled_cache: dict[str, dict[str, object]] = {}
+_found_once_cache: dict[tuple[str, str], object] = {}
 CONTROLLER_ONLY = ("ansible", "junit-xml", "plotly")
 
 
 def running(directory: str) -> list[RunningNode]:
-    """The programs that module process keeps below the directory, in the order of their nodes' names."""
+    """Return the running processes that module `process` started below ``directory``, sorted by node name."""
     found: list[RunningNode] = []
     for node in sorted(os.listdir(directory)) if os.path.isdir(directory) else []:
         record = identity.running_record(os.path.join(directory, node, "pid.json"))
@@ -61,13 +61,13 @@ def running(directory: str) -> list[RunningNode]:
 
 @functools.cache
 def lost(directory: str) -> list[str]:
-    """The nodes that run although their pid files are gone. To look once is enough: we start none like that."""
+    """Return the nodes that are running without a pid file. Cached, because nodes that we start always have one."""
     nodes = identity.marked_nodes(directory)
     return [node for node in nodes if not os.path.exists(os.path.join(directory, node, "pid.json"))]
 
 
 def unsafe(directory: str) -> str:
-    """A sentence if others could have put something there, or if somebody has; empty where it can be used."""
+    """Return an error if another user could write to ``directory`` or has written to it, or "" if it is safe."""
     try:
         return state_folder.foreign(directory)
     except state_folder.StateFolderError as error:
@@ -77,7 +77,7 @@ def unsafe(directory: str) -> str:
 
 
 class HostVariables(Mapping[str, Variables]):
-    """The hosts' variables, looked up only when one is asked for that may have changed."""
+    """A view of ``hostvars`` that caches the variables that cannot change."""
 
     def __init__(self, host_vars: Mapping[str, Variables]) -> None:
         self._host_vars = host_vars
@@ -93,7 +93,7 @@ class HostVariables(Mapping[str, Variables]):
 
 
 class OneHost(Mapping[str, object]):
-    """A host's variables; those that are settled are asked for once."""
+    """One host's variables. Those in SETTLED and FOUND_ONCE are fetched only once."""
 
     def __init__(self, host: str, host_vars: Mapping[str, Variables]) -> None:
         self._host = host
@@ -101,17 +101,17 @@ class OneHost(Mapping[str, object]):
 
     def __getitem__(self, name: str) -> object:
         if name in FOUND_ONCE:
-            if (self._host, name) not in _found:
-                _found[self._host, name] = self._host_vars[self._host][name]
-            return _found[self._host, name]
+            if (self._host, name) not in _found_once_cache:
+                _found_once_cache[self._host, name] = self._host_vars[self._host][name]
+            return _found_once_cache[self._host, name]
         if name not in SETTLED:
             return self._host_vars[self._host][name]
-        if self._host not in _settled:
+        if self._host not in _settled_cache:
             own = self._host_vars.get(self._host) or {}
             if not own:
-                raise KeyError(name)  # it may be added later
-            _settled[self._host] = {each: own[each] for each in SETTLED if each in own}
-        return _settled[self._host][name]
+                raise KeyError(name)  # do not cache this: the host may be added later
+            _settled_cache[self._host] = {each: own[each] for each in SETTLED if each in own}
+        return _settled_cache[self._host][name]
 
     def __iter__(self) -> t.Iterator[str]:
         return iter(self._host_vars.get(self._host) or {})
@@ -121,7 +121,7 @@ class OneHost(Mapping[str, object]):
 
 
 def requirements() -> list[str]:
-    """What the generator's Python needs: the collection's requirements without the controller's own."""
+    """Return the Python requirements of a generator: the collection's, except those that only the controller needs."""
     with open(os.path.join(COLLECTION, "requirements.txt"), encoding="utf-8") as stream:
         lines = [line.split("#")[0].strip() for line in stream]
     return [line for line in lines if line and not line.startswith(CONTROLLER_ONLY)]
@@ -130,9 +130,9 @@ def requirements() -> list[str]:
 def derive(
     variables: Variables, templar: Templar, loader: DataLoader, changes: Mapping[str, object] | None = None
 ) -> Settings:
-    """The lookup's dictionary. ``changes``: settings without their prefix that win over all variables."""
-    host = magic(variables).get("inventory_hostname", "localhost")  # for the hosts of a play there is none
-    host_vars = magic(variables).get("hostvars") or {}  # a syntax check has none
+    """Return the result of lookup `cluster`. ``changes`` are unprefixed settings that override all variables."""
+    host = magic(variables).get("inventory_hostname", "localhost")  # undefined while a play's `hosts` is templated
+    host_vars = magic(variables).get("hostvars") or {}  # undefined during a syntax check
     around = Surroundings(
         host=host,
         local=templar.template(variables.get("ansible_connection", "")) == "local"
@@ -162,13 +162,13 @@ def derive(
 
 
 def typed(variables: Variables, templar: Templar, loader: DataLoader) -> set[str]:
-    """The settings on the command line, without their prefix."""
+    """Return the names of the settings that were given with -e, without their prefix."""
     names = (SHORT_NAMES.get(name, name) for name in load_extra_vars(loader))
     return {name.removeprefix("warren_load_") for name in names if name.startswith("warren_load_")}
 
 
 def scenario(variables: Variables, templar: Templar, loader: DataLoader) -> files.Scenario:
-    """The playbook's scenario: variable load_scenario names a built-in one, or is empty. Raises ScenarioError."""
+    """Return the built-in scenario that load_scenario names, or the user's if that is empty. Raises ScenarioError."""
     if name := templar.template(variables.get("load_scenario", files.DEFAULT)):
         return files.built_in(str(name))
     given = public_variables(templar, loader, variables).get("scenario_file")
@@ -183,7 +183,7 @@ def scenario(variables: Variables, templar: Templar, loader: DataLoader) -> file
 def _scenario_settings(
     variables: Variables, templar: Templar, loader: DataLoader
 ) -> tuple[dict[str, tuple[object, str]], list[str]]:
-    """The scenario's own defaults, each with its place in the file, and what is wrong with the file."""
+    """Return the scenario's default settings, each with its file and line, and any errors in the scenario file."""
     if "load_scenario" not in variables:
         return {}, []
     try:

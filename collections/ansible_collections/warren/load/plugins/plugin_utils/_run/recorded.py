@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the results record of a run's settings: ``run.settings`` and ``run.digests``. PRIVATE to the collection."""
+"""Collect the settings that a run records in its results: ``run.settings`` and ``run.digests``.
+
+PRIVATE to the collection.
+"""
 
 from __future__ import annotations
 
@@ -30,20 +33,21 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.values import
 from . import cluster_lookup
 
 DIGESTED = ("services_file", "scenario_file", "objectives_file")
-PATHS = ("binary", "wheels", "image_archive", "services_file", "objectives_file", "results_dir")  # made absolute
+# Recorded as absolute paths.
+PATHS = ("binary", "wheels", "image_archive", "services_file", "objectives_file", "results_dir")
 PER_NODE = OF_NODES | {"binary"}  # hosts may need different builds
 
 
 def of_run(
     variables: Variables, templar: Templar, loader: DataLoader, cluster: Mapping[str, object]
 ) -> dict[str, t.Any]:
-    """``{settings, digests}``, from the generator's variables and its result of lookup ``cluster``."""
+    """Return ``{settings, digests}`` from the generator's variables and its result of lookup `cluster`."""
     scenario = cluster_lookup.scenario(variables, templar, loader)
     public = public_variables(templar, loader, variables, scenario.settings)
     paths = {name: str(cluster[name]) for name in PATHS if cluster[name]}
     from_file = not templar.template(variables.get("load_scenario", files.DEFAULT))
     read = paths | ({"scenario_file": scenario.path} if from_file else {})
-    built_in = public.get("scenario_file") in files.built_in_names()  # its name says more than its path
+    built_in = public.get("scenario_file") in files.built_in_names()  # record a built-in scenario by name, not by path
     found = changed(public, _vaulted(variables), paths if built_in else read)
     digests = digests_of({name: read[name] for name in DIGESTED if name in read})
     if "scenario_file" in digests and (tasks := digests_of({one.tasks: one.tasks for one in scenario.each_step()})):
@@ -64,7 +68,7 @@ def of_run(
 
 
 def given(public: Public, vaulted: Collection[str] = ()) -> dict[str, object]:
-    """The parsed value of each setting that is given, without secrets."""
+    """Return the parsed value of each setting that is set, with secrets removed."""
     return {
         name: REMOVED if name in vaulted or is_secret(name) else _without_credentials(public.get(name))
         for name in SETTINGS
@@ -73,7 +77,7 @@ def given(public: Public, vaulted: Collection[str] = ()) -> dict[str, object]:
 
 
 def changed(public: Public, vaulted: Collection[str] = (), paths: Mapping[str, str] | None = None) -> dict[str, object]:
-    """Those of given() that differ from their default. ``paths``: the absolute form of those that name a file."""
+    """Return the settings that differ from their default. ``paths`` has the absolute paths of file settings."""
     found = {name: value for name, value in given(public, vaulted).items() if value != _default(name)}
     return found | {
         name: _without_credentials(path) for name, path in (paths or {}).items() if found.get(name, REMOVED) != REMOVED
@@ -81,7 +85,7 @@ def changed(public: Public, vaulted: Collection[str] = (), paths: Mapping[str, s
 
 
 def of_node(host: str, own: Variables, common: Variables) -> dict[str, object]:
-    """``{name@host: value}`` where a node reads another value than the inventory gives the generator (``common``)."""
+    """Return ``{name@host: value}`` for each per-node setting whose value differs from the generator's (``common``)."""
     return {
         f"{name}@{host}": value
         for name, value in own.items()
@@ -90,10 +94,13 @@ def of_node(host: str, own: Variables, common: Variables) -> dict[str, object]:
 
 
 def digests_of(paths: Mapping[str, str]) -> dict[str, str]:
-    """The SHA-256 of each file that can be read. A vault is not decrypted: its digest would help to guess secrets."""
+    """Return the SHA-256 of each readable file.
+
+    A vault is not decrypted, because a digest of its plain text would help to guess the secrets.
+    """
     found = {}
     for name, path in paths.items():
-        with contextlib.suppress(OSError):  # whoever reads the file reports that
+        with contextlib.suppress(OSError):  # the code that uses the file reports the error
             if Path(path).is_file():
                 with Path(path).open("rb") as stream:
                     found[name] = hashlib.file_digest(stream, "sha256").hexdigest()
@@ -101,7 +108,7 @@ def digests_of(paths: Mapping[str, str]) -> dict[str, str]:
 
 
 def _default(name: str) -> object:
-    """None where the default depends on the case."""
+    """Return a setting's declared default, or None if its default depends on other settings."""
     setting = SETTINGS[name]
     return None if setting.default is None else setting.parse(setting.default)
 

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read a scenario file and check its form. docs/scenarios.md describes the format. PRIVATE to the collection."""
+"""Read a scenario file and validate its structure. docs/scenarios.md describes the format.
+
+PRIVATE to the collection.
+"""
 
 from __future__ import annotations
 
@@ -27,21 +30,21 @@ KEYS = ("name", "description", "judge_as", "settings", "steps", "objectives")
 STEP_KEYS = ("id", "phase", "tasks", "with", "timeout", "repeat", "beside")
 NAME = re.compile(r"[a-z0-9][a-z0-9_-]{0,39}")
 STEP_ID = re.compile(r"[a-z][a-z0-9_]{0,23}")  # a JMESPath identifier; later rounds get -2, -3, ...
-# Every run has these besides its steps.
+# Names of the parts that every run has, which a step cannot use as its id.
 RESERVED = ("preflight", "lock", "plan", "resources", "cleanup", "judge", "report", "profiles")
-# What `settings` may hold: the load and how it is measured, but not the cluster or this machine.
+# The settings that a scenario may set: those of the load and its measurement, but not of the cluster or the controller.
 SETTINGS = sorted(
     {name for phase in PHASES.values() for name in (*phase.settings, *phase.run_settings)}
     | {"scale", ROUNDS, "image", "services_file", "objectives_file", "fail_at", "fault_target", "cleanup_deadline"}
     | {"all_targets"}
     | {"profile", "profile_seconds", "profile_interval", "memory_profile_rate"}
 )
-DEEPEST = 3  # groups within groups
+DEEPEST = 3  # maximum nesting depth of steps
 MOST_STEPS = 2000
 
 
 class ScenarioError(Exception):
-    """A scenario that cannot run. str() names the file, the line and the remedy."""
+    """A scenario is invalid. The message gives the file, the line and the remedy."""
 
 
 @dataclasses.dataclass
@@ -56,7 +59,7 @@ class Entry:
 
     @property
     def given(self) -> dict[str, t.Any]:
-        """Its `with`."""
+        """The settings in the step's `with`."""
         return self.source.get("with") or {}
 
     @property
@@ -66,7 +69,7 @@ class Entry:
 
 @dataclasses.dataclass
 class Scenario:
-    """A scenario file whose form is right. `expansion.expand` checks what depends on settings."""
+    """A scenario file with a valid structure. `expansion.expand` does the checks that depend on settings."""
 
     path: str
     name: str = ""
@@ -76,18 +79,18 @@ class Scenario:
     objectives: list[dict[str, t.Any]] = dataclasses.field(default_factory=list)
 
     def place(self, container: object, key: object = None) -> str:
-        """File and line of a mapping or list, or of one of its items."""
+        """Return the file and line of a mapping or list, or of its item ``key``, for a message."""
         return f"{self.path}, line {user_yaml.line_of(container, key)}"
 
     def error(self, container: object, key: object, problem: str) -> ScenarioError:
         return ScenarioError(untrusted.line(f"{self.place(container, key)}: {problem}"))
 
     def beside_file(self, path: str) -> str:
-        """A path as the file means it."""
+        """Resolve ``path`` against the scenario file's folder."""
         return os.path.normpath(os.path.join(os.path.dirname(self.path), os.path.expanduser(path)))
 
     def each_step(self, entries: list[Entry] | None = None) -> Iterator[Entry]:
-        """The steps in the order of the file, without their groups."""
+        """Yield the steps in file order, with groups flattened."""
         for entry in self.steps if entries is None else entries:
             yield from self.each_step(entry.steps) if entry.steps else [entry]
 
@@ -97,7 +100,7 @@ def built_in_names() -> list[str]:
 
 
 def built_in(name: str) -> Scenario:
-    """A scenario of the collection. Raises ScenarioError."""
+    """Return the built-in scenario ``name``. Raises ScenarioError."""
     if name not in built_in_names():
         raise ScenarioError(f"There is no built-in scenario {name!r}: {suggest(name, built_in_names())}")
     path = BUILT_IN / f"{name}.yml"
@@ -105,7 +108,7 @@ def built_in(name: str) -> Scenario:
 
 
 def load(path: str, read_text: Callable[[str], str]) -> Scenario:
-    """A user's scenario. ``read_text`` reads a file, also from a vault. Raises ScenarioError."""
+    """Read a user's scenario file. ``read_text`` decrypts a vault. Raises ScenarioError."""
     if not os.path.isfile(path):
         raise ScenarioError(
             f"warren_load_scenario_file is {path}, which is not a file: correct the path, or name a built-in scenario "
@@ -118,7 +121,7 @@ def load(path: str, read_text: Callable[[str], str]) -> Scenario:
 
 
 def parse(text: str, path: str) -> Scenario:
-    """Raises ScenarioError for the first thing that is wrong, or user_yaml.YamlError."""
+    """Parse the text of a scenario. Raises ScenarioError or user_yaml.YamlError at the first error."""
     scenario, documents = Scenario(path), user_yaml.parse(text, path)
     if len(documents) > 1:
         raise scenario.error(
@@ -136,7 +139,7 @@ def parse(text: str, path: str) -> Scenario:
     if not NAME.fullmatch(scenario.name):
         raise scenario.error(top, "name", "write the name with at most 40 lower-case letters, digits and hyphens.")
     if scenario.name in built_in_names() and Path(path).parent != BUILT_IN:
-        scenario.name = f"my-{scenario.name}"  # results of a changed copy must not pass for the built-in scenario's
+        scenario.name = f"my-{scenario.name}"  # keep a modified copy's results apart from the built-in's
     scenario.settings = _mapping(scenario, top, "settings")
     _match_case(scenario.settings, SETTINGS)
     for name, value in scenario.settings.items():
@@ -159,7 +162,7 @@ def parse(text: str, path: str) -> Scenario:
 
 
 def suggest(word: object, known: Collection[str]) -> str:
-    """The remedy for a word that is not known."""
+    """Return a hint for an unknown word: the closest known word, or else the list of all of them."""
     text = str(word).lower().removeprefix("warren_load_")
     near = [one for one in known if one.endswith(f"_{text}")] or difflib.get_close_matches(text, known, 1)
     return f"did you mean {near[0]}?" if near else f"use one of {', '.join(known)}."
@@ -210,14 +213,14 @@ def _step(scenario: Scenario, item: dict[str, object]) -> Entry:
 
 
 def _match_case(settings: dict[str, object], known: Collection[str]) -> None:
-    """Give the names of settings, and values that are one of a few choices, their declared letter case."""
+    """Normalise the letter case of setting names, and of values that must be one of several choices."""
     user_yaml.match_keys(settings, known)
     for name in settings.keys() & declarations.SETTINGS.keys():
         settings[name] = user_yaml.keyword(settings[name], declarations.SETTINGS[name].choices)
 
 
 def _assign_ids(scenario: Scenario) -> None:
-    """Check the ids that are given, and name the other steps after their phase or file: await, await_2, ..."""
+    """Validate the explicit step ids, and name the other steps after their phase or file: await, await_2, ..."""
     steps, taken = list(scenario.each_step()), set[str]()
     if len(steps) > MOST_STEPS:
         raise scenario.error(

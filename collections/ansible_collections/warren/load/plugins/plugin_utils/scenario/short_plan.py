@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The plan in ten lines. PRIVATE to the collection."""
+"""Summarise a run's plan in at most ten lines. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
 )
 
 LINES = 10
-LEAST_FACTS = 5  # lines that warnings cannot take
+LEAST_FACTS = 5  # lines reserved for facts, however many warnings there are
 # The facts that may be shown, the most important first.
 RANKS = (
     "Cluster",
@@ -35,11 +35,11 @@ RANKS = (
 
 
 def short_plan(facts: list[tuple[str, str]], warnings: list[str], title: str) -> list[Line]:
-    """At most LINES lines. Warnings are never cut: those that do not fit are left to overflow()."""
-    below = [line for warning in warnings[: _fitting(warnings)] for line in _warning(warning)]
+    """Return the plan in at most LINES lines. Warnings are never truncated; overflow() returns the rest."""
+    below = [line for warning in warnings[: _count_fitting(warnings)] for line in _warning_lines(warning)]
     room = LINES - 1 - len(below)
     kinds = [label.partition(" (")[0] for label, _text in facts]
-    # One fact of each kind comes before the second of any.
+    # Choose the first fact of every kind before the second fact of any kind.
     ranked = sorted((kinds[:at].count(kind), RANKS.index(kind), at) for at, kind in enumerate(kinds) if kind in RANKS)
     chosen = [at for _nth, _rank, at in ranked[:room]]
     indent = min(WIDTH // 3, max((width(facts[at][0]) for at in chosen), default=0) + 2)
@@ -60,18 +60,18 @@ def short_plan(facts: list[tuple[str, str]], warnings: list[str], title: str) ->
 
 
 def overflow(warnings: list[str]) -> list[Line]:
-    """The warnings that short_plan() has no room for."""
-    return [line for warning in warnings[_fitting(warnings) :] for line in wrapped(warning, "Warning: ", "  ")]
+    """Return the lines of the warnings that do not fit into short_plan()."""
+    return [line for warning in warnings[_count_fitting(warnings) :] for line in wrapped(warning, "Warning: ", "  ")]
 
 
-def _warning(text: str) -> list[Line]:
+def _warning_lines(text: str) -> list[Line]:
     return wrapped(text, "  ! ")
 
 
-def _fitting(warnings: list[str]) -> int:
+def _count_fitting(warnings: list[str]) -> int:
     room = LINES - 1 - LEAST_FACTS
     for count, warning in enumerate(warnings):
-        room -= len(_warning(warning))
+        room -= len(_warning_lines(warning))
         if room < 0:
             return count
     return len(warnings)

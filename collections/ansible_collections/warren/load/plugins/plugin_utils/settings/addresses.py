@@ -15,14 +15,14 @@ from .inventory import Surroundings
 from .model import Manager
 from .values import Public, shown
 
-PORTS = 10  # of each node of the sandbox
+PORTS = 10  # ports reserved for each node of the sandbox
 ADDRESS = re.compile(r"(\[[^\s/\[\]]+\]|[^\s:/\[\]]+):[0-9]+")
 ADDRESS_FORM = "host:port, with a port from 1 to 65535"
 OF_MANAGERS = ("api_address", "raft_address", "http_address")
 
 
 def read_endpoint(public: Public) -> str:
-    """The address of a cluster that is reached without an inventory, if there is one."""
+    """Return warren_load_endpoint, the API address of a cluster without an inventory, or "" if it is not set."""
     endpoint = public.get("endpoint")
     if endpoint and not _is_address(endpoint):
         public.refuse("endpoint", endpoint, f"give the API address of one manager, {ADDRESS_FORM}")
@@ -30,11 +30,15 @@ def read_endpoint(public: Public) -> str:
 
 
 def of_manager(public: Public, around: Surroundings, host: str, port: int | None, real: bool) -> Manager:
-    """A manager's addresses: its own variables, else loopback ports from ``port`` on (the sandbox), else Warren's."""
+    """Return a manager's API, Raft and HTTP addresses.
+
+    Host variables take precedence. The defaults are loopback ports from ``port`` on in the sandbox, and Warren's
+    default ports elsewhere.
+    """
     ip = _node_address(around, host)
     ip = f"[{ip}]" if ":" in ip and not ip.startswith("[") else ip
     defaults = [f"{ip}:8080", f"{ip}:7946", "127.0.0.1:9090"]
-    if port is not None:  # the third is hard-wired in the real program
+    if port is not None:  # the real Warren always serves HTTP on port 9090
         defaults = [f"127.0.0.1:{number}" for number in (port, port + 1, 9090 if real else port + 2)]
     found = {"name": host}
     for name, default in zip(OF_MANAGERS, defaults, strict=True):
@@ -56,7 +60,10 @@ def free_port_base(first: int, nodes: int) -> int:
 
 
 def names_for_addresses(around: Surroundings, hosts: list[str]) -> t.Iterator[str]:
-    """A sentence for each manager that would listen on a name: its certificate and its leader status need an IP."""
+    """Yield an error for each manager whose Raft address is a host name.
+
+    A manager's certificate and its leader status both need an IP address.
+    """
     for host in hosts:
         given = str(around.of(host).get("warren_load_raft_address") or "")
         raft = given or _node_address(around, host)

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Assembles the dictionary of lookup `cluster`. Pure: the lookup hands everything in. PRIVATE to the collection."""
+"""Build the result of lookup `cluster`. The lookup passes in all access to Ansible and to the file system.
+
+PRIVATE to the collection.
+"""
 
 from __future__ import annotations
 
@@ -31,15 +34,15 @@ from .model import (
 from .topology import WORDS, Cluster
 from .values import Public
 
-# Each of these is a key of the dictionary, with its parsed value unless a function below derives another.
+# Settings that appear in the result with their parsed value, unless a function below overrides it.
 PLAIN = [name for name in SETTINGS if name not in HOST_CREATION | PER_HOST]
-CREATES_AT_ONCE = 16  # in a fault run, at least
+CREATES_AT_ONCE = 16  # minimum concurrency of creates in a fault run
 OWNER_MARKS = {"lima": "lima_owner", "aws": "warren_load_host_id", "hetzner": "warren_load_host_id"}
 SIMULATED = "Simulated managers have no profiles: to profile a real Warren, give its path in warren_load_binary."
 
 
 def derive(public: Public, around: Surroundings) -> Settings:
-    """Everything the roles and playbooks ask of the cluster; `errors` holds a sentence for each wrong setting."""
+    """Return all settings that the roles and playbooks read. `errors` has one message per invalid setting."""
     cluster = Cluster(public, around)
     # The limit of port_base depends on the cluster, so Cluster has parsed it.
     declared = t.cast("Declared", {name: public.get(name) for name in PLAIN if name != "port_base"})
@@ -93,13 +96,13 @@ def _hosts(cluster: Cluster) -> HostSettings:
     # A cloud inventory gives an id only to hosts with our tags. Lima's also lists other people's VMs.
     mark = OWNER_MARKS.get(public.get("provider"))
     created_by_us = bool(mark and around.of(around.host).get(mark))
-    # Of a cluster that is not ours, nothing but memory is asked.
+    # On the nodes of a cluster that we do not start, we only read memory usage, which needs no root.
     need_root = inventory.logins(around) if cluster.ours else [cluster.generator]
     return {
         "local": around.local,
         "logins": inventory.logins(around, root_too=not public.get("state_dir")),
         "refusals": list(inventory.login_errors(around, need_root)),
-        # The host where controllers meet even while Warren is down; none if we log in to no manager.
+        # The host whose lock all controllers see, even while Warren is down. Empty if we log in to no manager.
         "lock_host": "" if cluster.sandbox else next(iter(cluster.inventory), ""),
         "manager_hosts": cluster.hosts,
         "worker_hosts": cluster.workers,
@@ -112,7 +115,7 @@ def _hosts(cluster: Cluster) -> HostSettings:
 
 def _folders(cluster: Cluster) -> PathSettings:
     public, around = cluster.public, cluster.around
-    controller = replace(around, local=True)  # this machine, whoever asks
+    controller = replace(around, local=True)  # the controller's paths, whichever host runs the lookup
     state_dir, controller_state = folders.state_dir(public, around), folders.state_dir(public, controller)
     controller_dir = folders.cluster_dir(public, controller, cluster.name)
     sees_controller = around.local or around.of(around.host).get("ansible_connection") == NAMESPACES
@@ -139,20 +142,21 @@ def _folders(cluster: Cluster) -> PathSettings:
         "venv": libraries_dir,  # deprecated
         "dir": cluster.dir,
         "node_dir": f"{cluster.dir}/{around.host}",
-        # Several generators can be names of one machine.
+        # Several generators may be aliases of one machine, so each needs its own folder.
         "shares_dir": f"{cluster.dir}/share-{WORDS.sub('_', around.host)}",
         "first_manager_dir": f"{cluster.dir_on(first)}/{first}",
         "worker_dir": f"{cluster.dir}/{cluster.worker(around.host)}",
         "lock_file": f"{cluster.dir}/locks/{cluster.name}.json",
         "simulator": f"{controller_dir if sees_controller else cluster.dir}/warren-simulator.pyz",
-        # Only simulated managers have certificates to make.
+        # Only simulated managers generate certificates, and they run where the controller's files are visible.
         "requirements": [one for one in around.requirements if sees_controller or not one.startswith("cryptography")],
     }
 
 
 def _connection(cluster: Cluster) -> ApiSettings:
     public, managers = cluster.public, cluster.managers
-    # These files are the generator's. Modules on this machine run in the playbook's folder, not in the caller's.
+    # These paths are on the generator. If that is the controller, make them absolute, because modules run in the
+    # playbook's folder and not in the user's.
     sender = cluster.around if inventory.is_here(cluster.around, cluster.generator) else None
     ca_file = path_setting(public, sender, "ca_file")
     cert_file, key_file = (
@@ -175,7 +179,7 @@ def _connection(cluster: Cluster) -> ApiSettings:
         "port_base": cluster.port_base,
         "managers": managers,
         "me": next((row for row in managers if row["name"] == cluster.around.host), t.cast("Manager", {})),
-        # Where a fleet registers when the manager it knows does not lead.
+        # Maps Raft to API addresses, so that hollow workers can follow a redirect to the leader.
         "raft_map": ",".join(f"{row['raft_address']}={row['api_address']}" for row in managers if row["raft_address"]),
         "connection": {
             "managers": [{key: value for key, value in row.items() if key != "http_address"} for row in managers],
@@ -209,7 +213,7 @@ def _load(cluster: Cluster, samplers: list[Sampler]) -> LoadSettings:
     clock_factor = float(public.get("clock_factor", cluster.found.get("clock_factor")))
     fault = _fault(cluster, samplers, size["services"])
     rate, concurrency = public.get("create_rate"), public.get("create_concurrency")
-    if fault:  # paced, so that writes surround the fault; and one that nobody answers does not hold up the others
+    if fault:  # pace the creates to span the fault, and keep a hung create from blocking the others
         rate, concurrency = fault["create_rate"], max(concurrency, CREATES_AT_ONCE)
     return {
         **size,
@@ -238,13 +242,13 @@ def _fault(cluster: Cluster, samplers: list[Sampler], services: int) -> FaultPla
     rate = public.get("create_rate")
     fault = fault_plans.fault_plan(public, role, count, services, rate, cluster.endpoint, cluster.single_manager)
     fault["candidates"] = fault_plans.candidates(fault, samplers, nodes, cluster.managers, cluster.around.shares_kernel)
-    if not cluster.sandbox:  # where all is one host
+    if not cluster.sandbox:  # in the sandbox, all nodes share the generator's host anyway
         public.errors.extend(fault_plans.unfair(fault, cluster.generator))
     return fault
 
 
 def _flags(facts: Settings) -> dict[str, list[str]]:
-    """What the settings add to the command lines of a simulated manager and of hollow workers."""
+    """Return the command-line flags that the settings add for a simulated manager and for hollow workers."""
     both = ["--dialect", facts["dialect"], "--clock-factor", f"{facts['clock_factor']}"]
     manager = [*(["--manager-only"] if facts["dialect"] == "containers" else []), *both, "--costs", facts["costs"]]
     manager += [word for name in facts["defects"] for word in ("--defect", name)]

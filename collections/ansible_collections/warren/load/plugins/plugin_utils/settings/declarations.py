@@ -18,9 +18,9 @@ from ansible_collections.warren.load.plugins.module_utils.units import duration_
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 
 PREFIX = "warren_load_"
-MOST = 1e9  # no number reaches it
+MOST = 1e9  # exclusive upper bound of every numeric setting
 UNITS = {"milliseconds": 0.001, "seconds": 1.0, "hours": 3600.0}
-# How a description ends. The head of the file explains the forms.
+# Matches the type and range at the end of a description. The header of argument_specs.yml lists the forms.
 FORM = re.compile(
     r"(?: (?P<kind>Boolean|Integer|Number|Duration|List|One of)(?: in (?P<unit>\w+))?"
     r"(?:, (?P<minimum>\S+) (?:or more|to (?P<maximum>\S+))| (?P<choices>V\([^.]+\))|, or separated by commas)?\.)?"
@@ -35,7 +35,7 @@ class _Option(t.TypedDict):
 
 @dataclass(frozen=True)
 class Setting:
-    """One setting. Its name has no prefix."""
+    """The declaration of one setting. ``name`` lacks the prefix `warren_load_`."""
 
     name: str
     section: str
@@ -43,12 +43,12 @@ class Setting:
     default: object
     short: str
     choices: tuple[str, ...]
-    unit: str  # of a duration: what a bare number means, and what parse() returns
+    unit: str  # for a duration: the unit of a bare number, and of the result of parse()
     minimum: float
     maximum: float
 
     def parse(self, value: object) -> str | bool | float | list[str]:
-        """The value in the setting's type. Raises ValueError with the remedy."""
+        """Convert ``value`` to the setting's type. Raises ValueError with the remedy if the value is invalid."""
         text = as_text(value)
         if self.kind == "List":
             return [as_text(word).strip() for word in (value if isinstance(value, list) else text.split(","))]
@@ -58,27 +58,27 @@ class Setting:
             except TypeError:
                 raise ValueError("use true or false") from None
         if self.kind == "Duration":
-            return self._duration(text)
+            return self._parse_duration(text)
         if self.kind in ("Integer", "Number"):
-            return self._number(text)
+            return self._parse_number(text)
         if self.choices and text not in self.choices:
             raise ValueError(f"choose one of {', '.join(self.choices)}")
         return text
 
-    def _duration(self, text: str) -> float:
+    def _parse_duration(self, text: str) -> float:
         unit = UNITS[self.unit]
         seconds = duration_seconds(text, unit)
         if self.minimum * unit <= seconds < MOST and seconds <= self.maximum * unit:
             return seconds / unit
-        least = self._time(self.minimum) if self.minimum else "0"
-        most = self._time(self.maximum) if self.maximum < MOST else "30 years"
+        least = self._format_duration(self.minimum) if self.minimum else "0"
+        most = self._format_duration(self.maximum) if self.maximum < MOST else "30 years"
         bare = "90" if self.unit == "seconds" else f"90 ({self.unit})"
         raise ValueError(f"give a time from {least} to {most}, such as {bare}, 15m or 1h30m")
 
-    def _time(self, value: float) -> str:
+    def _format_duration(self, value: float) -> str:
         return f"{value:.10g} {self.unit.removesuffix('s') if value == 1 else self.unit}"
 
-    def _number(self, text: str) -> float:
+    def _parse_number(self, text: str) -> float:
         whole = self.kind == "Integer"
         try:
             number = float(text)
@@ -93,7 +93,7 @@ class Setting:
 
 
 def as_text(value: object) -> str:
-    """What was typed. Python writes no number of more than 4300 digits in decimals."""
+    """Return ``value`` as a string. An integer over Python's limit of 4300 digits is written in hexadecimal."""
     try:
         return str(value)
     except ValueError:
@@ -102,7 +102,7 @@ def as_text(value: object) -> str:
         raise
 
 
-def _setting(name: str, section: str, option: _Option) -> Setting:
+def _parse_option(name: str, section: str, option: _Option) -> Setting:
     description = option["description"]
     form = t.cast("re.Match[str]", FORM.search(description if isinstance(description, str) else description[-1]))
     kind = form["kind"] or "Text"
@@ -120,18 +120,18 @@ def _setting(name: str, section: str, option: _Option) -> Setting:
 
 
 def read(text: str) -> dict[str, Setting]:
-    """The settings of an argument spec, in its order."""
+    """Parse the text of an argument spec, and return its settings by name, in file order."""
     options = yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))["argument_specs"]["main"]["options"]
     found, section = {}, ""
     for heading, name in re.findall(rf"^ {{6}}(?:# (.+)|{PREFIX}(\w+):)", text, re.MULTILINE):
         section = heading or section
         if name:
-            found[name] = _setting(name, section, options[PREFIX + name])
+            found[name] = _parse_option(name, section, options[PREFIX + name])
     return found
 
 
 def in_sections(*titles: str) -> frozenset[str]:
-    """The names of the settings in these sections."""
+    """Return the names of the settings in the sections with these titles."""
     return frozenset(name for name, setting in SETTINGS.items() if setting.section in titles)
 
 

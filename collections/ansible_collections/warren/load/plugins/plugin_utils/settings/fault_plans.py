@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a fault run is asked to do, from the public variables; and what can be refused before anything is touched. Pure.
+"""Plan the fault of a run from the settings, and reject unsafe faults before anything changes. Does no I/O.
 
 PRIVATE to the collection.
 """
@@ -25,14 +25,15 @@ from ansible_collections.warren.load.plugins.module_utils.faults.watchdog import
 from .model import FaultPlan, FaultTarget, Manager, Sampler
 from .values import Public
 
-AFTER = {"leader": 30.0, "follower": 30.0, "worker": 60.0}  # seconds from the first create, as the guide has them
-MARGIN = 20.0  # seconds for which creates go on after the fault
-SILENT = 90.0  # seconds for which a worker is paused or cut off, so that what Warren does about it is seen
-KNOWN = NODE_DOWN_WITHIN + SCHEDULER_TICK  # Warren's seconds until a loss is known
+# Seconds after the first create, from Warren's load testing guide.
+AFTER = {"leader": 30.0, "follower": 30.0, "worker": 60.0}
+MARGIN = 20.0  # seconds for which creates continue after the fault
+SILENT = 90.0  # seconds to pause or cut off a worker: long enough to see Warren react
+KNOWN = NODE_DOWN_WITHIN + SCHEDULER_TICK  # seconds until Warren detects a lost node
 LATER = (
     RECONCILER_TICK + 2 * SCHEDULER_TICK + WORKER_POLL + HEARTBEAT
-)  # and from then until all run again, or never will
-OF_THE_HOST = ("cut", "packet_loss", "clock_step", "memory_pressure")  # faults of all that runs there
+)  # further seconds until all containers that will recover are running
+OF_THE_HOST = ("cut", "packet_loss", "clock_step", "memory_pressure")  # faults that affect the whole host
 ANYWAY = "set warren_load_fault_anyway to true to inject the fault anyway"
 
 
@@ -45,13 +46,11 @@ def fault_plan(
     endpoint: str,
     single_manager: bool = False,
 ) -> FaultPlan:
-    """``{role, kind, after, seconds, count, noticed, together, anyway, ask, last, span, create_rate, probe_rate}``.
+    """Return the plan of the fault, without its candidates. Invalid settings add messages to ``public.errors``.
 
-    ``role``: whose turn it is; ``there``: how many managers, or for role worker how many workers, the cluster has;
-    ``create_rate`` as asked for, 0 for what fits. ``noticed``: whether a worker is silent for long enough to be taken
-    for down; ``ask``: the options of M(fault) that only some kinds have; ``last``: when the last fault is over, and
-    ``span`` when the creates are, in s after the first one. Wrong settings become sentences in ``public.errors``.
-    ``single_manager``: the program cannot have more than one manager.
+    ``role`` is the kind of target. ``there`` is the number of managers, or of workers if the target is a worker. A
+    ``create_rate`` of 0 spreads the creates over the fault. ``single_manager`` means that the program supports only one
+    manager.
     """
     kind = public.get("fault")
     seconds, count = public.get("fault_seconds"), public.get("fault_count")
@@ -60,7 +59,7 @@ def fault_plan(
         seconds = SILENT / factor
     after = public.get("fault_after") or AFTER[role]
     anyway = public.get("fault_anyway")
-    # A killed process is gone at once; the next one's turn comes as if it had been paused.
+    # A kill is instant, but consecutive kills are as far apart as pauses would be.
     last = after + (count - 1 if kind in FATAL else count) * seconds
     span = services / create_rate if create_rate else last + MARGIN
     if endpoint:
@@ -111,15 +110,15 @@ def fault_plan(
 
 
 def recovering(fault: FaultPlan, factor: float, scheduling: float) -> tuple[float, float]:
-    """Seconds from the end of the creates until all is well again, or is known not to be; shortest and longest."""
+    """Return the minimum and maximum seconds from the last create until recovery is complete or has failed."""
     silent = fault["kind"] in SILENCING
-    hit = fault["after"] + (fault["count"] - 1) * fault["seconds"]  # the last of them
+    hit = fault["after"] + (fault["count"] - 1) * fault["seconds"]  # when the last fault starts
     known = hit + (KNOWN / factor if silent else 0.0) - fault["span"]
     return max(0.0, known), max(0.0, known) + LATER / factor + scheduling
 
 
 def what(fault: FaultPlan) -> str:
-    """The fault in words, for the plan: kind, target, start and duration."""
+    """Describe the fault's kind, target, start and duration, for the plan."""
     targets = {"leader": "the leader", "follower": "a follower", "worker": "the worker with the most containers"}
     one = targets[fault["role"]]
     if fault["count"] > 1:
@@ -129,7 +128,7 @@ def what(fault: FaultPlan) -> str:
 
 
 def meaning(fault: FaultPlan) -> list[str]:
-    """What that means for the cluster, as sentences."""
+    """Return sentences that explain how the fault affects the cluster and how it is reverted."""
     found = []
     if fault["role"] == "leader" and fault["kind"] in SILENCING:
         found.append(
@@ -167,10 +166,9 @@ def candidates(
     managers: list[Manager],
     shares_kernel: t.Callable[[str], bool],
 ) -> list[FaultTarget]:
-    """Those that the fault may hit: ``{name, host, dir, ask}``.
+    """Return the nodes that the fault may hit, each with its arguments for module `fault`.
 
-    ``dir`` is the folder of the host's faults, ``ask`` what M(fault) is told; ``nodes``: the managers or workers
-    that are meant, by the names of their processes.
+    ``nodes`` maps the process name of each eligible manager or worker to its node name.
     """
     names, api = [row["name"] for row in managers], [row["api_address"] for row in managers]
     raft = [row["raft_address"] for row in managers]
@@ -185,7 +183,7 @@ def candidates(
                 "kind": fault["kind"],
                 "target": nodes[process["name"]],
                 "pid_file": process["pid_file"],
-                # A manager calls the others, whose ports may be other ones; a worker calls the managers' API alone.
+                # Managers connect to each other's API and Raft ports. Workers connect only to the API.
                 "addresses": [*api, *raft] if process["name"] in names else api,
                 "path": posixpath.dirname(process["pid_file"]),
                 "shares_kernel": shares_kernel(sampler["host"]),
@@ -197,7 +195,7 @@ def candidates(
 
 
 def unfair(fault: FaultPlan, generator: str) -> t.Iterator[str]:
-    """A sentence if the fault would also hit the generator: the run would then measure the generator."""
+    """Yield an error if the fault would also hit the generator's host, which would distort the measurements."""
     names = [one["name"] for one in fault["candidates"] if one["host"] == generator]
     if names and fault["kind"] in OF_THE_HOST and not fault["anyway"]:
         yield (

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where state folders and the user's files are. PRIVATE to the collection."""
+"""Resolve the paths of state folders and of the user's files. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -18,11 +18,12 @@ from .declared import TextName
 from .inventory import FLEETS, NAMESPACES, Surroundings, is_here, login_of, machine_id
 from .values import Public
 
-OF_STATE_DIR = re.compile(r"host|libraries|packed|programs|known_hosts|lima-.*")  # what lies there besides clusters
+# Entries of the state folder that are not clusters.
+OF_STATE_DIR = re.compile(r"host|libraries|packed|programs|known_hosts|lima-.*")
 
 
 def controller_state_dir(public: Public, environment: t.Mapping[str, str]) -> str:
-    """Where the machine that runs the playbooks keeps its files."""
+    """Return the controller's state folder."""
     around = Surroundings(
         "localhost", True, {}, {}, environment, "", root=state_folder.is_root(), folder=caller_folder()
     )
@@ -35,12 +36,15 @@ def downloads_dir(public: Public, around: Surroundings) -> str:
 
 
 def cluster_dir_on(public: Public, around: Surroundings, cluster: str, host: str) -> str:
-    """The cluster's folder on another host: state folders differ between hosts."""
+    """Return the cluster's folder on ``host``. State folders differ between hosts."""
     return cluster_dir(public, replace(around, host=host, local=is_here(around, host)), cluster)
 
 
 def cluster_dir(public: Public, around: Surroundings, cluster: str) -> str:
-    """The cluster's folder on ``around.host``. One in a former default state folder is used until it is removed."""
+    """Return the cluster's folder on ``around.host``.
+
+    A cluster in the former default state folder stays there until it is removed.
+    """
     current = f"{state_dir(public, around)}/{cluster}"
     if public.get("state_dir"):
         return current
@@ -62,9 +66,10 @@ def state_dir(public: Public, around: Surroundings) -> str:
     own = around.of(around.host)
     if given and not around.local:
         if given.partition("/")[0] == "~" and own.get("ansible_connection") != NAMESPACES:
-            given = str(login_of(own).get("home") or "/root") + given[1:]  # root is not asked
-        # Hosts may share it: network namespaces and those with NFS do.
-        # No colon: it would end the folder's name in a path for Python.
+            # Module `login` skips hosts where root logs in.
+            given = str(login_of(own).get("home") or "/root") + given[1:]
+        # Use one subfolder per machine, because network namespaces and NFS hosts share the folder. Avoid colons, which
+        # separate the entries of PYTHONPATH.
         return f"{absolute(around, given)}/{machine_id(own, around.host).replace(':', '-')}"
     if given:
         return absolute(around, given)
@@ -81,20 +86,20 @@ def state_dir(public: Public, around: Surroundings) -> str:
 
 
 def path_setting(public: Public, around: Surroundings | None, name: TextName) -> str:
-    """A setting as an absolute path; unchanged if it is a path on another machine (``around`` is None)."""
+    """Return a setting as an absolute path, or unchanged if it is on another machine (``around`` is None)."""
     given = public.get(name)
     return absolute(around, given) if given and around else given
 
 
 def absolute(around: Surroundings, path: str) -> str:
-    """The path as the person meant it who started the playbook."""
+    """Expand `~` in ``path``, and resolve it against the folder in which the playbook was started."""
     home = around.environment.get("HOME")
     path = home + path[1:] if home and (path == "~" or path.startswith("~/")) else os.path.expanduser(path)
     return os.path.normpath(os.path.join(around.folder, path))
 
 
 def wrong_names(cluster: str, network: str, around: Surroundings) -> t.Iterator[str]:
-    """A sentence for each name that is to become a folder's, and cannot."""
+    """Yield an error for each cluster, network or host name that cannot be used as a folder name."""
     if OF_STATE_DIR.fullmatch(cluster):
         yield f"warren_load_cluster is {cluster!r}, which is a reserved name in the state folder: choose another name."
     named = [("warren_load_netns_name", network)] if network else []

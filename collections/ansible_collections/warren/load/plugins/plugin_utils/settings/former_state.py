@@ -1,9 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The default state folders of commit 2c78807. A cluster that has its folder there keeps it until it is removed.
+"""Support the default state folders of release 2c78807.
 
-The folder cannot be moved, because running programs have its path. PRIVATE to the collection.
+A cluster that has its folder there keeps it until the cluster is removed. The folder cannot be moved, because running
+programs use its path. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -21,31 +22,34 @@ MARK = "--warren.load.former--"
 
 @functools.cache  # the answer must not change while a playbook stops the cluster
 def stays(former: str, current: str) -> bool:
-    """Whether the controller uses a cluster's former folder: it is ours, and the only one or the only one in use."""
+    """Return whether the controller keeps using a cluster's former folder.
+
+    It does if we own that folder, and the current one is missing or only the former one has running nodes.
+    """
     try:
         if not (state_folder.check(former) and state_folder.made_here(former)):
             return False
-        return not os.path.lexists(current) or (_runs(former) and not _runs(current))
+        return not os.path.lexists(current) or (_has_running_nodes(former) and not _has_running_nodes(current))
     except (state_folder.StateFolderError, OSError):
         return False
 
 
 def kept_file(former: str, current: str) -> str:
-    """The former file if it is the only one and its folder is safe, otherwise the current one."""
+    """Return ``former`` if only that file exists and its folder is safe, or else ``current``."""
     try:
         return former if not os.path.lexists(current) and state_folder.has(former) else current
     except (state_folder.StateFolderError, OSError):
         return current
 
 
-def _runs(folder: str) -> bool:
+def _has_running_nodes(folder: str) -> bool:
     return any(map(identity.running_record, glob.glob(f"{glob.escape(folder)}/*/pid.json")))
 
 
 def listing(former: str = OF_HOSTS) -> str:
-    """Shell code for a host: prints MARK and the name of each cluster that stays in ``former`` rather than in $state.
+    """Return shell code that prints MARK and the name of each cluster that stays in ``former``, not in $state.
 
-    The rule is that of stays(), by pid files alone. The modules check the folder again before they use it.
+    It applies the rule of stays(), but only checks that pid files exist. Modules check the folder again before use.
     """
     return (
         'has() { for one in "$1"/*/pid.json; do [ -f "$one" ] && return; done; false; }; '

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the inventory and the controller say about hosts and logins. PRIVATE to the collection."""
+"""Read hosts, machines and logins from the inventory. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.variables impo
 
 from .model import RunningNode
 
-NAMESPACES = "warren.load.netns"  # the connection
-FLEETS = "hollow_workers"  # the group whose hosts share warren_load_workers
-NEAR = re.compile(r"(127\.|localhost:|\[::1\])")  # an address of the machine that asks
-NAMED = 5  # hosts that a sentence names; it counts the others
+NAMESPACES = "warren.load.netns"  # the connection plugin for network namespaces
+FLEETS = "hollow_workers"  # the group whose hosts run the hollow workers between them
+NEAR = re.compile(r"(127\.|localhost:|\[::1\])")  # matches a loopback address
+NAMED = 5  # a message lists this many hosts and counts the rest
 
 
 class Login(t.TypedDict, total=False):
@@ -31,9 +31,10 @@ class Login(t.TypedDict, total=False):
 
 @dataclass(frozen=True)
 class Surroundings:
-    """What besides the public variables decides: the inventory, the host asked for, the controller's environment.
+    """The inputs other than the settings: the inventory, the current host and the controller's environment.
 
-    ``root``: the controller's user is. ``unsafe`` is a sentence where a folder of the controller may not be used.
+    ``root`` is true if the controller runs as root. ``unsafe`` returns an error message if a folder on the controller
+    must not be used.
     """
 
     host: str
@@ -52,19 +53,19 @@ class Surroundings:
     stays: t.Callable[[str, str], bool] = lambda former, current: False
     is_file: t.Callable[[str], bool] = os.path.isfile
     is_folder: t.Callable[[str], bool] = os.path.isdir
-    services_file: t.Callable[[str], str] = lambda path: ""  # the text of one
+    services_file: t.Callable[[str], str] = lambda path: ""  # returns the text of a services file
 
     def of(self, host: str) -> Variables:
-        """The variables of a host."""
+        """Return the variables of a host."""
         return self.host_vars.get(host, {})
 
     def shares_kernel(self, host: str) -> bool:
-        """Whether a host runs on the controller's kernel."""
+        """Return whether a host runs on the controller's kernel."""
         return self.of(host).get("ansible_connection") in ("local", NAMESPACES)
 
 
 def is_here(around: Surroundings, host: str) -> bool:
-    """Whether that host is the controller."""
+    """Return whether ``host`` is the controller."""
     if host == around.host:
         return around.local
     known = host in around.groups.get("all", around.host_vars)
@@ -77,24 +78,24 @@ def login_of(own: Variables) -> Login:
 
 
 def machine_id(own: Variables, host: str) -> str:
-    """What is the same for all names of one machine."""
+    """Return `address:port`, which is the same for all inventory names of one machine."""
     return f"{own.get('ansible_host') or host}:{own.get('ansible_port') or 22}"
 
 
 def machine_of(around: Surroundings, host: str) -> str:
-    """The same for a host of the inventory, or for the controller."""
+    """Return the machine_id() of an inventory host, or "local" for the controller."""
     return "local" if is_here(around, host) else machine_id(around.of(host), host)
 
 
 def some(names: t.Sequence[str]) -> str:
-    """The first few names, and a count of the rest."""
+    """Join the first few names for a message, and append a count of the rest."""
     return ", ".join(names[:NAMED]) + (f" and {len(names) - NAMED} others" if len(names) > NAMED else "")
 
 
 def logins(around: Surroundings, root_too: bool = False) -> list[str]:
-    """The hosts to ask which user tasks run as: a password for sudo may be wrong, or missing.
+    """Return the remote hosts on which to test privilege escalation: the sudo password may be wrong or missing.
 
-    ``root_too``: also those where root logs in, which may have a cluster in the former default state folder.
+    ``root_too`` adds the hosts where root logs in, which may have a cluster in the former default state folder.
     """
     hosts = (host for group in ("managers", "workers", FLEETS, "generators") for host in around.groups.get(group, []))
     remote = (host for host in dict.fromkeys(hosts) if not (around.shares_kernel(host) or is_here(around, host)))
@@ -102,7 +103,7 @@ def logins(around: Surroundings, root_too: bool = False) -> list[str]:
 
 
 def login_errors(around: Surroundings, hosts: t.Iterable[str]) -> t.Iterator[str]:
-    """A sentence for each reason why tasks cannot become another user on some hosts."""
+    """Yield one error for each reason why privilege escalation failed, with the affected hosts."""
     found: dict[tuple[str, ...], list[str]] = {}
     for host in hosts:
         own = around.of(host)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The load that the settings ask for: services, calls, churn and deadlines. PRIVATE to the collection."""
+"""Derive the load from the settings: services, calls, churn and deadlines. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -20,14 +20,14 @@ from .model import DeadlineSettings, HoldSettings, LatencySettings, ServiceKind,
 from .topology import Cluster
 from .values import Public
 
-FEW_CALLS, MANY_CALLS = 1000, 3000  # that latency is measured with; many make p99 sharp
-BEFOREHAND = 2.0  # seconds at most, both of calls that warm up and of those that calibrate
+FEW_CALLS, MANY_CALLS = 1000, 3000  # default numbers of latency calls; more calls give a more precise p99
+BEFOREHAND = 2.0  # maximum seconds for the warm-up, and also for the calibration
 ARCHIVED = "127.0.0.1:5000/archived:latest"  # the registry of role containerd serves one image under any name
-LATENCY_PLAN = ("latency_calls", "latency_rate", "latency_seconds")  # two give the third
+LATENCY_PLAN = ("latency_calls", "latency_rate", "latency_seconds")  # any two determine the third
 
 
 def workload(cluster: Cluster) -> WorkloadSettings:
-    """How many services and containers to create, and of which kinds."""
+    """Return how many services and containers to create, and of which kinds."""
     public = cluster.public
     if public.get("scale") == "custom" and public.given("services") is None and public.given("replicas") is None:
         public.errors.append(
@@ -56,7 +56,7 @@ def workload(cluster: Cluster) -> WorkloadSettings:
 
 
 def _kinds(cluster: Cluster) -> list[Kind]:
-    """The kinds of the user's services file, or else one kind."""
+    """Return the kinds of service in the user's services file, or one default kind if there is no file."""
     public, around = cluster.public, cluster.around
     image = public.get("image", ARCHIVED if public.get("image_archive") else None)
     if cluster.workers and (wrong := unfit(image)):
@@ -65,15 +65,15 @@ def _kinds(cluster: Cluster) -> list[Kind]:
     if not path:
         return [Kind(image, replicas)]
     try:
-        # In the sandbox nobody pulls the images.
+        # The sandbox never pulls images, so short image names are allowed there.
         return services_file.parse(around.services_file(path), path, image, replicas, whole_names=not cluster.sandbox)
     except services_file.ServicesFileError as error:
         public.errors.append(str(error))
-        return [Kind("", replicas)]  # which no module creates, should the file have gone since it was checked
+        return [Kind("", replicas)]  # modules reject an empty image, in case the file vanished after the check
 
 
 def deadlines(public: Public, services: int, containers: int, rate: float) -> DeadlineSettings:
-    """The defaults are generous: a deadline keeps a run from hanging, and judges nothing."""
+    """Return the phases' deadlines. The defaults are generous, because a deadline only prevents a hang."""
     return {
         "create_deadline": public.get("create_deadline", 120.0 + max(2.0, 1 / rate if rate else 0.0) * services),
         "await_deadline": public.get("await_deadline", max(300.0, containers / 10)),
@@ -82,7 +82,7 @@ def deadlines(public: Public, services: int, containers: int, rate: float) -> De
 
 
 def hold_plan(public: Public, services: int) -> HoldSettings:
-    """How many services churn replaces while the load is held, and how often heaps are profiled then."""
+    """Return how many services churn replaces during a hold, and the interval between heap profiles."""
     hold, churn, interval = public.get("hold"), public.get("churn"), public.get("churn_interval")
     if churn and interval >= hold:
         public.errors.append(
@@ -92,18 +92,18 @@ def hold_plan(public: Public, services: int) -> HoldSettings:
         )
     return {
         "replaced": replaced(services, churn, hold, interval),
-        # Ten heaps tell a leak from a cache that fills.
+        # About ten heap profiles are enough to distinguish a leak from a cache that is filling.
         "hold_profile_interval": public.get("profile_interval", max(30.0, hold / 12)),
     }
 
 
 def latency_plan(public: Public, scale: str, clock_factor: float) -> LatencySettings:
-    """Number, rate and duration of the calls that measure latency, and the duration of the warm-up."""
+    """Return the number, rate and duration of the latency calls, and the duration of the warm-up."""
     if all(public.given(name) is not None for name in LATENCY_PLAN):
         names = ", ".join(f"warren_load_{name}" for name in LATENCY_PLAN)
         public.errors.append(f"{names}: any two of these determine the third, so leave one out.")
     needed, arrivals = window(scale, clock_factor), public.get("latency_arrivals")
-    share = mean_share(arrivals)  # where the rate rises, it is the highest
+    share = mean_share(arrivals)  # the mean rate as a fraction of the peak rate, which is the one that is set
     calls = public.get("latency_calls", FEW_CALLS if scale == "small" else MANY_CALLS)
     seconds = public.get("latency_seconds", needed)
     rate = public.get("latency_rate", calls / seconds / share)
@@ -123,7 +123,7 @@ def latency_plan(public: Public, scale: str, clock_factor: float) -> LatencySett
 
 
 def methods(public: Public) -> list[str]:
-    """The methods to measure, each with its parts of the calls."""
+    """Return the API methods to measure, each as `name:weight`."""
     try:
         mix = parse_mix(public.get("latency_methods") or [DEFAULT])
     except ValueError as error:
@@ -133,6 +133,6 @@ def methods(public: Public) -> list[str]:
 
 
 def replaced(services: int, churn: float, hold: float, interval: float) -> int:
-    """How many services a held load replaces, at ``churn`` percent every ``interval`` seconds."""
+    """Return how many services a hold replaces, at ``churn`` percent every ``interval`` seconds."""
     share = max(1, round(churn * services / 100)) if churn else 0
     return share * max(0, math.ceil(hold / interval) - 1)

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds settings that were typed so that they do not arrive. PRIVATE to the collection.
+"""Find settings that are ignored because they were mistyped.
 
-Messages name variables but show no values, which may be secret.
+Messages name variables but show no values, which may be secret. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -30,21 +30,21 @@ ARGUMENTS = {
 
 
 class Problem(t.NamedTuple):
-    """Something to tell the user. If it is fatal, the playbook would do other work than was asked for."""
+    """A message for the user. It is fatal if the playbook would otherwise do something that was not asked for."""
 
     text: str
     fatal: bool = False
 
 
 def setting_of(variable: str) -> str:
-    """The setting that a variable or a short name sets, without its prefix; empty if there is none."""
+    """Return the setting that a variable or short name sets, without its prefix, or "" if there is none."""
     variable = SHORT_NAMES.get(variable, variable)
     name = variable.removeprefix(PREFIX)
     return name if name != variable and name in SETTINGS else ""
 
 
 def wrong_prefixes(variables: Iterable[str], used: Collection[str]) -> Iterator[Problem]:
-    """Names such as warren_laod_services, warren-load-services and WARREN_LOAD_SERVICES."""
+    """Report variables with a misspelt prefix, such as warren_laod_services or WARREN_LOAD_SERVICES."""
     for variable in sorted(one for one in variables if not one.startswith(PREFIX)):
         words = _words(variable)
         for cut in (1, 2):
@@ -57,11 +57,11 @@ def wrong_prefixes(variables: Iterable[str], used: Collection[str]) -> Iterator[
 def missing_prefixes(
     typed: Mapping[str, object], given: Mapping[str, object], used: Collection[str], critical: Collection[str]
 ) -> Iterator[Problem]:
-    """Variables of the command line that resemble a setting that the playbook uses. They may be the user's own.
+    """Report -e variables that look like a setting without its prefix. They may also be the user's own.
 
-    ``given`` has the values of the settings. To miss one of the ``critical`` ones is fatal.
+    ``given`` has the values of the settings. A missing prefix on one of the ``critical`` settings is fatal.
     """
-    # The lookup refuses what is nearly a short name.
+    # Skip near misses of short names, which lookup `cluster` already rejects.
     for variable in sorted(one for one in typed if not (one.startswith(PREFIX) or closest(one, SHORT_NAMES, 0.8))):
         bare = re.sub(r"^(warren|wl)_", "", "_".join(_words(variable)))
         name = bare if bare in SETTINGS else closest(bare, SETTINGS, 0.83)
@@ -71,7 +71,7 @@ def missing_prefixes(
 
 
 def near_own_variables(playbook: str, typed: Iterable[str], variables: Collection[str]) -> Iterator[Problem]:
-    """Near misses of the arguments of a playbook, and of the variables of a role that creates hosts."""
+    """Report likely misspellings of a playbook's arguments, or of the variables of a role that creates hosts."""
     candidates = [(variable, ARGUMENTS.get(playbook, ()), 0.65) for variable in typed]
     for defaults in Path(COLLECTION, "roles").glob("*_hosts/defaults/main.yml") if playbook == "hosts-up" else ():
         names = tuple(re.findall(r"^(\w+):", defaults.read_text(encoding="utf-8"), re.MULTILINE))
@@ -82,7 +82,7 @@ def near_own_variables(playbook: str, typed: Iterable[str], variables: Collectio
 
 
 def overridden(typed: Mapping[str, object]) -> Iterator[Problem]:
-    """Settings of the command line that are empty, or that it gives twice."""
+    """Report -e settings that are empty, or that are given under both their short and their full name."""
     for variable in sorted(filter(setting_of, typed)):
         long = SHORT_NAMES.get(variable, variable)
         if typed[variable] in EMPTY:
@@ -94,7 +94,7 @@ def overridden(typed: Mapping[str, object]) -> Iterator[Problem]:
 
 
 def cut_short(options: Iterable[str]) -> Iterator[Problem]:
-    """Words that Ansible drops from options such as ``-e "hold=1h 30m"``, where a space ends the value."""
+    """Report words that Ansible drops from options such as ``-e "hold=1h 30m"``, where a space ends the value."""
     for option in (one for one in options if one[:1] not in "@[{"):
         variable = ""
         for word in filter(None, map(str.strip, split_args(option))):

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A user's changes to the objectives, from their own file or from a scenario. PRIVATE to the collection."""
+"""Read the user's changes to the objectives, from an objectives file or a scenario. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ LOWER_CASE = ("id", "statistic", "direction", "each", "marks", "scenarios")  # k
 
 
 def load(path: str, decrypt: Callable[[str], str]) -> list[Row]:
-    """The rows of all documents of a file. Module judge checks what they say. Raises ObjectiveError."""
+    """Return the rows of all YAML documents in a file. Raises ObjectiveError. Module `judge` validates the rows."""
     if not os.path.isfile(path):
         raise ObjectiveError(
             f"warren_load_objectives_file is {path}, which is not a file: correct the path, or leave it out."
@@ -34,7 +34,10 @@ def load(path: str, decrypt: Callable[[str], str]) -> list[Row]:
 
 
 def normalized(given: Row, path: str) -> Row:
-    """A row from user_yaml.parse as plain data, in the judge's letter case, with its origin. Raises YamlError."""
+    """Convert a row from user_yaml.parse to plain data, normalise its letter case, and add its file and line.
+
+    Raises YamlError.
+    """
     _lower_keys(given)
     row = {**given, "origin": f"{path}, line {user_yaml.line_of(given)}"}
     for key, value in given.items():
@@ -46,7 +49,7 @@ def normalized(given: Row, path: str) -> Row:
 
 
 def unused(changes: list[Row], merged: list[Row], scale: str, scenario: str) -> Iterator[str]:
-    """A warning for each change, or part of one, that this run does not judge by. ``merged``: all rows after them."""
+    """Yield a warning for each change without effect in this run. ``merged`` has all rows, with the changes."""
     rows = {row["id"]: row for row in merged}
     for change in changes:
         row, scales = rows[change["id"]], change.get("scales")

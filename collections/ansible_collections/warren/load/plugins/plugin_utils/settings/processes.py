@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which processes of a cluster are sampled and profiled, and how each is found. PRIVATE to the collection."""
+"""List the processes to sample and profile, and how to find each of them. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ from .topology import Cluster
 
 
 def samplers(cluster: Cluster) -> list[Sampler]:
-    """One sampler for each machine: ``{host, dir, processes}``, as module `sampler` takes them.
+    """Return one sampler per machine, in the form that module `sampler` takes.
 
-    Hosts of one machine (the sandbox's, or names of one address) share one; the generator's own processes come last.
+    Hosts on the same machine, such as the sandbox's nodes or aliases of one address, share a sampler.
     """
     around = cluster.around
     machines: dict[str, Sampler] = {}
@@ -58,7 +58,7 @@ def samplers(cluster: Cluster) -> list[Sampler]:
             add(name, name, "manager", {"metrics_url": page, **_manager_match(api)})
     for host in cluster.workers:
         pprof = "http://127.0.0.1:6060/debug/pprof/goroutine?debug=1"
-        if host in cluster.hollow_hosts:  # whose memory is not Warren's
+        if host in cluster.hollow_hosts:  # a hollow worker is not Warren, so do not sample it as a worker
             add_hollow(host, cluster.worker(host))
         else:
             add(host, cluster.worker(host), "worker", {"pprof_url": pprof, **_worker_match(cluster)})
@@ -66,12 +66,12 @@ def samplers(cluster: Cluster) -> list[Sampler]:
         add(cluster.generator, name, "other", {})
     for host, fleet in cluster.fleets.items():
         add_hollow(host, fleet["name"])
-    machine(cluster.generator)  # the engine's
+    machine(cluster.generator)  # the load engine needs a sampler even if no node runs on its machine
     return list(machines.values())
 
 
 def profilers(samplers: list[Sampler]) -> list[Profiler]:
-    """Of each machine the processes that may serve profiles, as module `profile` takes them."""
+    """Return each machine's processes that may serve profiles, in the form that module `profile` takes."""
     found: list[Profiler] = []
     for sampler in samplers:
         processes = [
@@ -89,7 +89,7 @@ def profilers(samplers: list[Sampler]) -> list[Profiler]:
 
 
 def shares_host(cluster: Cluster, samplers: list[Sampler]) -> bool:
-    """Whether the load is sent from a manager's machine: the sandbox's, the same host, or its namespaces."""
+    """Return whether the first generator shares a machine with a manager, including through network namespaces."""
     if cluster.endpoint:
         return bool(NEAR.match(cluster.endpoint))
     own = next(row for row in samplers if row["host"] == cluster.generator)
@@ -99,7 +99,7 @@ def shares_host(cluster: Cluster, samplers: list[Sampler]) -> bool:
 
 
 def others_beside_managers(cluster: Cluster) -> list[str]:
-    """The generators after the first that run on a manager's machine."""
+    """Return the generators, other than the first, that share a machine with a manager."""
     around, others = cluster.around, cluster.generators[1:]
     if cluster.endpoint or not others:
         return others if NEAR.match(cluster.endpoint) else []
@@ -113,7 +113,7 @@ def _on_controller(cluster: Cluster, host: str) -> bool:
 
 
 def node_processes(cluster: Cluster, host: str) -> list[Process]:
-    """What ``host`` is asked about, as module `host_info` takes it; in a sandbox the generator speaks for all."""
+    """Return the processes on ``host`` for module `host_info`. In a sandbox, the generator has all of them."""
     here = cluster.sandbox or bool(cluster.endpoint)
     rows: list[Process] = [
         {"name": row["name"], "kind": "manager", **_manager_match(row["api_address"])}
@@ -132,8 +132,8 @@ def node_processes(cluster: Cluster, host: str) -> list[Process]:
 
 
 def _manager_match(api_address: str) -> Locators:
-    """How node/identity.py recognises the manager whose API is reached at that address."""
-    given = rf".* --api-addr[= ]{_listening_at(api_address)}(?!\S)"
+    """Return the patterns by which node/identity.py finds the manager with this API address."""
+    given = rf".* --api-addr[= ]{_listen_pattern(api_address)}(?!\S)"
     default = NEAR.match(api_address) and api_address.endswith(":8080")
     ways = rf"({given}|(?!.* --api-addr\b))" if default else given
     return {
@@ -143,17 +143,17 @@ def _manager_match(api_address: str) -> Locators:
 
 
 def _worker_match(cluster: Cluster) -> Locators:
-    """How node/identity.py recognises a worker that knows one of the cluster's managers."""
+    """Return the pattern by which node/identity.py finds a worker that connects to one of the cluster's managers."""
     addresses = [row["api_address"] for row in cluster.managers]
-    given = rf".* --manager[= ]({'|'.join(dict.fromkeys(map(_listening_at, addresses)))})(?!\S)"
+    given = rf".* --manager[= ]({'|'.join(dict.fromkeys(map(_listen_pattern, addresses)))})(?!\S)"
     default = not addresses or any(address.endswith(":8080") for address in addresses)
     return {"match": rf"^\S*warren\S* worker start\b{rf'({given}|(?!.* --manager[= ]))' if default else given}"}
 
 
-def _listening_at(address: str) -> str:
-    """A pattern for what a program may have been told that is reached at ``address``.
+def _listen_pattern(address: str) -> str:
+    """Return a regex for the listen addresses of a program that is reachable at ``address``.
 
-    Elsewhere than on loopback the address may be another one than the host's own, but the port is the same.
+    Except on loopback, only the port must match, because the host may be reached at an address that is not its own.
     """
     host, _colon, port = address.rpartition(":")
     if NEAR.match(address):

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The public variables as a lookup sees them: templated, with what the command line said told apart."""
+"""Collect and template a host's `warren_load_*` variables, and track which of them were given with -e."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.variables impo
 from .declarations import PREFIX, SETTINGS, SHORT_NAMES
 from .values import EMPTY, Public
 
-LATENCY_PLAN = {f"warren_load_latency_{name}" for name in ("calls", "rate", "seconds")}  # two give the third
+LATENCY_PLAN = {f"warren_load_latency_{name}" for name in ("calls", "rate", "seconds")}  # any two determine the third
 SERIES_ARGUMENTS = (
     *(f"{side}_binary{suffix}" for side in ("base", "new") for suffix in ("", "_sha256")),
     *("runs", "threshold", "playbook"),
 )
 PYTHON = "ansible_python_interpreter"
-# Settings of Ansible that no play can set otherwise: its name in constants and in ansible.cfg, and why not.
+# Ansible options that break a run and that a play cannot override: constant name, ansible.cfg name, and reason.
 UNFIT = (
     ("DEFAULT_PRIVATE_ROLE_VARS", "private_role_vars", "the roles of a load test share variables"),
     ("TASK_TIMEOUT", "task_timeout", "a task timeout could interrupt a phase or the cleanup"),
@@ -38,12 +38,12 @@ UNFIT = (
 
 @functools.cache
 def known() -> frozenset[str]:
-    """Their names: those that role cluster documents."""
+    """Return the full names of all settings that role `cluster` documents."""
     return frozenset(PREFIX + name for name in SETTINGS)
 
 
 def typed_variables(loader: DataLoader, variables: Variables) -> dict[str, object]:
-    """Those of the command line. In ab.yml, repeat.yml and their runs, without the arguments of these playbooks."""
+    """Return the variables given with -e. In ab.yml, repeat.yml and their runs, omit those playbooks' arguments."""
     own = SERIES_ARGUMENTS if "load_series" in variables else ()
     return {name: value for name, value in load_extra_vars(loader).items() if name not in own}
 
@@ -55,14 +55,15 @@ def public_variables(
     defaults: Variables | None = None,
     changes: Variables | None = None,
 ) -> Public:
-    """Those among a host's variables; ``templar`` and ``loader`` are the lookup's.
+    """Return the settings among a host's variables.
 
-    A scenario's ``defaults`` yield to all variables, and a step's ``changes`` win over them. Neither has the prefix.
+    Variables override a scenario's ``defaults``, and a step's ``changes`` override variables. The keys of both lack the
+    prefix.
     """
-    said = typed_variables(loader, variables)
+    extra_vars = typed_variables(loader, variables)
     given, unresolved = {}, []
-    # A short name counts only with -e. In an inventory it is somebody else's variable, which may not resolve here.
-    for name in (one for one in variables if one.startswith(PREFIX) or (one in SHORT_NAMES and one in said)):
+    # A short name counts only with -e. In an inventory it is an unrelated variable, which may fail to template here.
+    for name in (one for one in variables if one.startswith(PREFIX) or (one in SHORT_NAMES and one in extra_vars)):
         try:
             given[name] = templar.template(variables[name])
         except AnsibleError as error:
@@ -77,9 +78,9 @@ def public_variables(
     for layer in layers:
         replaced = LATENCY_PLAN if LATENCY_PLAN & layer.keys() else ()
         values = {name: value for name, value in values.items() if name not in replaced} | layer
-    public = Public(values, known(), frozenset(name for name in said if SHORT_NAMES.get(name) not in layers[-1]))
+    public = Public(values, known(), frozenset(name for name in extra_vars if SHORT_NAMES.get(name) not in layers[-1]))
     public.errors += unresolved
-    python = said.get(PYTHON)
+    python = extra_vars.get(PYTHON)
     if python is not None and templar.template(python) != variables.get("ansible_playbook_python"):
         public.errors.append(
             f"{PYTHON} is given on the command line, so it overrides Python for every task on every host, but the "
@@ -95,11 +96,11 @@ def public_variables(
 
 
 def host_settings(raw: Variables, template: t.Callable[[object], object]) -> dict[str, object]:
-    """A host's variables that have the prefix, without it."""
+    """Return a host's non-empty `warren_load_*` variables, templated and without the prefix."""
     found = {}
     for name in (one for one in raw if one.startswith(PREFIX)):
         try:
             found[name.removeprefix(PREFIX)] = template(raw[name])
         except AnsibleError:
-            continue  # it may need facts that a later play gathers
+            continue  # the value may need facts that a later play gathers
     return {name: value for name, value in found.items() if value not in EMPTY}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read the services of a user's own workload: a list of kinds, or Warren's manifests."""
+"""Read the user's services file, which is a list of kinds of service or a set of Warren manifests."""
 
 from __future__ import annotations
 
@@ -44,11 +44,11 @@ class _KindArguments(t.TypedDict, total=False):
 
 
 class ServicesFileError(Exception):
-    """A file that describes no services; str() is one sentence with the file, the line and the remedy."""
+    """The services file is invalid. The message is one sentence with the file, the line and the remedy."""
 
 
 def read(path: str, decrypt: t.Callable[[str], str]) -> str:
-    """The text of a file; ``decrypt`` gives that of a vault. Raises ServicesFileError."""
+    """Return the text of a services file, using ``decrypt`` if it is a vault. Raises ServicesFileError."""
     if not os.path.isfile(path):
         raise ServicesFileError(
             f"{_SETTING} {path} is not a file on the controller: give a file with a list of services, such as - "
@@ -61,10 +61,10 @@ def read(path: str, decrypt: t.Callable[[str], str]) -> str:
 
 
 def parse(text: str, path: str, image: str, replicas: int, *, whole_names: bool = True) -> list[Kind]:
-    """The kinds of services that a file asks for. Raises ServicesFileError.
+    """Return the kinds of service in the text of a services file. Raises ServicesFileError.
 
-    ``image`` and ``replicas`` are for entries that say none. ``whole_names``: images must be named as Warren's workers
-    need it.
+    ``image`` and ``replicas`` are the defaults for entries that omit them. ``whole_names`` requires fully qualified
+    image names, as Warren's workers do.
     """
     kinds = []
     for line, given in _load(text, path)[0]:
@@ -76,12 +76,12 @@ def parse(text: str, path: str, image: str, replicas: int, *, whole_names: bool 
 
 
 def unused(text: str, path: str, services: int, typed: t.Collection[str] = ()) -> list[str]:
-    """Warnings about what a run of that many services does not send: of a valid file, and of ``typed`` settings."""
+    """Return warnings about the parts of a valid file, and the ``typed`` settings, that this run ignores."""
     entries, warnings = _load(text, path)
     shares = Workload(parse(text, path, IMAGE, 1, whole_names=False)).shares(services)
     if idle := [line for (line, _given), count in zip(entries, shares, strict=True) if not count]:
         needed = sum(given.get("weight", 1) for _line, given in entries)
-        problem = f"{len(idle)} of {len(entries)} kinds of service get none of the {services} services ({_lines(idle)})"
+        problem = f"{len(idle)} of {len(entries)} kinds of service get none of the {services} services ({_format_lines(idle)})"
         warnings = [*warnings, f"{problem}: run with -e services={needed} or more."]
     for name in ("image", "replicas"):
         if name in typed and all(name in given for _line, given in entries):
@@ -90,7 +90,7 @@ def unused(text: str, path: str, services: int, typed: t.Collection[str] = ()) -
 
 
 def secrets(kinds: Sequence[Kind]) -> list[str]:
-    """The values to mask in every output: vaulted ones, and those of variables that are named like a secret."""
+    """Return the values to mask in all output: vaulted values, and those of variables whose name suggests a secret."""
     names = set(filter(is_secret, {name for kind in kinds for name in kind.env}))
     values = (pair for kind in kinds for pair in (*kind.env.items(), *enumerate(kind.command)))
     return [str(value) for name, value in values if name in names or isinstance(value, user_yaml.Vaulted)]
@@ -100,21 +100,21 @@ def _error(path: str, line: int, problem: str) -> ServicesFileError:
     return ServicesFileError(untrusted.line(f"{_SETTING} {path}, line {line}: {problem}"))
 
 
-def _lines(lines: Sequence[int]) -> str:
+def _format_lines(lines: Sequence[int]) -> str:
     return f"line{'s' * (len(lines) > 1)} {', '.join(map(str, lines[:5]))}{', ...' * (len(lines) > 5)}"
 
 
-@functools.lru_cache(maxsize=4)  # one task asks several times
+@functools.lru_cache(maxsize=4)  # one task parses the same file several times
 def _load(text: str, path: str) -> tuple[list[tuple[int, _KindArguments]], list[str]]:
-    """The line and the checked keys of each kind, and warnings about what manifests have besides."""
+    """Return each entry's line and validated keys, and warnings about ignored parts of manifests."""
     entries, dropped = [], dict[str, list[int]]()
     try:
         for line, item in _items(user_yaml.parse(text, path, typed=False), path):
-            entry, others = _of_manifest(item, path) if "kind" in item else (item, [])
+            entry, others = _from_manifest(item, path) if "kind" in item else (item, [])
             for name in others:
                 dropped.setdefault(name, []).append(line)
             if entry is not None:
-                entries.append((line, _checked(entry, path)))
+                entries.append((line, _validate_entry(entry, path)))
     except user_yaml.YamlError as error:
         raise ServicesFileError(f"{_SETTING} {error}") from None
     if not entries:
@@ -124,7 +124,7 @@ def _load(text: str, path: str) -> tuple[list[tuple[int, _KindArguments]], list[
             f"{_SETTING} {path} has {len(entries)} entries: give {MOST_KINDS} at most, and use `weight` to set each "
             "entry's share of the services."
         )
-    names = ", ".join(f"{name} ({_lines(lines)})" for name, lines in dropped.items())
+    names = ", ".join(f"{name} ({_format_lines(lines)})" for name, lines in dropped.items())
     warning = (
         f"the run creates replicated services with its own names and cannot send these parts of manifests: {names}."
     )
@@ -139,14 +139,14 @@ def _items(documents: list[object], path: str) -> Iterator[tuple[int, Entry]]:
             if isinstance(item, dict):
                 user_yaml.match_keys(item, (*KEYS, *_MANIFEST))
             if not isinstance(item, dict) or (item is document and "kind" not in item):
-                raise _error(path, line, f"this is {_shown(item, secret=True)}: {_FORMS}")
+                raise _error(path, line, f"this is {_describe(item, secret=True)}: {_FORMS}")
             yield line, item
 
 
-def _of_manifest(manifest: Entry, path: str) -> tuple[Entry | None, list[str]]:
-    """The entry for a manifest of `warren apply`, if it is a service, and the names of its other parts."""
+def _from_manifest(manifest: Entry, path: str) -> tuple[Entry | None, list[str]]:
+    """Return the entry for a `warren apply` manifest (None unless it is a service), and its ignored parts."""
     if str(manifest["kind"]).lower() != "service":
-        return None, [f"kind {_shown(manifest['kind'])}"]
+        return None, [f"kind {_describe(manifest['kind'])}"]
     spec, metadata = (value if isinstance(value := manifest.get(key), dict) else {} for key in ("spec", "metadata"))
     user_yaml.match_keys(spec, (*KEYS, "mode"))
     if not spec.get("image"):
@@ -155,15 +155,15 @@ def _of_manifest(manifest: Entry, path: str) -> tuple[Entry | None, list[str]]:
     others = [key for key in manifest if key not in _MANIFEST]
     others += [f"metadata.{key}" for key in metadata if key.lower() != "name"]
     others += [f"spec.{key}" for key in spec if key not in sent]
-    entry = copy.copy(spec)  # keeps its lines; other manifests may share it through an alias
+    entry = copy.copy(spec)  # copy, because YAML aliases may share the spec; the copy keeps the line numbers
     for key in spec.keys() - set(KEYS):
         del entry[key]
     entry["replicas"] = entry.get("replicas") or "1"  # Warren's default
     return entry, others
 
 
-def _checked(entry: Entry, path: str) -> _KindArguments:
-    """The arguments of Kind that an entry gives. What is left empty is not given."""
+def _validate_entry(entry: Entry, path: str) -> _KindArguments:
+    """Validate an entry, and return it as arguments of Kind. Empty values are omitted."""
     given: dict[str, object] = {}
     for key, value in entry.items():
         try:
@@ -175,9 +175,9 @@ def _checked(entry: Entry, path: str) -> _KindArguments:
             if key not in KEYS:
                 near = difflib.get_close_matches(key.lower(), KEYS, 1, 0.6)
                 hint = f"did you mean {near[0]}?" if near else f"the valid keys are {', '.join(KEYS)}."
-                raise ValueError(f"there is no key {_shown(key)}: {hint}")
+                raise ValueError(f"there is no key {_describe(key)}: {hint}")
             if value != "":
-                given[key] = {"image": _image, "env": _env, "command": _command}.get(key, _whole)(value, key)
+                given[key] = {"image": _image, "env": _env, "command": _command}.get(key, _whole_number)(value, key)
         except ValueError as error:
             raise _error(path, user_yaml.line_of(entry, key), str(error)) from None
     return t.cast("_KindArguments", given)
@@ -186,26 +186,27 @@ def _checked(entry: Entry, path: str) -> _KindArguments:
 def _image(value: object, name: str) -> str:
     text = _text(value, name)
     if not text.isprintable() or " " in text:
-        raise ValueError(f"{name} is {_shown(value)}: give the full name of an image, such as {IMAGE}.")
+        raise ValueError(f"{name} is {_describe(value)}: give the full name of an image, such as {IMAGE}.")
     return str(value)
 
 
 def _env(value: object, name: str) -> dict[str, str]:
     if isinstance(value, list) and all(isinstance(one, dict) for one in value):
-        value = _of_pairs(value)
+        value = _env_from_pairs(value)
     if not isinstance(value, dict):
         raise ValueError(
-            f"{name} is {_shown(value, secret=True)}: give a mapping of names to values, such as {{LOG_LEVEL: info}}."
+            f"{name} is {_describe(value, secret=True)}: give a mapping of names to values, such as "
+            f"{{LOG_LEVEL: info}}."
         )
     for key in value:
         if not key or "=" in key or not key.isprintable():
-            shown = _shown(re.sub(r"(?s)=.+", "=…", key))
+            shown = _describe(re.sub(r"(?s)=.+", "=…", key))
             raise ValueError(f"{name} contains {shown}, which is not a valid variable name: correct it.")
     return {key: _text(one, f"{name}.{key}") for key, one in value.items()}
 
 
-def _of_pairs(pairs: list[Entry]) -> Entry:
-    """An environment that is written as a list of `{name, value}`, as in most of Warren's examples."""
+def _env_from_pairs(pairs: list[Entry]) -> Entry:
+    """Convert a list of `{name, value}`, as most of Warren's examples write an environment, to a mapping."""
     lines: dict[str, int] = {}
     for pair in pairs:
         user_yaml.match_keys(pair, ("name", "value"))
@@ -222,20 +223,20 @@ def _of_pairs(pairs: list[Entry]) -> Entry:
 
 def _command(value: object, name: str) -> list[str]:
     if not isinstance(value, list):
-        raise ValueError(f"{name} is {_shown(value, secret=True)}: give a list of words, such as [sleep, 1h].")
+        raise ValueError(f"{name} is {_describe(value, secret=True)}: give a list of words, such as [sleep, 1h].")
     return [_text(word, name) for word in value]
 
 
-def _whole(value: object, name: str) -> int:
+def _whole_number(value: object, name: str) -> int:
     if isinstance(value, str) and re.fullmatch(r"[0-9]{1,9}", value) and 1 <= int(value) <= MOST[name]:
         return int(value)
-    raise ValueError(f"{name} is {_shown(value)}: give a whole number from 1 to {MOST[name]}.")
+    raise ValueError(f"{name} is {_describe(value)}: give a whole number from 1 to {MOST[name]}.")
 
 
 def _text(value: object, name: str) -> str:
-    """A text that a request can carry."""
+    """Return ``value`` if it is a string that can be sent in a request. Raises ValueError otherwise."""
     if not isinstance(value, str):
-        raise ValueError(f"{name} is {_shown(value)}: give a string.")
+        raise ValueError(f"{name} is {_describe(value)}: give a string.")
     if value.startswith(VAULT):
         raise ValueError(f"{name} is encrypted, but has no tag: write `!vault |` before it.")
     if "\0" in value or value.encode(errors="replace").decode() != value:
@@ -243,7 +244,7 @@ def _text(value: object, name: str) -> str:
     return value
 
 
-def _shown(value: object, *, secret: bool = False) -> str:
+def _describe(value: object, *, secret: bool = False) -> str:
     if isinstance(value, (dict, list)):
         return "a mapping" if isinstance(value, dict) else "a list"
     if secret or isinstance(value, user_yaml.Vaulted):

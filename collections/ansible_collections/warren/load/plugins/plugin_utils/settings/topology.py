@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which cluster the settings and the inventory mean, and which nodes it has. PRIVATE to the collection."""
+"""Derive a cluster's name and nodes from the settings and the inventory. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ from .inventory import FLEETS, NEAR, Surroundings, machine_of
 from .model import Fleet, Manager, RunningNode, Scale
 from .values import Public
 
-# The guide's clusters. `dialect` is that of the sandbox: containers where the guide has one manager, since Warren
-# cannot join more there.
+# The cluster sizes of Warren's load testing guide. `dialect` is the sandbox's default. It is `containers` only for
+# sizes with one manager, because that dialect cannot have more.
 SCALES: dict[str, Scale] = {
     "small": {"services": 50, "replicas": 3, "managers": 1, "workers": 2, "dialect": "containers"},
     "medium": {"services": 200, "replicas": 3, "managers": 3, "workers": 5, "dialect": "tasks"},
@@ -28,18 +28,22 @@ SCALES: dict[str, Scale] = {
     "massive": {"services": 1000, "replicas": 10, "managers": 3, "workers": 100, "dialect": "tasks"},
     "custom": {"services": 50, "replicas": 3, "managers": 3, "workers": 10, "dialect": "tasks"},
 }
-SIMULATOR = "simulator"  # in place of a program's path
+SIMULATOR = "simulator"  # the value of warren_load_binary that selects the simulator
 WORDS = re.compile(r"[^A-Za-z0-9.-]+")
 
 
 class Cluster:
-    """A cluster as one host sees it. Nodes are as asked for, else as the sandbox runs, else as the scale says."""
+    """A cluster as seen from one host.
+
+    Node counts come from the settings, or else from the running sandbox, or else from the scale.
+    """
 
     def __init__(self, public: Public, around: Surroundings) -> None:
         self.public, self.around = public, around
         self.endpoint = addresses.read_endpoint(public)
         self.sandbox: bool = public.get("sandbox") and not self.endpoint
-        self.ours = self.sandbox or bool(public.get("binary") and not self.endpoint)  # to start and stop
+        # Whether these playbooks start and stop the cluster.
+        self.ours = self.sandbox or bool(public.get("binary") and not self.endpoint)
         self.binary: str = "" if public.get("binary") == SIMULATOR else public.get("binary")
         self.simulated = self.ours and not self.binary
         self.generator = (around.groups.get("generators") or ["localhost"])[0]
@@ -47,7 +51,7 @@ class Cluster:
         self.workers = [] if self.endpoint or self.sandbox else list(around.groups.get("workers", []))
         self.name = self._name()
         self.dir = folders.cluster_dir(public, around, self.name)
-        self.running = self._running()
+        self.running = self._running_nodes()
         self.found = self._labels()
         self.scale = SCALES[public.get("scale")]
         if public.get("fault_target") and self.sandbox:  # the leader needs a successor
@@ -73,14 +77,14 @@ class Cluster:
         self.fleets = self._fleets()
         self.kinds = {host: self._worker_kind(host) for host in self.workers if self.ours}
         self.hollow_hosts = [host for host, kind in self.kinds.items() if kind == "hollow"]
-        public.errors += [*self._cannot_start(), *self._differences()]
+        public.errors += [*self._start_errors(), *self._sandbox_conflicts()]
 
     def worker(self, host: str) -> str:
-        """What the worker of a host, and its folder, are called: a host may be manager and worker."""
+        """Return the name of a host's worker and its folder. It has a suffix if the host is also a manager."""
         return f"{host}-worker" if host in self.hosts else host
 
     def fleet(self, host: str) -> Fleet:
-        """A host's share of the hollow workers: the ``name`` of their process, the ``first`` number, the ``count``."""
+        """Return a host's share of the hollow workers: their process name, first worker number and count."""
         name = "hollow-workers" if host == self.generator or not self.fleet_hosts else f"{host}-hollow-workers"
         if host not in self.fleet_hosts:
             return {"name": name, "first": 1, "count": 0 if self.fleet_hosts else self.hollow}
@@ -89,7 +93,7 @@ class Cluster:
         return {"name": name, "first": 1 + place * each + min(place, rest), "count": each + (place < rest)}
 
     def dir_on(self, host: str) -> str:
-        """The cluster's folder on a host."""
+        """Return the cluster's folder on a host."""
         return folders.cluster_dir_on(self.public, self.around, self.name, host)
 
     def notes(self) -> list[str]:
@@ -102,14 +106,14 @@ class Cluster:
         network = self.public.get("netns_name", "") if self.public.get("provider") == "netns" else ""
         name = "sandbox" if self.sandbox else WORDS.sub("_", self.endpoint or next(iter(self.inventory), "")) or "none"
         if network and not (self.endpoint or self.sandbox):
-            name = f"netns-{network}"  # every network has a manager-1
+            name = f"netns-{network}"  # the first manager's name would not be unique across networks
         name = self.public.get("cluster", name)
         wrong = list(folders.wrong_names(name, network, self.around))
         self.public.errors += wrong
-        return "none" if wrong else name  # nothing is looked for under a wrong name
+        return "none" if wrong else name  # never build paths from an invalid name
 
-    def _running(self) -> list[RunningNode]:
-        """The nodes of the sandbox that run."""
+    def _running_nodes(self) -> list[RunningNode]:
+        """Return the sandbox's running nodes. Records an error if the state folder is unsafe."""
         try:
             if self.around.local and (refused := self.around.unsafe(self.dir)):
                 self.public.errors.append(refused)
@@ -120,14 +124,14 @@ class Cluster:
         return []
 
     def _labels(self) -> dict[str, str]:
-        """What the running sandbox was started with."""
+        """Return the labels that record the settings with which the running sandbox was started."""
         labels = [node["labels"] for node in self.running]
         manager: dict[str, str] = next((one for one in labels if one.get("role") == "manager"), {})
         fleet: dict[str, str] = next((one for one in labels if "workers" in one), {})
         return manager | {name: fleet[name] for name in ("workers", "workers_apart") if name in fleet}
 
     def _limited_to_one_manager(self) -> bool:
-        """Whether we start a program of the dialect `containers`, in which `manager join` never succeeds."""
+        """Return whether we start a program of the dialect `containers`, in which `manager join` never succeeds."""
         if not self.ours:
             return False
         dialect = self.public.get("dialect")
@@ -171,7 +175,10 @@ class Cluster:
         ]
 
     def _generators(self) -> list[str]:
-        """The first generator, and the others that reach the same managers: loopback is another one on each machine."""
+        """Return the generators that can reach the managers.
+
+        If a manager listens on loopback, only the generators on the first generator's machine can.
+        """
         around = self.around
         left_out = list(around.groups.get("warren_load_companions", ()))
         if self.generator not in self.inventory:  # inventories/lima lists a manager in case there is no other generator
@@ -182,7 +189,7 @@ class Cluster:
         return [self.generator, *others]
 
     def _workers_apart(self) -> list[str]:
-        """The hollow workers of a sandbox in which each has its own process, so that it can fail alone."""
+        """Return the sandbox's hollow workers if each runs in its own process, so that a fault can hit just one."""
         wanted = self.sandbox and self.public.get("fault_target") == "worker"
         apart = self.found.get("workers_apart") == "yes" if "workers" in self.found else wanted
         if wanted and not apart:
@@ -193,7 +200,7 @@ class Cluster:
         return [f"worker-{number + 1}" for number in range(self.hollow)] if apart else []
 
     def _fleets(self) -> dict[str, Fleet]:
-        """The fleet() of each host that runs one."""
+        """Return the fleet() of each host that runs hollow workers."""
         hosts = [] if self.apart else self.fleet_hosts or [self.generator]
         return {host: fleet for host in hosts if (fleet := self.fleet(host))["count"]}
 
@@ -202,7 +209,7 @@ class Cluster:
             return "hollow"
         return str(self.around.of(host).get("warren_load_worker_kind") or self.public.get("worker_kind"))
 
-    def _cannot_start(self) -> t.Iterator[str]:
+    def _start_errors(self) -> t.Iterator[str]:
         if not self.managers and self.public.get("provider"):
             yield (
                 "None of this inventory's managers exists: create the hosts with hosts-up, or list them with "
@@ -235,23 +242,23 @@ class Cluster:
                 "warren_load_managers=1, or use a Warren before v1.1 (dialect `tasks`)."
             )
 
-    def _differences(self) -> t.Iterator[str]:
-        """A setting given for this playbook must be what the running sandbox was started with."""
+    def _sandbox_conflicts(self) -> t.Iterator[str]:
+        """Yield an error for each given setting that differs from what the running sandbox was started with."""
         for label in ("managers", "dialect", "binary", "port_base", "costs", "clock_factor", "defects", "repairs"):
             given, runs = self.public.given(label), self.found.get(label)
             if given is not None and label in ("defects", "repairs"):
                 given = ",".join(self.public.get("defects" if label == "defects" else "repairs"))
             if label == "binary" and given == "simulator" and not runs:
                 continue
-            if given not in (None, "auto") and runs is not None and _same(given) != _same(runs):
+            if given not in (None, "auto") and runs is not None and _comparable(given) != _comparable(runs):
                 yield (
                     f"warren_load_{label} is {given!s}, but the running sandbox was started with {runs or 'none'!s}: "
                     "stop the sandbox first (playbook cluster-down), or leave the setting out."
                 )
 
 
-def _same(value: object) -> str:
-    """Numbers compare by value, 1 with 1.0."""
+def _comparable(value: object) -> str:
+    """Return ``value`` as text for comparison, so that 1 equals 1.0."""
     try:
         return f"{float(str(value)):g}"
     except ValueError:

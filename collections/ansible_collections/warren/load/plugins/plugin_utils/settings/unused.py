@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds settings that are spelt right and still have no effect. PRIVATE to the collection.
+"""Find settings that are spelt correctly but have no effect.
 
-scenario/selection.py does the same for those that no step of a scenario reads.
+scenario/selection.py reports the settings that no step of a scenario reads. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -23,9 +23,9 @@ CLUSTER = (
     | {"scale", "confirm", "follow_unlisted", "ssh_public_key"}
 )
 HOSTS = {"provider", "cluster", "state_dir", "confirm", "netns_name", "netns_directory"}
-# hosts-up checks that cloud machines fit the cluster and the load to come.
+# hosts-up reads these to check that cloud machines suit the planned cluster and load.
 TO_COME = in_sections("Size of the load") | {"binary", "worker_kind", "dialect", "managers", "container_memory"}
-# The settings that each playbook reads, by its variable settings_playbook.
+# The settings that each playbook reads, keyed by the playbook's variable settings_playbook.
 USED: dict[str, Collection[str]] = {
     **dict.fromkeys(("run", "ab", "repeat"), ALL - HOST_CREATION - {"orphans"} | {"ssh_public_key"}),
     "cluster-up": CLUSTER | {"image_archive", "fault_target", "memory_profile_rate"},
@@ -42,7 +42,7 @@ USED: dict[str, Collection[str]] = {
     "history": {"results_dir"},
     "profile-view": (),
 }
-# Each host reads these for itself. The generator reads all others.
+# Settings that each node reads from its own variables. All others are read from the generator's.
 OF_NODES = (
     PER_HOST
     | in_sections("Simulator and hollow workers")
@@ -62,14 +62,14 @@ FAULT_KINDS = {
     "memory_pressure": ("fault_memory",),
     "slow_disk": ("fault_disk_rate", "fault_disk_iops"),
 }
-INSTEAD = {"manager_hosts": "managers", "worker_hosts": "workers"}  # what `-e managers` and `-e workers` seem to be
+INSTEAD = {"manager_hosts": "managers", "worker_hosts": "workers"}  # settings that users confuse
 
 Reasons = Iterable[tuple[Collection[str], str]]
-"""Settings that have no effect, and why."""
+"""Pairs of setting names and the reason why those settings have no effect."""
 
 
 def by_playbook(playbook: str, provider: str) -> Reasons:
-    """The settings that a playbook does not read."""
+    """Yield the settings that a playbook does not read, with the reason."""
     used = USED.get(playbook, ALL)
     for name, other in INSTEAD.items():
         if name not in used and other in used:
@@ -85,7 +85,7 @@ def by_playbook(playbook: str, provider: str) -> Reasons:
 
 
 def by_cluster(cluster: Settings, playbook: str, holds_without_churn: bool) -> Reasons:
-    """The settings that this kind of cluster or run does not need. ``cluster`` is the result of that lookup."""
+    """Yield the settings that have no effect on this kind of cluster or run, with the reason."""
     hollow = cluster["hollow_workers"] or cluster["hollow_hosts"]
     if cluster["endpoint"]:
         yield ("binary", "binary_sha256", "sandbox", *OF_MANAGERS), f"{PREFIX}endpoint names a running cluster."
@@ -121,7 +121,7 @@ def by_cluster(cluster: Settings, playbook: str, holds_without_churn: bool) -> R
 
 
 def warnings(typed: Mapping[str, str], reasons: Reasons) -> Iterator[str]:
-    """One warning for each reason. ``typed``: the variable that gave each setting on the command line."""
+    """Yield one warning per reason. ``typed`` maps each -e setting to the variable name that the user typed."""
     left = dict(typed)
     for names, why in reasons:
         found = sorted(left.pop(name) for name in names if name in left)
@@ -138,7 +138,10 @@ def _plural(reason: str) -> str:
 def misplaced(
     hosts: Mapping[str, Mapping[str, object]], reader: str, managers: Collection[str], used: Collection[str]
 ) -> Iterator[str]:
-    """A warning for each setting that is on hosts that do not read it. ``hosts``: the settings of each."""
+    """Yield a warning for each setting that is set on hosts that do not read it.
+
+    ``hosts`` maps each host to its settings, and ``reader`` is the host whose settings are used.
+    """
     for name in sorted(used):
         having = [host for host, own in hosts.items() if name in own]
         if name in OF_MANAGERS and having and not set(having) & set(managers):

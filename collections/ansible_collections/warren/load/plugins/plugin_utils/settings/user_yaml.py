@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The one reader of YAML files that users write. PRIVATE to the collection.
+"""Read the YAML files that users write.
 
-It builds values from the parser's events, because PyYAML's constructors forget lines, accept duplicate keys, expand
-aliases without limit, and are too slow for a file that every task reads.
+Values are built from the parser's events, because PyYAML's constructors drop line numbers, accept duplicate keys,
+expand aliases without limit, and are too slow for a file that every task reads. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -28,11 +28,11 @@ _TEXT_TAGS = ("!", "!unsafe", f"{_CORE}str")
 _TYPE_TAGS = tuple(f"{_CORE}{name}" for name in ("int", "float", "bool", "null", "map", "seq", "merge"))
 _WORDS = {"": None, "~": None, "null": None, "true": True, "yes": True, "on": True}
 _WORDS |= {"false": False, "no": False, "off": False}
-# Decimals only. YAML 1.1 reads 1:30 as 90 and 010 as 8: they stay text, for the setting to interpret.
+# Decimal numbers only. YAML 1.1 reads 1:30 as 90 and 010 as 8; here they stay text for the setting to interpret.
 _NUMBER = re.compile(
     r"[-+]?(?!0\d)(?:(?P<whole>\d+(?:_\d+)*)|(?:\d+(?:_\d+)*\.?\d*|\.\d+)(?:e[-+]?\d+)?)", re.IGNORECASE | re.ASCII
 )
-_CAUSES = {  # of syntax errors, by how the line starts
+_CAUSES = {  # common causes of syntax errors, by a regex for the start of the line
     r"[ -]*\t": "YAML does not allow tabs here: indent with spaces.",
     r"[ -]*([\w.-]+:)?\xa0": "this line has a non-breaking space: replace it with an ordinary one.",
     r"```": "this is a Markdown fence: remove the line.",
@@ -42,7 +42,7 @@ _Value = t.TypeVar("_Value")
 
 
 class YamlError(Exception):
-    """str() is one sentence with the file, the line and the remedy."""
+    """A YAML file is invalid. The message is one sentence with the file, the line and the remedy."""
 
 
 class Vaulted(str):
@@ -64,7 +64,7 @@ class _List(_Located, list[object]):
 
 
 def read(path: str, decrypt: Callable[[str], str]) -> str:
-    """The text of a file. ``decrypt`` reads a vault. Raises YamlError."""
+    """Return the text of a file, using ``decrypt`` if it is a vault. Raises YamlError."""
     try:
         content = untrusted.read_file(path, LIMIT, "make it smaller")
         if content.startswith(VAULT.encode()):
@@ -83,9 +83,9 @@ def read(path: str, decrypt: Callable[[str], str]) -> str:
 
 
 def parse(text: str, name: str, *, typed: bool = True) -> list[object]:
-    """The documents of the file ``name`` that are not empty. Raises YamlError.
+    """Return the non-empty YAML documents in ``text``. ``name`` is the file name for messages. Raises YamlError.
 
-    Keys are always text. So are values, exactly as written, unless ``typed``.
+    Keys are always strings. Unless ``typed`` is true, values also stay strings, exactly as written.
     """
     content = text.encode("utf-8", "surrogatepass")
     try:
@@ -97,24 +97,24 @@ def parse(text: str, name: str, *, typed: bool = True) -> list[object]:
         lines = text.splitlines() or [""]
         line = min(error.problem_mark.line + 1 if error.problem_mark else 1, len(lines))
         for number in range(line, max(0, line - 2), -1):  # the parser may notice one line later
-            if cause := next((said for form, said in _CAUSES.items() if re.match(form, lines[number - 1])), None):
+            if cause := next((message for form, message in _CAUSES.items() if re.match(form, lines[number - 1])), None):
                 raise _error(name, number, cause) from None
         start = f" ({error.context} that starts in line {error.context_mark.line + 1})" if error.context_mark else ""
         raise _error(name, line, f"{error.problem}{start}: correct the YAML.") from None
 
 
 def line_of(container: object, key: object = None) -> int:
-    """The line of a mapping or list from parse(), or of one of its keys or positions."""
+    """Return the line number of a mapping or list from parse(), or of its item ``key``."""
     return container.lines.get(key, container.line) if isinstance(container, _Located) else 1
 
 
 def keyword(value: _Value, known: Iterable[str]) -> str | _Value:
-    """The known word that differs from ``value`` only in letter case, or else ``value``."""
+    """Return the known word that equals ``value`` ignoring case, or else ``value``."""
     return next((word for word in known if word.lower() == str(value).lower()), value)
 
 
 def match_keys(mapping: t.Any, known: Iterable[str]) -> None:
-    """Give the keys of a mapping from parse() the letter case of the known ones. Raises YamlError for duplicates."""
+    """Rename the keys of a mapping from parse() to the letter case in ``known``. Raises YamlError on duplicates."""
     for key in list(mapping):
         if (word := keyword(key, known)) != key:
             if word in mapping:

@@ -13,31 +13,32 @@ from .declarations import PREFIX, SETTINGS, SHORT_NAMES, as_text
 from .declared import BoolName, FloatName, IntName, ListName, OptionalFloatName, OptionalIntName, TextName
 
 EMPTY = (None, "", "None")
-SHOWN = 100  # characters of a value
-UNSET = {"Boolean": bool, "List": list, "Text": str, "One of": str}  # without a default; a number is None then
+SHOWN = 100  # maximum characters of a value in a message
+# Empty value of a setting without a default; None for numbers.
+UNSET = {"Boolean": bool, "List": list, "Text": str, "One of": str}
 
 _Default = t.TypeVar("_Default")
 
 
 class Public:
-    """The settings among some variables. A wrong value adds a sentence to `errors` and counts as not given.
+    """The settings among a set of variables. An invalid value adds a message to `errors` and counts as unset.
 
-    Methods take names without the prefix. With ``known``, other names with the prefix are errors. ``said`` are the
-    variables of the command line.
+    Methods take names without the prefix. If ``known`` is given, any other name with the prefix is an error. ``said``
+    lists the variables that were given with -e.
     """
 
     def __init__(
         self, values: t.Mapping[str, object], known: t.Collection[str] = (), said: t.Collection[str] = ()
     ) -> None:
         self._values = {name: value for name, value in values.items() if value not in EMPTY}
-        # Somebody else's group variables may be called services or profile, so short names count only with -e.
+        # Unrelated group variables may be called `services` or `profile`, so short names count only with -e.
         for short, name in SHORT_NAMES.items():
             if short in said and short in self._values and not (name in said and name in self._values):
                 self._values[name] = self._values[short]
         self.errors: list[str] = list(_misspelt(values, known, said)) if known else []
 
     def given(self, name: str) -> object:
-        """The value as it was written, or None if it is missing or empty."""
+        """Return a setting's unparsed value, or None if it is missing or empty."""
         return self._values.get(PREFIX + name)
 
     @t.overload
@@ -63,7 +64,7 @@ class Public:
     @t.overload
     def get(self, name: str, default: object = None) -> object: ...
     def get(self, name: str, default: object = None, *, maximum: float | None = None) -> object:
-        """The value in its declared type. ``default`` and ``maximum`` replace declared ones that depend on the case."""
+        """Return a setting's value in its declared type. ``default`` and ``maximum`` override the declared ones."""
         setting, value = SETTINGS[name], self.given(name)
         if value is not None:
             try:
@@ -76,25 +77,26 @@ class Public:
         return setting.parse(default) if setting.kind == "List" else default
 
     def refuse(self, name: str, value: object, remedy: str) -> None:
-        """Add the sentence that says what a setting is, and what it must be."""
+        """Add an error that quotes the setting's value and gives the remedy."""
         self.errors.append(f"{PREFIX}{name} is {shown(value)!r}: {remedy}.")
 
 
 def shown(value: object) -> str:
-    """A value for a message."""
+    """Return ``value`` as text for a message, truncated if it is long."""
     text = as_text(value)
     return text if len(text) <= SHOWN else f"{text[:SHOWN]}…"
 
 
 def closest(name: str, names: t.Iterable[str], cutoff: float) -> str:
-    """The most similar of the names, or an empty string if none is similar enough."""
+    """Return the entry of ``names`` that is most similar to ``name``, or "" if none is similar enough."""
     return next(iter(difflib.get_close_matches(name, names, 1, cutoff)), "")
 
 
 def _misspelt(values: t.Iterable[str], known: t.Collection[str], said: t.Iterable[str]) -> t.Iterator[str]:
-    """A sentence for each unknown variable with our prefix, and for what is nearly a short name."""
+    """Yield an error for each unknown variable with our prefix, and for each near miss of a short name."""
     for name in sorted(name for name in values if name.startswith(PREFIX) and name not in known):
-        near = closest(name.removeprefix(PREFIX).lower(), SETTINGS, 0.7)  # the prefix would make any two alike
+        # Compare without the prefix, which makes all names look similar.
+        near = closest(name.removeprefix(PREFIX).lower(), SETTINGS, 0.7)
         hint = (
             f"did you mean {PREFIX}{near}?" if near else "`ansible-doc -t role warren.load.cluster` lists all of them."
         )

@@ -29,7 +29,7 @@ CONTENT = {
 @pytest.fixture(autouse=True)
 def empty_host_cache(monkeypatch):
     """The lookup caches inventory variables by host name, and other tests use the same names."""
-    monkeypatch.setattr(cluster_lookup, "_settled", {})
+    monkeypatch.setattr(cluster_lookup, "_settled_cache", {})
 
 
 @pytest.fixture
