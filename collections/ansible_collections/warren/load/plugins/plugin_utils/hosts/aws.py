@@ -16,7 +16,7 @@ from .provider import ASLEEP, ROLES, TAG, Facts, Findings, MachineType, Provider
 ADDRESS_HOUR = 0.005  # USD for a public IPv4 address
 DISK_GB_HOUR = 0.08 / 730  # USD, gp3
 SUBNET_PREFIX = 20  # one subnet per zone
-RESERVED_ADDRESSES = 5  # in every subnet
+RESERVED_ADDRESSES = 5  # addresses that AWS reserves in every subnet
 STANDARD = re.compile(r"(?!dl|hpc|inf|mac|trn)[acdhimrtz]")  # the families that share the Standard vCPU quota
 EXPIRY_SCRIPT = "/var/lib/cloud/scripts/per-boot/warren-load-expiry"
 
@@ -143,7 +143,10 @@ class Aws(Provider):
 
 
 def user_data(expires: str) -> str:
-    """The cloud-config that powers a host off at its expiry. A reboot cancels a shutdown, so every boot sets it."""
+    """Return the cloud-config that powers a host off when it expires.
+
+    A reboot cancels a scheduled shutdown, so the script runs at every boot.
+    """
     deadline = moment(expires)
     if deadline is None:
         raise ValueError(f"{expires!r} is not an expiry stamp")
@@ -198,7 +201,10 @@ def _check_quota(facts: Facts, starting: t.Sequence[str], found: Findings) -> No
 
 
 def _choose_zone(facts: Facts, mine: t.Sequence[Row], types: t.Collection[str], found: Findings) -> str:
-    """The requested zone, else that of the newest host, else one with a subnet, else the first that has all types."""
+    """Return the requested zone, or else choose one that offers all ``types``.
+
+    Prefer the zone of the newest host, and then a zone that already has a subnet.
+    """
     capacity = _typed(facts["capacity"])
     usable = [zone for zone in capacity["zones"] if all(zone in capacity["types"][name]["zones"] for name in types)]
     in_use = [row["place"] for row in sorted(mine, key=lambda row: row["made"], reverse=True)]
@@ -219,7 +225,7 @@ def _choose_zone(facts: Facts, mine: t.Sequence[Row], types: t.Collection[str], 
 
 
 def _choose_subnet(facts: Facts, zone: str, hosts: int, found: Findings) -> None:
-    """The zone's existing subnet, or the first free range of the VPC."""
+    """Choose the zone's existing subnet, or else the first free range of the VPC, and check that the hosts fit."""
     subnets, network = _typed(facts["capacity"])["subnets"], ipaddress.ip_network(facts["network"])
     subnet = next((each for each in subnets if each["zone"] == zone), None)
     if subnet is None:

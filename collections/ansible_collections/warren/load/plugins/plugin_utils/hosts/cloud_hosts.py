@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the settings and the inventory's file say about hosts in a cloud: number, place, owner, time and cost.
+"""Derive the number, location, owner and expiry of cloud hosts from the settings and the inventory file.
 
-Pure: the lookup `warren.load.cloud_hosts` hands everything in. PRIVATE to the collection.
+Makes no API calls. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -33,12 +33,12 @@ if t.TYPE_CHECKING:
 
 NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?")
 NETWORK = "10.77.0.0/16"
-KEY_BYTES = 16384  # more than any SSH key file
+KEY_BYTES = 16384  # bytes to read of an SSH key file; real ones are smaller
 CLOUDS: dict[str, Provider] = {"aws": Aws(), "hetzner": Hetzner()}
 
 
 def installed(name: str) -> bool:
-    """Whether Python can import it; also where a parent of it cannot be."""
+    """Return whether Python can import the module ``name``. Returns False also if a parent package is missing."""
     try:
         return importlib.util.find_spec(name) is not None
     except (ImportError, ValueError):
@@ -46,7 +46,7 @@ def installed(name: str) -> bool:
 
 
 def collection_version(name: str) -> str:
-    """The version of the collection that Ansible loads; empty if it has no manifest, as in a git checkout."""
+    """Return the version of an installed collection, or "" if it has no manifest, as in a git checkout."""
     try:
         folder = importlib.import_module(f"ansible_collections.{name}").__path__[0]
         with open(os.path.join(folder, "MANIFEST.json"), encoding="utf-8") as stream:
@@ -57,7 +57,7 @@ def collection_version(name: str) -> str:
 
 @dataclass(frozen=True)
 class Around:
-    """What besides the public variables decides."""
+    """The inputs other than the settings: the inventory sources, the environment, the time and access to files."""
 
     sources: t.Sequence[str]
     environment: t.Mapping[str, str]
@@ -71,16 +71,16 @@ class Around:
 
 
 def derive(public: Public, around: Around) -> Facts:
-    """Everything that the roles of clouds ask; `errors` holds a sentence for each wrong setting.
+    """Return the settings that the cloud roles read. `errors` has one message per invalid setting.
 
-    `access_errors` are those that also prevent listing and removing hosts.
+    `access_errors` has the errors that also prevent listing and removing hosts.
     """
     hosts = host_facts.derive(public, around.sources)
     cloud = CLOUDS.get(hosts["provider"], CLOUDS["aws"])
     errors = public.errors
     name, place = _from_inventory(public, cloud, around)
     everywhere = public.get("all_regions")
-    missing = list(_missing(cloud, around))
+    missing = list(_missing_prerequisites(cloud, around))
     access_errors = [*missing, *dict.fromkeys(errors)]
     types = _types(public, cloud)
     counts = {"manager": len(hosts["managers"]), "worker": len(hosts["workers"])}
@@ -109,7 +109,7 @@ def derive(public: Public, around: Around) -> Facts:
         "disk_gb": public.get("machine_disk"),
         "spot": spot,
         "everywhere": everywhere,
-        "ssh_from": _networks(public),
+        "ssh_from": _ssh_networks(public),
         "ssh_public_key": key,
         "hours": int(hours) if hours == int(hours) else hours,
         "expires": expires.strftime(STAMP),
@@ -127,12 +127,12 @@ def derive(public: Public, around: Around) -> Facts:
 
 
 def label(text: str) -> str:
-    """A text that every cloud takes as a tag's value."""
+    """Convert ``text`` to a tag value that every cloud accepts."""
     return re.sub(r"[^A-Za-z0-9_.-]+", "-", text).strip("-_.")[:60] or "unknown"
 
 
-def _missing(cloud: Provider, around: Around) -> t.Iterator[str]:
-    """A sentence for what must be installed or set before a module of the cloud can run."""
+def _missing_prerequisites(cloud: Provider, around: Around) -> t.Iterator[str]:
+    """Yield an error for each collection, library or credential that the cloud's modules need and that is missing."""
     lacks = [pip for module, pip in cloud.needs.items() if not around.installed(module)]
     install = f"ansible-galaxy collection install --upgrade '{cloud.collection}:>={cloud.minimum_version}'"
     if not around.installed(f"ansible_collections.{cloud.collection}"):
@@ -149,8 +149,8 @@ def _missing(cloud: Provider, around: Around) -> t.Iterator[str]:
 
 
 def _from_inventory(public: Public, cloud: Provider, around: Around) -> tuple[str, str]:
-    """The hosts' name and place, from the one file that the inventory finds them by."""
-    path = next((each for source in around.sources for each in _files(source, cloud.file, around)), "")
+    """Return the cluster's name and its region or location, from the cloud's inventory file."""
+    path = next((each for source in around.sources for each in _inventory_files(source, cloud.file, around)), "")
     if not path:
         public.errors.append(
             f"The inventory has no file that ends in {cloud.file}. Such a file is needed to set the location and name "
@@ -173,7 +173,7 @@ def _from_inventory(public: Public, cloud: Provider, around: Around) -> tuple[st
     return name, str(places[0])
 
 
-def _files(source: str, ending: str, around: Around) -> t.Iterator[str]:
+def _inventory_files(source: str, ending: str, around: Around) -> t.Iterator[str]:
     if source.endswith(ending):
         yield source
     elif around.is_file(os.path.join(source, ending)):
@@ -205,7 +205,7 @@ def _prices(public: Public) -> dict[str, float]:
     return {}
 
 
-def _networks(public: Public) -> list[str]:
+def _ssh_networks(public: Public) -> list[str]:
     found = []
     for word in public.get("ssh_from"):
         try:
@@ -233,7 +233,7 @@ def _public_key(public: Public, cloud: Provider, around: Around) -> str:
     key = os.path.abspath(os.path.expanduser(key)) if key else ""
     if not key:
         problem = "There is no SSH key in ~/.ssh"
-    elif flaw := _key_flaw(key, cloud) if around.is_file(key) else "is not a file on the controller":
+    elif flaw := _key_problem(key, cloud) if around.is_file(key) else "is not a file on the controller":
         problem = f"warren_load_ssh_public_key is {key!r}, which {flaw}"
     else:
         return key
@@ -244,7 +244,7 @@ def _public_key(public: Public, cloud: Provider, around: Around) -> str:
     return key
 
 
-def _key_flaw(path: str, cloud: Provider) -> str:
+def _key_problem(path: str, cloud: Provider) -> str:
     """Return why the content of a key file must not be uploaded, or an empty string."""
     try:
         with open(path, encoding="ascii", errors="replace") as stream:

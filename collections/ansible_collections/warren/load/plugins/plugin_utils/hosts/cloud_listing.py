@@ -15,7 +15,7 @@ from .provider import ROLES, Row, moment
 
 
 def rows(provider: str, machines: t.Iterable[t.Mapping[str, object]]) -> list[dict[str, str]]:
-    """Machines as the cloud's info module gives them, each as one row of strings, in the order of name and id."""
+    """Convert the machines from the cloud's info module to rows of strings, sorted by cluster, role and id."""
     found = [CLOUDS[provider].row(machine) for machine in machines]
     return sorted(
         found, key=lambda row: (row["run"], ROLES.index(row["role"]) if row["role"] in ROLES else 9, row["id"])
@@ -23,13 +23,13 @@ def rows(provider: str, machines: t.Iterable[t.Mapping[str, object]]) -> list[di
 
 
 def expired(row: Row, now: dt.datetime) -> bool:
-    """Whether its time is over; a row without a readable expiry counts as over."""
+    """Return whether a host has expired. A host without a valid expiry tag counts as expired."""
     end = moment(row["expires"])
     return end is None or end <= now
 
 
 def table(there: t.Sequence[Row], now: dt.datetime, where: str) -> str:
-    """The hosts of all names as a table, forgotten ones marked and counted."""
+    """Return a table of the hosts of all clusters, with expired hosts marked and counted."""
     if not there:
         return f"No warren.load hosts exist ({where})."
     over = [row for row in there if expired(row, now)]

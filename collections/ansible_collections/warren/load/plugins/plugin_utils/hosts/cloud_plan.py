@@ -22,9 +22,9 @@ CREATION_ORDER = ("manager", "generator", "worker")  # after a partial failure, 
 
 
 def plan(facts: Facts, there: t.Sequence[Row], now: dt.datetime) -> Plan:
-    """What hosts_up would make beside what is there: `missing` by role, `names`, `foreign`, `errors` and `text`.
+    """Return which hosts hosts-up must create, given the hosts ``there`` that already exist.
 
-    ``facts``: what derive() gave, with `prices`, `ssh_from`, `image`, `network` and `capacity` from the role.
+    ``facts`` is the result of cloud_hosts.derive(), with the prices, image, network and capacity that the role read.
     """
     mine = [row for row in there if row["run"] == facts["name"]]
     asleep = [row for row in mine if row["state"] in ASLEEP]
@@ -67,7 +67,7 @@ def plan(facts: Facts, there: t.Sequence[Row], now: dt.datetime) -> Plan:
 
 
 def _free_names(role: str, count: int, have: t.Sequence[Row]) -> list[str]:
-    """manager-1, manager-2 ... as far as they are not taken, to make up the number."""
+    """Return enough unused names (manager-1, manager-2, ...) to bring a role up to ``count`` hosts."""
     taken = {row["name"] for row in have}
     free = (name for number in range(1, count + len(have) + 1) if (name := f"{role}-{number}") not in taken)
     return list(itertools.islice(free, max(0, count - len(have))))
@@ -87,7 +87,7 @@ def _plan_lines(
         there = f", {len(have[role])} there" if have[role] else ""
         make = f"{missing[role]} to create" if missing[role] else "none to create"
         kind = f"  {facts['types'][role]}" if missing[role] else ""
-        listed = f"  {_span(names[role])}" if missing[role] and cloud.names_hosts else ""
+        listed = f"  {_abbreviate(names[role])}" if missing[role] and cloud.names_hosts else ""
         yield f"  {role + 's':<11} {make}{there}{kind}{listed}"
     yield f"  {'image':<11} {clean(facts['image'])}"
     yield from (f"  {name:<11} {clean(text)}" for name, text in checked)
@@ -99,12 +99,12 @@ def _plan_lines(
         yield f"  {'until':<11} {end:%Y-%m-%d %H:%M} UTC, in {hours:g} h: {cloud.at_expiry}"
 
 
-def _span(names: t.Sequence[str]) -> str:
+def _abbreviate(names: t.Sequence[str]) -> str:
     return ", ".join(names) if len(names) <= 4 else f"{names[0]} … {names[-1]}"
 
 
 def cost(facts: Facts, missing: t.Mapping[str, int]) -> str:
-    """What the missing hosts cost, in words."""
+    """Describe what the missing hosts will cost, per hour and until they expire."""
     unknown = sorted(
         {facts["types"][role] for role in ROLES if missing[role] and facts["types"][role] not in facts["prices"]}
     )

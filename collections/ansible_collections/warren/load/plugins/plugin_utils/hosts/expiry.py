@@ -18,12 +18,12 @@ MARGIN = 900  # seconds: results must be collected, and a pending shutdown block
 
 
 def hours_needed(seconds: float) -> int:
-    """A value of warren_load_expires_after for a run of this length, with half an hour to set the cluster up."""
+    """Return the warren_load_expires_after that a run of ``seconds`` needs, with half an hour for the setup."""
     return math.ceil((seconds + MARGIN + 1800) / 3600)
 
 
 def refusal(variables: Variables, seconds: float, now: dt.datetime) -> str:
-    """Why a run of this length cannot finish on the inventory's hosts; empty if it can.
+    """Return an error if a host would terminate before a run of ``seconds`` can finish, or else "".
 
     Only AWS hosts terminate themselves. Their inventory exposes the expiry tag as a host variable.
     """

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Messages for a cloud's refusals, a failed login and an incomplete removal. PRIVATE to the collection."""
+"""Messages for cloud API errors, a failed login and an incomplete removal. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from . import other_regions
 from .host_keys import private_key
 from .provider import TAG, Facts, Provider, RemovalReport, Row
 
-# What the clouds' own words mean: pattern, meaning, remedy.
+# Known errors of the cloud APIs: pattern, meaning and remedy.
 REFUSALS = (
     (
         r"Unable to locate credentials|Partial credentials|ProfileNotFound|config profile .* could not be found",
@@ -91,15 +91,18 @@ class Removal(t.TypedDict):
 
 
 def refusal(provider: Provider, facts: Facts, words: str, there: t.Sequence[Row] | None) -> str:
-    """One sentence about what a cloud refused: ``words`` are its own, ``there`` the hosts that it made all the same."""
-    said = _one_line(words)
-    code = re.search(r"An error occurred \((\w+)\)", said) or re.search(r"\b([a-z]+_[a-z_]+)\b", said)
-    known = next(((why, remedy) for pattern, why, remedy in REFUSALS if re.search(pattern, said)), None)
+    """Explain a cloud's error message ``words``.
+
+    ``there`` lists the hosts that exist despite the error, or is None if listing the hosts is what failed.
+    """
+    message = _one_line(words)
+    code = re.search(r"An error occurred \((\w+)\)", message) or re.search(r"\b([a-z]+_[a-z_]+)\b", message)
+    known = next(((why, remedy) for pattern, why, remedy in REFUSALS if re.search(pattern, message)), None)
     if known:
         named = f" ({code[1]})" if code and re.search(r"LimitExceeded|Insufficient|_", code[1]) else ""
         why, remedy = f"{known[0]}{named}", known[1].format(capacity=provider.capacity_remedy(facts))
     else:
-        why, remedy = f"the API returned {said[:300].rstrip('.')!r}", "fix that error"
+        why, remedy = f"the API returned {message[:300].rstrip('.')!r}", "fix that error"
     if there is None:
         return f"{facts['title']} could not list the hosts, because {why}: {remedy}."
     mine = [row for row in there if row["run"] == facts["name"]]
@@ -112,11 +115,7 @@ def refusal(provider: Provider, facts: Facts, words: str, there: t.Sequence[Row]
 
 
 def login_failure(facts: Facts, login: FailedLogin) -> str:
-    """Explain why the login to the first manager failed, and which hosts are billed.
-
-    ``login`` has the ``host``, the ``user``, ssh's ``error``, the networks that the firewall admits (``ssh_from``), and
-    the numbers of ``running`` hosts and of ``pending`` ones, which were not created.
-    """
+    """Explain why the login to the first manager failed, and which hosts are billed."""
     host, error = clean(login["host"]), _one_line(login["error"])
     key = facts["ssh_public_key"]
     if re.search(r"Permission denied \(|Too many authentication failures|Please login as", error):
@@ -151,10 +150,9 @@ def login_failure(facts: Facts, login: FailedLogin) -> str:
 
 
 def removal_report(facts: Facts, there: t.Sequence[Row] | None, removal: Removal) -> RemovalReport:
-    """How hosts-down ends: ``text`` lists its errors and what still costs money, ``complete`` is true if none.
+    """Return the final report of hosts-down: its errors, and the resources that still cost money.
 
-    ``there`` are the hosts of all names, or None if listing them failed. ``removal`` has the ``results`` of the
-    removal tasks, and the unattached ``volumes`` of this name (None if listing them failed).
+    ``there`` lists the hosts of all clusters, or is None if listing them failed.
     """
     name, volumes = facts["name"], removal.get("volumes", [])
     errors = list(dict.fromkeys(_errors(removal["results"])))
@@ -184,7 +182,7 @@ def removal_report(facts: Facts, there: t.Sequence[Row] | None, removal: Removal
 
 
 def _errors(results: t.Iterable[TaskResult]) -> t.Iterator[str]:
-    """The messages of failed tasks and loop items."""
+    """Yield the messages of failed tasks and loop items."""
     for result in results:
         if result.get("results"):
             yield from _errors(result["results"])

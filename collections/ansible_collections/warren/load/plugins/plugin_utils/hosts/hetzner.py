@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from .provider import ROLES, TAG, Facts, Findings, MachineType, Provider, Row, nested, tagged
 
-NETWORK_SERVERS = 100  # the most that one private network can have
+NETWORK_SERVERS = 100  # maximum servers in one private network
 RESERVED_ADDRESSES = 3  # network, gateway and broadcast
 
 
@@ -160,7 +160,7 @@ def _check_availability(facts: Facts, types: t.Collection[str], has_servers: boo
 
 
 def prices(pricing: t.Mapping[str, list[_Product]], location: str) -> dict[str, float]:
-    """The hourly price of each type with its IPv4 address, in EUR with tax, from the API's /pricing."""
+    """Return each server type's hourly price with an IPv4 address, in EUR including tax, from the API's /pricing."""
 
     def here(entry: _Product) -> float | None:
         price = next((each for each in entry.get("prices") or [] if each.get("location") == location), None)

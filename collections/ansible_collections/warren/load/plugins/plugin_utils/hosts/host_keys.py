@@ -21,12 +21,12 @@ def known_hosts_file(state_dir: str, mark: str) -> str:
 
 
 def logins_file(known_hosts: str) -> str:
-    """The file in which hosts-up lists the public keys that it gave to the hosts, one path per line."""
+    """Return the path of the file that lists the public keys that hosts-up installed on the hosts, one per line."""
     return f"{known_hosts}.logins"
 
 
 def private_key(public_key: str) -> str:
-    """The private key file next to a public key file, or an empty string if there is none."""
+    """Return the path of the private key next to a public key file, or "" if there is none."""
     path = public_key.removesuffix(".pub")
     return path if path != public_key and os.path.isfile(path) else ""
 
@@ -40,7 +40,7 @@ def login_keys(known_hosts: str, public_key: str) -> list[str]:
 
 
 def ssh_arguments(path: str, host_id: str = "", identities: t.Iterable[str] = ()) -> str:
-    """The value of ``ansible_ssh_common_args``. With ``host_id``, the host key is pinned to the id, not the address."""
+    """Return ``ansible_ssh_common_args``. With ``host_id``, the host key is pinned to the id instead of the address."""
     words = ["StrictHostKeyChecking=accept-new", f"UserKnownHostsFile={_quoted(path)}"]
     if host_id:
         words.append(f"HostKeyAlias=warren-load-{host_id}")

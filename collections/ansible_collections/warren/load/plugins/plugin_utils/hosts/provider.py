@@ -16,7 +16,7 @@ TAG = "warren-load"
 ASLEEP = ("stopping", "stopped", "off")
 STAMP = "%Y%m%dT%H%M%SZ"  # Hetzner labels cannot contain a colon
 
-Row = t.Mapping[str, str]  # one host, see Provider.row()
+Row = t.Mapping[str, str]  # one host, as Provider.row() returns it
 
 
 class IntendedUse(t.TypedDict):
@@ -104,7 +104,7 @@ class Facts(t.TypedDict):
 
 
 class MachineType(t.NamedTuple):
-    """Memory in MB, and the architecture as Go names it."""
+    """A machine type's memory in MB, and its architecture as Go names it."""
 
     memory: float
     architecture: str
@@ -112,7 +112,7 @@ class MachineType(t.NamedTuple):
 
 @dataclass
 class Findings:
-    """The result of checks: reasons to refuse, (label, text) lines for the plan, values for the role, warnings."""
+    """The result of checks: errors, (label, text) lines for the plan, values for the role, and warnings."""
 
     errors: list[str] = field(default_factory=list)
     lines: list[tuple[str, str]] = field(default_factory=list)
@@ -121,11 +121,14 @@ class Findings:
 
 
 class Provider(abc.ABC):
-    """What differs between clouds. ``capacity`` arguments are what the provider's role read from the account."""
+    """The behaviour that differs between clouds.
+
+    A ``capacity`` argument holds the machine types and limits that the provider's role read from the account.
+    """
 
     title: str
     file: str  # suffix of the inventory file
-    place: str  # the key in that file that names the region
+    place: str  # the key of the inventory file that names the region
     collection: str
     minimum_version: str
     needs: t.Mapping[str, str]  # Python packages: import name to PyPI name
@@ -136,21 +139,21 @@ class Provider(abc.ABC):
     prices: t.ClassVar[t.Mapping[str, float]] = {}  # per hour; empty if the API provides them
     has_spot = False
     key_types: tuple[str, ...] = ()  # the SSH key types that the cloud accepts, as ssh-keygen names them; empty for all
-    names_hosts = False  # hosts are called worker-1, not after their id
-    terminates = False  # expired hosts end by themselves
+    names_hosts = False  # whether hosts have names such as worker-1 instead of ids
+    terminates = False  # whether expired hosts terminate themselves
     at_expiry: str
 
     @abc.abstractmethod
     def run_name(self, inventory: t.Mapping[str, object]) -> str:
-        """The cluster name that the inventory file filters by."""
+        """Return the cluster name that the inventory file filters by."""
 
     @abc.abstractmethod
     def row(self, machine: t.Mapping[str, object]) -> dict[str, str]:
-        """One result of the provider's info module, as strings."""
+        """Convert one machine from the provider's info module to a row of strings."""
 
     @abc.abstractmethod
     def machine_types(self, capacity: t.Mapping[str, object]) -> dict[str, MachineType]:
-        """The machine types that could be looked up."""
+        """Return the machine types in ``capacity``, by name."""
 
     @abc.abstractmethod
     def check_limits(self, facts: Facts, mine: t.Sequence[Row], missing: t.Mapping[str, int]) -> Findings:
@@ -158,19 +161,19 @@ class Provider(abc.ABC):
 
     @abc.abstractmethod
     def cost_note(self, facts: Facts) -> str:
-        """What the cost estimate includes."""
+        """Return a note on what the cost estimate includes."""
 
     def surcharge(self, facts: Facts) -> float:
-        """The hourly cost of a host on top of its type's price."""
+        """Return a host's hourly cost on top of the price of its machine type."""
         return 0.0
 
     def capacity_remedy(self, facts: Facts) -> str:
-        """What to do if the provider has run out of machines."""
+        """Return the advice to give if the provider has run out of machines."""
         return "choose another warren_load_machine_types"
 
 
 def tagged(tags: t.Mapping[str, object]) -> dict[str, str]:
-    """The fields of a row that come from our tags."""
+    """Return the fields of a row that come from our tags."""
     return {key: str(tags.get(f"{TAG}-{key}", "")) for key in ("run", "role", "owner", "expires")}
 
 
@@ -181,7 +184,7 @@ def nested(data: t.Mapping[str, object], key: str) -> t.Mapping[str, object]:
 
 
 def moment(stamp: str) -> dt.datetime | None:
-    """The time in an expiry tag, or None if it is unreadable."""
+    """Parse the timestamp of an expiry tag. Return None if it is invalid."""
     try:
         return dt.datetime.strptime(stamp, STAMP).replace(tzinfo=dt.UTC)
     except ValueError:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Whether the hosts about to be created suit the Warren binary and the load. PRIVATE to the collection."""
+"""Check that the hosts to be created suit the Warren binary and the load. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -28,14 +28,15 @@ from .provider import ROLES, Facts, Findings, IntendedUse, MachineType, Provider
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
-# Estimate of what containers can use: the kernel keeps a share, and the system, containerd and Warren need some MB.
+# To estimate the memory left for containers: the fraction that the kernel leaves, and the MB that the system,
+# containerd and Warren need.
 USABLE_SHARE, SYSTEM_MB = 0.9, 300
 CONTAINERS = {name: scale["services"] * scale["replicas"] for name, scale in SCALES.items() if name != "custom"}
 LARGEST_SCALE = max((name for name in CONTAINERS if CONTAINERS[name] <= HEAVY_NODE), key=CONTAINERS.__getitem__)
 
 
 def intended_use(public: Public, read_services: t.Callable[[str], str]) -> IntendedUse:
-    """What the settings say about the cluster and load to come. ``containers`` is 0 if they name no load."""
+    """Return the cluster and load that the settings plan for. ``containers`` is 0 if the settings name no load."""
     binary = "" if public.get("binary") == SIMULATOR else public.get("binary")
     kind = public.get("worker_kind")
     default_managers = public.given("manager_hosts") is None and public.given("managers") is None
@@ -149,7 +150,7 @@ def _check_size(containers: int, workers: int, found: Findings) -> None:
 def _check_memory(
     use: IntendedUse, types: t.Collection[str], known: t.Mapping[str, MachineType], found: Findings
 ) -> None:
-    """Warren places all containers on one worker, so the smallest worker must hold the whole load."""
+    """Check that the smallest worker can hold the whole load, because Warren places all containers on one worker."""
     if unknown := sorted(name for name in types if name not in known):
         found.lines.append(("loads", f"not checked: the memory of {', '.join(unknown)} is unknown"))
         return
