@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Check what the user typed and what the inventory sets. Documented in plugins/modules/_check_settings.py."""
+"""Check the settings from the command line and the inventory. Documented in plugins/modules/_check_settings.py."""
 
 from __future__ import annotations
 
@@ -32,8 +32,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variab
 )
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import EMPTY, Public
 
-STARTING = ("run", "repeat", "ab", "cluster-up")  # they start hollow workers
-READ_ONLY = ("report", "compare", "history", "profile-view")  # they measure nothing, so no mistake is fatal
+STARTING = ("run", "repeat", "ab", "cluster-up")  # playbooks that start hollow workers
+READ_ONLY = ("report", "compare", "history", "profile-view")  # playbooks in which no mistake is fatal
 
 
 class ActionModule(_fail.ActionModule):
@@ -41,7 +41,7 @@ class ActionModule(_fail.ActionModule):
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, object]:
         problems = [Problem(error, True) for error in options["errors"]]
-        # A user's play may import role cluster on every host.
+        # Check on the first host only, because a user's play may import role `cluster` on every host.
         if magic(task_vars)["inventory_hostname"] == magic(task_vars)["ansible_play_batch"][0]:
             problems += _Check(options["playbook"], task_vars, self._templar, self._loader).problems(not problems)
         texts = list(dict.fromkeys(one.text for one in problems))
@@ -66,8 +66,8 @@ class _Check:
         self.hosts = {host: host_settings(*found) for host, found in self.raw.items()}
 
     def problems(self, valid: bool) -> list[Problem]:
-        """``valid``: the lookup found no errors, so that it says what the playbook will do."""
-        found = [*self._mistyped(), *self._wrong_on_hosts(), *self._other_totals()]
+        """Return all problems. Settings without effect are reported only if the lookup found no errors (``valid``)."""
+        found = [*self._mistyped(), *self._invalid_host_settings(), *self._conflicting_totals()]
         if self.playbook in READ_ONLY:
             found += [Problem(error) for error in self.public.errors if error.startswith("There is no variable")]
         if valid and not any(one.fatal for one in found):
@@ -94,8 +94,8 @@ class _Check:
             if (variable := f"{PREFIX}{name}".upper()) in os.environ and given[name] is None:
                 yield Problem(f"{variable} in the environment has no effect: use -e {PREFIX}{name}=VALUE.")
 
-    def _wrong_on_hosts(self) -> Iterator[Problem]:
-        """Wrong names and values among the variables of other hosts than the one that the lookup was asked for."""
+    def _invalid_host_settings(self) -> Iterator[Problem]:
+        """Report invalid settings in the variables of hosts other than the current one."""
         errors: dict[str, list[str]] = {}
         for host, own in self.hosts.items():
             values = {PREFIX + name: value for name, value in own.items() if value != self.public.given(name)}
@@ -110,8 +110,8 @@ class _Check:
                     f"In the variables of {some(hosts)}: {error}", self.playbook not in ("cluster-down", "hosts-down")
                 )
 
-    def _other_totals(self) -> Iterator[Problem]:
-        """Each host works out its share of the hollow workers, so all must see the same total."""
+    def _conflicting_totals(self) -> Iterator[Problem]:
+        """Report hosts that disagree on the total number of hollow workers, from which each computes its share."""
         if self.playbook not in STARTING or f"{PREFIX}workers" in self.typed:
             return
         total = str(self.hosts[self.reader].get("workers"))
@@ -135,7 +135,7 @@ class _Check:
             holds = (step for step in steps if "churn" in PHASES.get(step.phase, USER_TASKS).settings)
             churns = [step.given.get("churn", cluster["churn"]) for step in holds]
             reasons += unused.by_cluster(cluster, self.playbook, bool(churns) and not any(churns))
-            if self.playbook == "cluster-up":  # a run has these in its plan
+            if self.playbook == "cluster-up":  # a run shows these notes in its plan
                 yield from cluster["_notes"]
         yield from unused.warnings(typed, reasons)
         for name, value in self.hosts["localhost"].items():

@@ -65,7 +65,10 @@ def init(project: Path, *, check: bool = False) -> dict[str, object]:
 
 
 def _own_inventories(project: Path, names: list[Path]) -> set[Path]:
-    """Inventory folders with a file of the user's own: Ansible reads all files there, so we add none."""
+    """Return the inventory folders that contain a user's file.
+
+    init adds nothing to these, because Ansible would read our files together with the user's.
+    """
     return {
         folder
         for folder in {name.parent for name in names if name.parent.parent == Path("inventories")}
@@ -80,12 +83,12 @@ def _create(path: Path, content: str) -> None:
         with file:
             file.write(content)
     except OSError:
-        path.unlink()  # the next init would keep half a file
+        path.unlink()  # otherwise the next init would keep the truncated file
         raise
 
 
 def _configuration(content: str, project: Path) -> str:
-    """ansible.cfg with a search path that still finds this collection, and all others that Ansible finds now."""
+    """Return ansible.cfg with a collections_path that finds this collection and all others that Ansible finds now."""
     paths = []
     for path in (project / "collections", *map(Path, C.COLLECTIONS_PATHS), Path(COLLECTION).parents[2]):
         if path.is_relative_to(project / "collections"):
@@ -99,7 +102,7 @@ def _configuration(content: str, project: Path) -> str:
 
 
 def _listing(heading: str, names: list[Path]) -> list[str]:
-    """The names under a heading, one entry for each folder. Empty if there are none."""
+    """Format file names under a heading, with one entry per folder. Return no lines if there are no names."""
     folders: dict[Path, list[str]] = {}
     for name in names:
         folder = Path(*name.parts[:-1][:2])

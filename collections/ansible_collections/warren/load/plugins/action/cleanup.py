@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The module of the same name, with live progress."""
+"""Run module `cleanup` with live progress."""
 
 from __future__ import annotations
 
@@ -13,4 +13,4 @@ class ActionModule(ProgressAction):
     phase = "cleanup"
     runs_in_check_mode = True
     deadline_moves = True
-    takes_lease_back = True  # the playbook cleanup uses one folder again and again, also after it was interrupted
+    takes_lease_back = True  # the cleanup playbook reuses its work folder, even after an interruption

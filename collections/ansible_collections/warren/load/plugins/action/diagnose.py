@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Say what is wrong with a cluster. Documented in plugins/modules/diagnose.py."""
+"""Diagnose a cluster's problems. Documented in plugins/modules/diagnose.py."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, object]:
-        """Check, write, pack."""
+        """Diagnose the cluster, write the report to a folder, and archive that folder."""
         seen = untrusted.clean([options["hosts"], options["cluster"]])
         hosts, cluster = plain(seen, secrets=known_to(task_vars, self._templar.template))
         hosts = {
@@ -47,19 +47,19 @@ class ActionModule(ControllerAction):
             provider=options["provider"],
         )
         found = diagnose(picture)
-        said, folder = "\n".join([text(found, unseen(picture)), *journals(picture)]), Path(options["folder"])
+        report, folder = "\n".join([text(found, unseen(picture)), *journals(picture)]), Path(options["folder"])
         archive = f"{folder}.tar.gz"
         result = {
             "changed": False,
             "findings": [dataclasses.asdict(one) for findings in found.values() for one in findings],
-            "text": said,
+            "text": report,
             "archive": archive,
         }
         if self._task.check_mode:
             return result
         try:
             folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-            (folder / "diagnosis.txt").write_text(said + "\n", encoding="utf-8")
+            (folder / "diagnosis.txt").write_text(report + "\n", encoding="utf-8")
             private = os.open(archive, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
             with open(private, "wb") as raw, tarfile.open(fileobj=raw, mode="w:gz") as packed:
                 packed.add(folder, arcname=folder.name)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Look at a node, and fetch what was packed there. Documented in plugins/modules/evidence.py."""
+"""Inspect a node, and fetch the archive of its logs. Documented in plugins/modules/evidence.py."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching impor
 from ansible_collections.warren.load.plugins.plugin_utils.actions.reaching import ReachingAction
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, known_to
 
-LARGEST = 256 * untrusted.MEGABYTE  # bytes of an archive, unpacked: of a log the last 8 MB come
-FILES = 2000  # in an archive
+LARGEST = 256 * untrusted.MEGABYTE  # maximum unpacked bytes of an archive, which has the last 8 MB of each log
+FILES = 2000  # maximum files in an archive
 
 
 class ActionModule(ReachingAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, object]:
-        """Run the module; copy its archive here and remove it there."""
+        """Run the module, and move its archive to the controller."""
         result = dict(self._execute_module(task_vars=task_vars))
         archive = result.pop("archive", None)
         if archive is None:
@@ -47,7 +47,7 @@ class ActionModule(ReachingAction):
 
 
 def _mask(path: Path, secrets: Secrets) -> None:
-    """Pack the archive again as plain files, without the secrets that only the controller knows."""
+    """Repack the archive with regular files only, masking the secrets that only the controller knows."""
     plain, packed = untrusted.unpack(path.read_bytes(), path.name, LARGEST), io.BytesIO()
     with (
         tarfile.open(fileobj=io.BytesIO(plain), mode="r:") as source,

@@ -2,10 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The module of the same name; a host that cannot be reached is a failure, and a fault does not outlive its playbook.
+"""Run module `fault`. An unreachable host is a failure, and a fault does not outlive its playbook.
 
-A killed ansible-playbook leaves the process of the task that it is at, which goes on with its loop. One that renews a
-fault would have it last for as long.
+When ansible-playbook is killed, the worker of the current task continues its loop, and would keep renewing the fault.
 """
 
 from __future__ import annotations
@@ -16,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.reaching impor
 
 class ActionModule(ReachingAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, object]:
-        """Run the module, unless nobody is left to undo what it does."""
+        """Run the module. If ansible-playbook has exited, only reverting a fault is allowed."""
         if self._task.args.get("state") != "undone":
             playbook_pid()
         return super().act(task_vars)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The module of the same name, and how far the host's clock is from this one. Documented in plugins/modules."""
+"""Run module `host_info`, and estimate the host's clock offset. Documented in plugins/modules/host_info.py."""
 
 from __future__ import annotations
 
@@ -13,7 +13,10 @@ from ansible.plugins.action import ActionBase
 
 
 def offset(asked: float, answered: float, clock: t.Sequence[float]) -> dict[str, object]:
-    """By how much the host's clock is ahead, in s: it began after it was asked and ended before the answer was here."""
+    """Estimate how many seconds the host's clock is ahead of the controller's, with bounds.
+
+    ``clock`` has the module's start and end on the host's clock. Both happened between ``asked`` and ``answered``.
+    """
     low, high = clock[1] - answered, clock[0] - asked
     return {
         "value": round((low + high) / 2, 3),
@@ -28,12 +31,12 @@ class ActionModule(ActionBase):
     _supports_check_mode = True
 
     def run(self, tmp: str | None = None, task_vars: dict[str, object] | None = None) -> dict[str, object]:
-        """Run the module between two looks at the controller's clock."""
+        """Run the module, and read the controller's clock before and after."""
         super().run(tmp, task_vars)
         asked = time.time()
         result = self._execute_module(task_vars=task_vars)
         if "clock" in result and "host" in result:
-            # A local connection has the controller's own clock.
+            # A local connection shares the controller's clock, so the offset is zero.
             local = self._connection.transport == "local"
             clock = (asked, asked) if local else result["clock"]
             result["host"]["clock_offset"] = offset(asked, asked if local else time.time(), clock)

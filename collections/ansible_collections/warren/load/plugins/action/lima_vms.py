@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Lima's VMs of an inventory. Documented in plugins/modules/lima_vms.py."""
+"""Create, list or remove an inventory's Lima VMs. Documented in plugins/modules/lima_vms.py."""
 
 from __future__ import annotations
 
@@ -30,8 +30,8 @@ class ActionModule(ControllerAction):
     sentences = (LimactlError,)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, object]:
-        """Do what the state asks for, with a line for each step."""
-        # Values of a playbook are marked as such; limactl and YAML want plain ones.
+        """Bring the VMs to the requested state, and print a line for each step."""
+        # Strip Ansible's data tags from the values: limactl and YAML need plain types.
         options = json.loads(json.dumps(options))
         try:
             maker = self._maker(options)
@@ -53,7 +53,7 @@ class ActionModule(ControllerAction):
             limactl=limactl,
             notes=lima_hosts.Notes(state, home),
             mark=options["mark"],
-            say=_say,
+            say=_print_step,
             start_timeout=options["start_timeout"],
             clone_from=options["clone_from"],
             golden=options["golden"],
@@ -79,5 +79,5 @@ def _row(instance: lima_records.Instance, mark: str) -> dict[str, object]:
     return row | {"mark": owner, "mine": owner == mark, "cpus": instance["cpus"], "memory": instance["memory"]}
 
 
-def _say(text: str) -> None:
+def _print_step(text: str) -> None:
     Display().display(f"{'lima':<11}{text}")

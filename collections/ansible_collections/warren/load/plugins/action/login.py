@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""See which user tasks run as on a host. Documented in plugins/modules/login.py."""
+"""Test privilege escalation on a host, and find its state folder. Documented in plugins/modules/login.py."""
 
 from __future__ import annotations
 
@@ -23,17 +23,17 @@ COMMAND = (
     f'{former_state.listing()}; echo "{MARK}$state"'
 )
 TRIES = 3
-LONGEST = 200  # characters of a reason
-# In Ansible's words for a sudo that neither asks for a password nor goes on. It counts that as a lost connection.
+LONGEST = 200  # maximum characters of an error message
+# Part of Ansible's error when sudo neither prompts nor proceeds. Ansible reports that as a connection failure.
 NO_PROMPT = "privilege escalation prompt"
-CLOSED = "Shared connection to "  # ssh's last words on a terminal
+CLOSED = "Shared connection to "  # ssh prints this when it closes a session with a terminal
 
 
 class ActionModule(ControllerAction):
     _requires_connection = True
 
     def act(self, options: dict[str, object], task_vars: dict[str, object]) -> dict[str, object]:
-        """Ask the host."""
+        """Return the host's home and state folders, or the reason why privilege escalation failed."""
         former: list[str] = []
         result: dict[str, object] = {
             "changed": False,
@@ -43,12 +43,12 @@ class ActionModule(ControllerAction):
             "former_clusters": former,
         }
         try:
-            done = self._ask()
+            done = self._run_command()
         except AnsibleError as error:
-            said = " ".join(str(error).split())
-            if isinstance(error, AnsibleConnectionFailure) and NO_PROMPT not in said:
-                return result  # a host that does not answer is reported where that matters
-            return {**result, "refused": said[:LONGEST].rstrip(".: ")}
+            message = " ".join(str(error).split())
+            if isinstance(error, AnsibleConnectionFailure) and NO_PROMPT not in message:
+                return result  # later tasks that need the host report that it is unreachable
+            return {**result, "refused": message[:LONGEST].rstrip(".: ")}
         lines = f"{done.get('stdout') or ''}\n{done.get('stderr') or ''}".splitlines()
         for line in lines:
             if line.startswith(HOME):
@@ -61,9 +61,9 @@ class ActionModule(ControllerAction):
         reason = next((line for line in reversed(words) if line), f"exit code {done.get('rc')}")
         return {**result, "refused": reason[:LONGEST].rstrip(".: ")}
 
-    def _ask(self) -> dict[str, object]:
-        """Run COMMAND. A slow host may need longer for its first sudo than Ansible waits, so it gets several tries."""
-        # As modules are sent: sudo may ask for a terminal, which they have only without pipelining.
+    def _run_command(self) -> dict[str, object]:
+        """Run COMMAND, and retry on a prompt timeout: the first sudo on a slow host may outlast Ansible's wait."""
+        # Send the command the way modules are sent: sudo may require a terminal, and pipelining provides none.
         piped = ansible_compat.pipelines(self)
         command, data = ("/bin/sh", COMMAND.encode()) if piped else (COMMAND, None)
         tries = 0

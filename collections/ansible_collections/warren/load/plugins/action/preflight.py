@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The module of the same name, with the run's owner; a host that cannot be reached is a failure."""
+"""Run module `preflight` with the run's owner. An unreachable host is a failure."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.reaching impor
 
 class ActionModule(ReachingAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, object]:
-        """Run the module, and once more where the run that has the cluster turns out to be dead."""
+        """Run the module, and run it again if the run that claims the cluster turns out to have ended."""
         ended: set[str] = set()
         while True:
             self._task.args |= {"owner": owner(playbook_pid()), "ended": sorted(ended)}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Take profiles on a host, fetch and read them. Documented in plugins/modules/profile.py."""
+"""Capture profiles on a host, then fetch and parse them. Documented in plugins/modules/profile.py."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ class ActionModule(ActionBase):
     _supports_check_mode = True
 
     def run(self, tmp: str | None = None, task_vars: dict[str, object] | None = None) -> dict[str, object]:
-        """Run the module; fetch what it took, in one file. What cannot be fetched or read costs a sentence."""
+        """Run the module and fetch its archive. A failure to fetch or parse is noted in `unavailable`."""
         super().run(tmp, task_vars)
         result = dict(self._execute_module(task_vars=task_vars))
         archive, target = result.pop("archive", ""), self._task.args.get("fetch_to")

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Show what a profile says. Documented in plugins/modules/profile_view.py."""
+"""Print a view of a profile. Documented in plugins/modules/profile_view.py."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ class ActionModule(ControllerAction):
     sentences: t.ClassVar[tuple[type[Exception], ...]] = (ProfileError,)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, object]:
-        """Read, and print; nothing is changed, so check mode is no different."""
+        """Read the profile and print the view. This changes nothing, so it also runs in check mode."""
         lines, rows = answer(Question(**options))
         show(lines)
         return {"changed": False, "rows": rows}

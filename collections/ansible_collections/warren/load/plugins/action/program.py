@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The module of the same name; what the host lacks is copied there. Documented in plugins/modules/program.py."""
+"""Run module `program`, and upload the program if the host lacks it. Documented in plugins/modules/program.py."""
 
 from __future__ import annotations
 
@@ -12,25 +12,28 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy.delivery import
 
 class ActionModule(DeliveringAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, object]:
-        """Copy the program if it is not there, and run the module once."""
+        """Upload the program if the host lacks it, and run the module once."""
         try:
-            source = None if self._task.args.get("in_place") else self._missing()
+            source = None if self._task.args.get("in_place") else self._file_to_upload()
         except programs.ProgramError as error:
             return {"failed": True, "msg": str(error)}
         if source is None or self._task.check_mode:
             return super().act(task_vars)
         return self.deliver(source, "warren_load_binary", self._task.args, task_vars)
 
-    def _missing(self) -> str | None:
-        """The controller's file that the host lacks. The host's shell tells, as a module would cost another Python."""
+    def _file_to_upload(self) -> str | None:
+        """Return the controller's path of the program to upload, or None if there is nothing to upload.
+
+        Checks with a shell command, because a module would start another Python on the host.
+        """
         files, shell = self._task.args["files"], self._connection._shell
         names = " ".join(f"warren-{file['sha256'][:12]}" for file in files.values())
         folder = shell.quote(self._remote_expand_user(self._task.args["dest"]))
-        look = f"uname -sm; cd {folder} 2>/dev/null && {{ sha256sum {names} || shasum -a 256 {names}; }} 2>/dev/null"
-        words = str(self._low_level_execute_command(look).get("stdout")).lower().split()
+        command = f"uname -sm; cd {folder} 2>/dev/null && {{ sha256sum {names} || shasum -a 256 {names}; }} 2>/dev/null"
+        words = str(self._low_level_execute_command(command).get("stdout")).lower().split()
         own = next((programs.NAMES[word] for word in words if word in programs.NAMES), programs.ANY)
         wanted = files.get(own) or files.get(programs.ANY)
-        # For a host without a program of its architecture, the module has a sentence.
+        # If no program fits the host's architecture, let the module report the error.
         if wanted is None:
             return None
         system = next((word for word in words if word in programs.SYSTEMS), programs.ANY)

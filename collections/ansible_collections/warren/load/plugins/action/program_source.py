@@ -16,14 +16,14 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import SourceError, find
 
-PATIENCE = 60  # seconds for a server to answer
+PATIENCE = 60  # timeout of a download request, in seconds
 
 
 class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, object]:
-        """Find or load."""
+        """Find the programs on the controller, or download them."""
         # Without proxy variables, Python asks macOS for its proxies, and that crashes a forked Ansible worker.
         use_proxy = bool(getproxies_environment())
         try:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Fetch libraries here and put them on the host. Documented in plugins/modules/python_libraries.py."""
+"""Fetch the load engine's libraries and install them on a host. Documented in plugins/modules/python_libraries.py."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ SPEC: dict[str, dict[str, object]] = {
 
 class ActionModule(DeliveringAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, object]:
-        """Use the playbook's own Python where that will do, else look on the host, and copy only what is not there."""
+        """Use the playbook's Python if it has the libraries. Otherwise upload them, unless the host has them."""
         options = self.validate_argument_spec(SPEC)[1]
         wanted = options["requirements"]
         here = getattr(self._connection, "transport", "") in ("local", NAMESPACES)

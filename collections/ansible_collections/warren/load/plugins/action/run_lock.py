@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The module of the same name, with the run's owner; a host that cannot be reached is a failure."""
+"""Run module `run_lock` with the run's owner. An unreachable host is a failure."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.reaching impor
 
 class ActionModule(ReachingAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, object]:
-        """Run the module, and once more if the holder has ended: a host cannot see the controller's processes."""
+        """Run the module, and run it again if the lock's holder has exited, which only the controller can see."""
         own = self._task.args["controller"] = owner(playbook_pid())
         result = super().act(task_vars)
         if "holder" not in result:

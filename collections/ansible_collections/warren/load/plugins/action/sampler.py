@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Start or end the sampler of a host, and fetch its series. Documented in plugins/modules/sampler.py."""
+"""Start or stop a host's sampler, and fetch its samples. Documented in plugins/modules/sampler.py."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ class ActionModule(ActionBase):
     _supports_check_mode = True
 
     def run(self, tmp: str | None = None, task_vars: dict[str, object] | None = None) -> dict[str, object]:
-        """Run the module; copy what it left. A series that cannot be fetched costs a sentence, not the task."""
+        """Run the module and fetch its files. A failure to fetch is only noted in `unavailable`."""
         super().run(tmp, task_vars)
         result = dict(self._execute_module(task_vars=task_vars))
         target = self._task.args.get("fetch_to")

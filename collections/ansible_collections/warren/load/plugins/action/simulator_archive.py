@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Pack the simulator here; the module writes it on the host. Documented in plugins/modules/simulator_archive.py."""
+"""Pack the simulator for the module to write on the host. Documented in plugins/modules/simulator_archive.py."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy.simulator_archi
 
 class ActionModule(ReachingAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, object]:
-        """Send the archive with the module's arguments: a transfer apart would cost the host two more Pythons."""
+        """Send the archive in the module's arguments: a separate transfer would start two more Pythons on the host."""
         try:
             content = build()
         except OSError as error:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Find inventories that were named and cannot be used."""
+"""Find the inventories that the user named but Ansible cannot use."""
 
 from __future__ import annotations
 
@@ -47,13 +47,13 @@ from ansible_collections.warren.load.plugins.plugin_utils._common import ansible
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, inventory_sources, magic
 
 DEFAULT = "/etc/ansible/hosts"
-# With one of these, a run needs no hosts from its inventory, or has a better message for their absence.
+# If one of these is set, a run needs no inventory hosts, or a later check explains their absence better.
 TARGETS = ("warren_load_endpoint", "warren_load_provider", "warren_load_sandbox")
 
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[str]:
-        """The errors of all named sources."""
+        """Return an error for each named inventory source that cannot be used."""
         variables = variables or {}
         self.set_options(direct=kwargs)
         needs_hosts = self.get_option("needs_hosts")
@@ -82,7 +82,8 @@ class LookupModule(LookupBase):
             return [f"Inventory {source} contains no inventory file: add one, or correct the path."]
         failed = [file for file in files if file not in parsed]
         if not needs_hosts and failed != files:
-            # The provider's role asks the cloud itself, and must still be able to remove hosts.
+            # Ignore a failing inventory plugin: the provider's role queries the cloud itself, and must still be able to
+            # remove hosts.
             failed = [file for file in failed if not self._configures_plugin(file)]
         if not failed:
             return []
@@ -98,7 +99,7 @@ class LookupModule(LookupBase):
 
 
 def _is_named(source: str) -> bool:
-    """False for Ansible's default, and for the usual way to say that there is no inventory."""
+    """Return whether the user chose this source. Ansible's default and /dev/null (no inventory) do not count."""
     if source == DEFAULT:
         origin = C.config.get_config_value_and_origin("DEFAULT_HOST_LIST")[1]
         return origin != "default" or any(DEFAULT in argument for argument in sys.argv)
@@ -106,7 +107,7 @@ def _is_named(source: str) -> bool:
 
 
 def _files(source: str) -> list[str]:
-    """The files that Ansible tries to parse for a source."""
+    """Return the files that Ansible tries to parse for an inventory source."""
     if not os.path.isdir(source):
         return [source]
     return [file for name in ansible_compat.inventory_entries(source) for file in _files(os.path.join(source, name))]

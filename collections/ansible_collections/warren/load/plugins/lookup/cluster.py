@@ -42,17 +42,18 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.variables impo
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
-# In a process that Ansible forked for one task on one host, what was derived holds to its end.
-_derived: dict[str, Settings] = {}
+# Cache by host. Ansible forks a worker for one task on one host, and the settings cannot change during that task.
+_cache: dict[str, Settings] = {}
 
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[Settings]:
-        """One dictionary; see plugin_utils/settings/cluster_facts."""
+        """Return the settings of the current host."""
         variables = variables or {}
-        host = magic(variables).get("inventory_hostname", "localhost")  # for the hosts of a play there is none
-        if multiprocessing.parent_process() is None:  # Ansible itself, which sees facts change
+        host = magic(variables).get("inventory_hostname", "localhost")  # undefined while a play's `hosts` is templated
+        # Do not cache in the main process, where facts change between tasks.
+        if multiprocessing.parent_process() is None:
             return [cluster_lookup.derive(variables, self._templar, self._loader)]
-        if host not in _derived:
-            _derived[host] = cluster_lookup.derive(variables, self._templar, self._loader)
-        return [_derived[host]]
+        if host not in _cache:
+            _cache[host] = cluster_lookup.derive(variables, self._templar, self._loader)
+        return [_cache[host]]

@@ -47,7 +47,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy.simulator_archi
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[str]:
-        """The archive; see plugin_utils/simulator_archive."""
+        """Return the simulator's archive in base64."""
         try:
             return [base64.b64encode(build()).decode()]
         except OSError as error:

@@ -14,7 +14,7 @@ Spec = dict[str, dict[str, object]]
 
 
 def documented_spec(action: str) -> Spec:
-    """The spec of the action plugin whose ``__name__`` is ``action``. Options of doc fragments are not included."""
+    """Return the argument spec of the action plugin whose ``__name__`` is ``action``, without doc fragments."""
     module = importlib.import_module(action.replace(".plugins.action.", ".plugins.modules."))
     return _spec(yaml_load(module.DOCUMENTATION)["options"])
 

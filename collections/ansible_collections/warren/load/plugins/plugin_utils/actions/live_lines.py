@@ -24,8 +24,8 @@ if t.TYPE_CHECKING:
 
 MARK = "\0row\0"
 NAME = 10  # columns for the name of a step
-BAR = (8, 24)  # columns, least and most
-TEXT = 56  # columns kept for the text, so that the bar does not change its length with every figure
+BAR = (8, 24)  # minimum and maximum width of the progress bar
+TEXT = 56  # columns reserved for the text, so that the bar keeps its length as the numbers change
 ERASE = "\r\x1b[J"
 
 
@@ -41,7 +41,7 @@ class Row(t.NamedTuple):
         return MARK + "\0".join((self.step, self.text, "" if self.percent is None else str(self.percent), self.time))
 
     def fit(self, columns: int, blocks: str = "█░") -> str:
-        """The row in at most ``columns``. The figures are the last to go."""
+        """Render the row in at most ``columns`` columns. The latency figures are dropped last."""
         head = f"{self.step:<{NAME}} "
         room = columns - width(head) - len(self.time) - 2
         gauge = ""
@@ -60,7 +60,10 @@ class Row(t.NamedTuple):
 
 
 def redraws(stream: t.TextIO, environ: Mapping[str, str] | None = None) -> bool:
-    """Whether a person watches ``stream``. ansible-runner and some CI systems give us a pty, but keep a log of it."""
+    """Return whether ``stream`` is an interactive terminal.
+
+    ansible-runner and some CI systems provide a pty but record it as a log, so they do not count.
+    """
     environ = os.environ if environ is None else environ
     logged = environ.get("AWX_ISOLATED_DATA_DIR") or environ.get("CI", "").lower() not in ("", "0", "false")
     plain = environ.get("NO_COLOR") or environ.get("TERM", "") in ("", "dumb", "unknown")
@@ -87,14 +90,14 @@ class Board:
 
     @classmethod
     def open(cls, stream: t.TextIO) -> Board | None:
-        """Make the active board, if ``stream`` is a terminal that can redraw."""
+        """Return the active board, creating it if ``stream`` is an interactive terminal."""
         if cls.active is None and redraws(stream):
             cls.active = cls(stream.fileno(), stream.encoding)
             atexit.register(cls.active.clear)
         return cls.active
 
     def receive(self, message: str, clean: Callable[[str], str]) -> bool:
-        """Show the row in ``message``. False if it is not an encoded Row."""
+        """Show the row that ``message`` encodes. Return False if the message is not an encoded Row."""
         fields = message.rstrip("\n").removeprefix(MARK).split("\0")
         if not message.startswith(MARK) or len(fields) != len(Row._fields):
             return False
@@ -138,7 +141,7 @@ class Board:
     def _draw(self) -> None:
         if not self._rows:
             self._erase()
-        if not self._rows or self._writers or self._mid_line:  # a prompt keeps its line
+        if not self._rows or self._writers or self._mid_line:  # do not draw over a prompt
             return
         try:
             columns, height = os.get_terminal_size(self._descriptor)
@@ -148,7 +151,7 @@ class Board:
         lines = [row.fit(max(2, (columns or 80) - 1), "█░" if self._unicode else "#-") for row in rows]
         up = f"\x1b[{len(lines) - 1}A" if len(lines) > 1 else ""
         self._drawn = True
-        # Autowrap is off meanwhile, in case the terminal has just become narrower.
+        # Disable autowrap while drawing, in case the terminal has just become narrower.
         self._write("\r\x1b[?7l" + "\x1b[K\r\n".join(lines) + f"\x1b[J\x1b[?7h{up}\r")
 
     def _write(self, text: str) -> None:

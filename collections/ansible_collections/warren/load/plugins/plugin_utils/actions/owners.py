@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Who owns a run: the ansible-playbook on this controller that started it."""
+"""Identify the ansible-playbook process that owns a run, and detect runs that have ended."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ class _ClaimFields(Owner):
 
 
 def owner(pid: int) -> Owner:
-    """The ansible-playbook ``pid`` as others on the cluster see it; the fields are those of phases.claim.Claim."""
+    """Return the identity by which other users of the cluster know the ansible-playbook process ``pid``."""
     return {
         "owner": owner_name(pid),
         "machine": process_table.machine(),
@@ -47,13 +47,16 @@ def owner(pid: int) -> Owner:
 
 
 def find_ended(look: Callable[[], dict[str, t.Any]], *, patient: bool = True) -> tuple[dict[str, t.Any], set[str]]:
-    """What ``look()`` returns, and those of the runs in its ``claims`` that have ended.
+    """Call ``look()``, and return its result and the ids of the runs in its ``claims`` that have ended.
 
-    On this machine the owner's process tells. A run from elsewhere has ended if its time is over, and if it does not
-    renew its claim for SILENCE s either. ``patient``: whether to wait for that, or to go by the time alone.
+    A run from this machine has ended if its process is gone. A run from another machine has ended if its claim has
+    expired and is not renewed within SILENCE seconds. With ``patient`` false, expiry alone is enough.
     """
     result = look()
-    over = {claim["run_id"]: claim["renewed"] for claim in _over(result.get("claims", []), result.get("time", 0.0))}
+    over = {
+        claim["run_id"]: claim["renewed"]
+        for claim in _expired_claims(result.get("claims", []), result.get("time", 0.0))
+    }
     if over and patient:
         runs = " and ".join(over)
         Display().display(
@@ -66,13 +69,13 @@ def find_ended(look: Callable[[], dict[str, t.Any]], *, patient: bool = True) ->
     return result, ended | {claim["run_id"] for claim in claims if is_dead(claim)}
 
 
-def _over(claims: list[_ClaimFields], now: float) -> list[_ClaimFields]:
-    """The claims whose time is over by the clocks."""
+def _expired_claims(claims: list[_ClaimFields], now: float) -> list[_ClaimFields]:
+    """Return the claims that have expired at the leader's time ``now``."""
     machine = process_table.machine()
     return [claim for claim in claims if Claim(**claim).expired(now, machine)]
 
 
 def is_dead(claim: Owner) -> bool:
-    """Whether the owner was a process of this machine, and runs no more."""
+    """Return whether the claim's owner was a process on this machine that has since exited."""
     alive = process_table.owner_alive(claim["machine"], claim["pid"], claim["start"])
     return bool(claim["machine"] and claim["start"]) and alive is False

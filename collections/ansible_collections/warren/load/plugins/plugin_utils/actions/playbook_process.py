@@ -16,13 +16,13 @@ if t.TYPE_CHECKING:
 
 
 class Ended(BaseException):
-    """ansible-playbook ends or has ended, and this worker of it with it."""
+    """Raised in a worker when its ansible-playbook process is exiting or has exited."""
 
 
 def playbook_pid() -> int:
-    """The process of the ansible-playbook that this one works for. Raises Ended where that runs no more.
+    """Return the pid of this worker's ansible-playbook process. Raises Ended if that process has exited.
 
-    A killed ansible-playbook leaves the process of the task that it is at, which goes on.
+    When ansible-playbook is killed, the worker of the current task keeps running.
     """
     pid = os.getppid()
     playbook = multiprocessing.parent_process()
@@ -33,7 +33,7 @@ def playbook_pid() -> int:
 
 @contextlib.contextmanager
 def signals_raise() -> Iterator[None]:
-    """Have Ended raised by Ctrl-C and SIGTERM, which Ansible hands on to its workers."""
+    """Raise Ended on SIGINT and SIGTERM, which Ansible forwards to its workers."""
 
     def end(_number: int, _frame: object) -> t.NoReturn:
         raise Ended

@@ -18,26 +18,26 @@ if t.TYPE_CHECKING:
 
 FIRST_POLL = 0.2  # seconds; the interval then grows, so a short phase returns quickly and a long one costs little
 POLL = 1.0  # seconds between polls
-POLL_HERE = 0.25  # the same at first on this very machine, where a poll costs 4 to 10 ms of CPU instead of a trip
-POLL_SHARE = 1 / 20  # of a phase's age: no poll need come sooner than that, so that watching a long phase is cheap
-STATUS = 65536  # bytes of status.json that are read
+POLL_HERE = 0.25  # initial interval on the controller, where a poll costs only 4 to 10 ms of CPU
+POLL_SHARE = 1 / 20  # the local interval grows to this fraction of the phase's age, to keep polling cheap
+STATUS = 65536  # maximum bytes to read of status.json
 MARK = "--warren.load--"
 
 
 @dataclasses.dataclass(frozen=True)
 class Poll:
-    """What one look at the host brought."""
+    """The result of polling a host once."""
 
     status: dict[str, object]
     result: dict[str, object] | None
-    """The module's result, None as long as it runs."""
+    """The module's result, or None while the module is still running."""
     raw: str
     alive: bool | None
-    """Whether the engine's process is there, None where it did not say which it is."""
+    """Whether the engine's process exists, or None if the engine has not reported its pid."""
 
 
 def poll_command(quote: Callable[[str], str], work_dir: str, results_file: str, pid: int | None) -> str:
-    """One shell command that renews the lease and prints status, result and whether the process is there."""
+    """Return a shell command that renews the lease, and prints the status, the result and whether ``pid`` is alive."""
     alive = f"kill -0 {pid} 2>/dev/null && echo yes || echo no" if pid else "echo unknown"
     return (
         f"touch {quote(work_dir + '/lease')} 2>/dev/null; "
@@ -47,24 +47,25 @@ def poll_command(quote: Callable[[str], str], work_dir: str, results_file: str, 
 
 
 def parse_poll(stdout: str) -> Poll | None:
-    """The parts of what poll_command printed; None if it did not run to its end."""
+    """Parse the output of poll_command(). Return None if the output is incomplete."""
     parts = re.split(rf"^{MARK}\s*$", stdout, flags=re.MULTILINE)
     if len(parts) != 3:
         return None
     raw = parts[1].strip()
-    result = _mapping(raw)
-    # The wrapper's own stub says {"started": true, "finished": false}; a module's result says neither.
+    result = _parse_json_object(raw)
+    # While the module runs, the async wrapper's file holds {"started": true, "finished": false}. A module's result has
+    # neither key.
     done = bool(result) and not ("started" in result and not result.get("finished"))
     alive = {"yes": True, "no": False}.get(parts[2].strip())
-    return Poll(_mapping(parts[0]), result if done else None, raw, alive)
+    return Poll(_parse_json_object(parts[0]), result if done else None, raw, alive)
 
 
 def longest_pause(age: float, *, here: bool) -> float:
-    """Seconds between two polls at most, of a phase ``age`` s old, ``here`` or on another machine."""
+    """Return the maximum seconds between polls for a phase that is ``age`` seconds old. ``here``: on the controller."""
     return min(POLL, max(POLL_HERE, age * POLL_SHARE)) if here else POLL
 
 
-def _mapping(text: str) -> dict[str, object]:
+def _parse_json_object(text: str) -> dict[str, object]:
     try:
         found = json.loads(text)
     except ValueError:

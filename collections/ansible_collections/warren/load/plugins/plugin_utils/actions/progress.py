@@ -72,33 +72,33 @@ __all__ = [
 ]
 
 SHARE, STILL = 1 / 15, 30.0  # deprecated and ignored
-LONELY = 60.0  # seconds without an answer of the host after which it is given up; its engine stops itself after 30
-GONE = 5.0  # seconds for the result of a process that is gone to appear
-START = 60.0  # seconds that a job may take until it says anything at all
-GRACE = 60.0  # seconds on top of its own deadline after which a module is killed
+LONELY = 60.0  # seconds to wait for an unresponsive host; its engine stops by itself after 30 s
+GONE = 5.0  # seconds to wait for a result after the engine's process has exited
+START = 60.0  # seconds to wait for a job's first status or result
+GRACE = 60.0  # seconds past its deadline after which a module is killed
 DEADLINE = 3600.0  # seconds, for a module that was given no deadline
-LONGEST = 86400.0  # seconds for a module whose deadline moves
+LONGEST = 86400.0  # async timeout in seconds for a module whose deadline resets on progress
 
 JOBS = "~/.ansible_async"  # where Ansible keeps the results of asynchronous modules
 
 
 class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
-    """Base of action plugins that follow the module of their own name; a subclass names its phase."""
+    """Base class for action plugins that run a module and show its progress. A subclass sets ``phase``."""
 
     phase = ""
     runs_in_check_mode = False
-    """Whether the module has something to say in check mode; the others are skipped there."""
+    """Whether the module runs in check mode. If not, the task is skipped."""
     takes_lease_back = False
-    """Whether it runs even where the lease was taken away (by M(warren.load.run_lock), for good)."""
+    """Whether the module runs even after M(warren.load.run_lock) has permanently revoked the lease."""
     deadline_moves = False
-    """Whether the deadline is for a standstill: it begins again as long as the phase gets on."""
+    """Whether the deadline restarts whenever the phase makes progress."""
 
     def act(self, task_vars: dict[str, object]) -> dict[str, t.Any]:
-        """Start the module, follow it, return its result; what goes wrong on the way is one sentence in ``msg``."""
+        """Run the task's module, show its progress, and return its result. Any failure is one sentence in ``msg``."""
         return self.follow(self._task.action, self._task.args, task_vars)
 
     def follow(self, module: str, arguments: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, t.Any]:
-        """The same for another module than the task's."""
+        """Run ``module`` with ``arguments``, show its progress, and return its result."""
         self._module, self._arguments = module, arguments
         if self._task.check_mode:
             if self.runs_in_check_mode:
@@ -106,7 +106,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             return {"changed": False, "skipped": True, "msg": f"Check mode: {self.phase} is not run."}
         work_dir = str(self._arguments.get("work_dir") or "")
         if not work_dir:
-            # Nowhere to look at: the module says what it thinks of that.
+            # Without a work folder there is no status to poll. Let the module report the missing argument.
             return super().act(task_vars)
         try:
             if work_dir.startswith("~"):
@@ -120,20 +120,20 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             return self._failure(unreached(error))
 
     def polled(self, status: dict[str, object]) -> None:
-        """Called with the engine's status after each poll of a module that still runs."""
+        """Handle the engine's status after each poll of a running module. Subclasses may override this hook."""
 
     def _follow(self, work_dir: str, task_vars: dict[str, object]) -> dict[str, object]:
-        limit = _seconds(self._arguments.get("deadline")) + GRACE
+        limit = _deadline_seconds(self._arguments.get("deadline")) + GRACE
         if job := self._arguments.get("job"):
             return self._end(work_dir, str(job), limit, playbook_pid())
         quote = self._connection._shell.quote
-        # The phase before left its status, and the engine wants to find a lease.
+        # Remove the previous phase's status, and create the lease that the engine requires.
         status, lease = quote(work_dir + "/status.json"), quote(work_dir + "/lease")
         old = f"{status} {lease}" if self.takes_lease_back else status
         playbook = playbook_pid()
         owner = quote(lease_text(playbook))
-        # A lease in somebody else's folder may be a link to a file of ours. On a full disk it stays empty, and its age
-        # alone counts.
+        # Check the folder's owner, because in another user's folder the lease could be a link to one of our files. On a
+        # full disk the lease stays empty, and only its age counts.
         prepared = self._low_level_execute_command(
             f"umask 077; mkdir -p {quote(work_dir)} || exit 1; "
             f"test -O {quote(work_dir)} || {{ echo it belongs to another user; exit 1; }}; "
@@ -146,7 +146,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             return self._failure(
                 f"the folder {work_dir} cannot be written ({reason[-1] if reason else 'no reason given'})"
             )
-        if MARK not in str(prepared.get("stdout")):  # a home need not be writable
+        if MARK not in str(prepared.get("stdout")):  # the home folder may be read-only
             self._connection._shell.set_option("async_dir", work_dir)
         self._task.async_val = int(LONGEST if self.deadline_moves else limit)
         try:
@@ -159,7 +159,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         return self._end(work_dir, str(results_file), limit, playbook)
 
     def _end(self, work_dir: str, results_file: str, limit: float, playbook: int) -> dict[str, object]:
-        """Wait for a module that runs; its result, or ``job`` where it goes on without this action."""
+        """Wait for a running module. Return its result, or its ``job`` id if it continues in the background."""
         with contextlib.closing(StepProgress(self.phase)) as progress:
             result = self._wait(work_dir, results_file, limit, playbook, progress)
         if "job" in result:
@@ -172,7 +172,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
     def _wait(
         self, work_dir: str, results_file: str, limit: float, playbook: int, progress: StepProgress
     ) -> dict[str, object]:
-        """Poll until there is a result, or reason to give up."""
+        """Poll until the module has a result, the host or the engine stops responding, or the time limit passes."""
         shell = self._connection._shell
         begun = moved = answered = time.monotonic()
         gone_since: float | None = None
@@ -221,7 +221,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
                 return self._failure(f"there is no result {limit + GRACE:.0f} s after {since}")
 
     def _let_go(self, work_dir: str) -> None:
-        """Take the lease away, as lock.py does: an engine that only starts must not miss that there was one."""
+        """Revoke the lease with a dangling link, as lock.py does, so that even a starting engine notices."""
         lease = work_dir + "/lease"
         quote = self._connection._shell.quote
         try:
@@ -243,18 +243,18 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         return parse_poll(str(done.get("stdout") or ""))
 
     def _result(self, poll: Poll) -> dict[str, object]:
-        """The module's result as if it had been run directly; what the wrapper says in its place is a sentence."""
+        """Return the module's result as if it had run synchronously, or a one-sentence failure if it was killed."""
         found = poll.result or {}
         if found.get("failed") and "data" in found and "Traceback" in str(found.get("msg")):
-            # The wrapper could not read the module's output: the module was killed, or died before it could say why.
-            said = str(found.get("stderr") or "").strip().splitlines()
-            return self._failure(f"its process ended ({said[-1][:200] if said else 'apparently killed'})")
+            # The async wrapper could not parse the output: the module was killed, or crashed without a result.
+            stderr = str(found.get("stderr") or "").strip().splitlines()
+            return self._failure(f"its process ended ({stderr[-1][:200] if stderr else 'apparently killed'})")
         if found.get("failed") and found.get("msg") == "Timeout exceeded":
             return self._failure(f"it was killed {GRACE:.0f} s after its deadline")
         return ansible_compat.module_result(self, poll.raw, found)
 
     def _failure(self, reason: str) -> dict[str, object]:
-        """A failed result: one sentence with what is left of the phase, and the remedy."""
+        """Return a failed result whose message gives the reason, the journal's path and the remedy."""
         journal = f"{self._arguments.get('run_dir') or self._arguments['work_dir']}/journal.jsonl"
         return {
             "failed": True,
@@ -264,8 +264,8 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         }
 
 
-def _seconds(value: object) -> float:
-    """A deadline as given to the task, which can be a string; the default for what the module will refuse."""
+def _deadline_seconds(value: object) -> float:
+    """Parse a task's deadline, which may be a string. Return the default if it is invalid; the module rejects it."""
     try:
         seconds = float(str(value))
     except ValueError:

@@ -17,12 +17,12 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable
 
 
-FIRST_LINE = 1.0  # seconds until the first progress line, so that a quick step prints only its last
+FIRST_LINE = 1.0  # seconds before the first progress line, so that a quick step prints only its final line
 LINE = 15.0  # seconds between two progress lines in a log
 
 
 class Lines:
-    """Decides when a progress line is due. ``clock`` in seconds."""
+    """Prints a step's progress lines at a limited rate. ``clock`` returns seconds."""
 
     def __init__(self, phase: str, show: Callable[[str], None], clock: Callable[[], float] = time.monotonic) -> None:
         self._phase = phase
@@ -34,7 +34,7 @@ class Lines:
         self._shown_at = self._changed_at + FIRST_LINE - LINE
 
     def update(self, text: str, *, last: bool = False, left: str = "") -> None:
-        """Show ``text`` and the time ``left`` if the last line is old enough, and at the end in any case."""
+        """Print ``text`` and the time ``left`` if a new line is due. The ``last`` line is always due."""
         now = self._clock()
         if text != self._text:
             self._text, self._changed_at = text, now
@@ -62,17 +62,17 @@ class StepProgress:
         self._live = Board.active is not None
         self._lines = Lines(step, self._print, time.monotonic)
         self._begun = time.monotonic()
-        self._counting: tuple[object, int] | None = None
-        self._start = (self._begun, 0)  # when the count began to rise, and from where
+        self._counted_work: tuple[object, int] | None = None
+        self._start = (self._begun, 0)  # the time and count from which the rate is estimated
 
     def update(self, text: str, status: dict[str, object]) -> None:
         done, total = (value if isinstance(value := status.get(key), int) else 0 for key in ("done", "total"))
         seconds = self._seconds_left(done, total, status.get("unit"))
-        left = "" if seconds is None else f"{_clock_text(seconds)} left"
+        left = "" if seconds is None else f"{_format_duration(seconds)} left"
         self._lines.update(text, left=left)
         if self._live:
             percent = max(0, 100 * done // total) if total > 0 else None
-            elapsed = f"{_clock_text(time.monotonic() - self._begun)} so far"
+            elapsed = f"{_format_duration(time.monotonic() - self._begun)} so far"
             self._display.display(
                 Row(self._step, text or "starting", percent, left or elapsed).encode(), screen_only=True
             )
@@ -82,7 +82,7 @@ class StepProgress:
         if self._live:
             self._live = False
             self._display.display(Row(self._step).encode(), screen_only=True)
-            self._lines = Lines(self._step, self._print, time.monotonic)  # the screen has seen none of its lines
+            self._lines = Lines(self._step, self._print, time.monotonic)  # the earlier lines went only to the log file
         self._lines.update(text, last=True)
 
     def _print(self, line: str) -> None:
@@ -93,8 +93,8 @@ class StepProgress:
 
     def _seconds_left(self, done: int, total: int, unit: object) -> float | None:
         now = time.monotonic()
-        if (unit, total) != self._counting or not done or done < self._start[1]:
-            self._counting, self._start = (unit, total), (now, done)
+        if (unit, total) != self._counted_work or not done or done < self._start[1]:
+            self._counted_work, self._start = (unit, total), (now, done)
         since, first = self._start
         if done >= total:
             return None
@@ -103,6 +103,6 @@ class StepProgress:
         return (total - done) * (now - since) / (done - first) if done > first else None
 
 
-def _clock_text(seconds: float) -> str:
+def _format_duration(seconds: float) -> str:
     minutes, rest = divmod(math.ceil(seconds), 60)
     return f"{minutes // 60}:{minutes % 60:02}:{rest:02}" if minutes >= 60 else f"{minutes}:{rest:02}"

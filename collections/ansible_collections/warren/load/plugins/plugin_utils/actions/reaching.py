@@ -15,14 +15,14 @@ from ansible.plugins.action import ActionBase
 
 
 def unreached(error: AnsibleConnectionFailure) -> str:
-    """Why a host cannot be reached, as a clause for a sentence."""
-    if "Failed to create temporary directory" in str(error):  # Ansible calls that unreachable, in five sentences
+    """Return why a host is unreachable, as a clause for an error message."""
+    if "Failed to create temporary directory" in str(error):  # Ansible reports this as unreachable
         return "Ansible cannot create its temporary folder there (set ansible_remote_tmp to a writable folder)"
     return f"the host cannot be reached ({' '.join(str(error).split()).rstrip('.')})"
 
 
 class ReachingAction(ActionBase):
-    """Base of action plugins that run the module of their own name, and fail where its host cannot be reached."""
+    """Base class for action plugins that run the module of the same name, and fail if the host is unreachable."""
 
     TRANSFERS_FILES = False
     _requires_connection = True
@@ -30,7 +30,7 @@ class ReachingAction(ActionBase):
     _supports_async = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, object] | None = None) -> dict[str, object]:
-        """Act, and turn a host that cannot be reached into a failed result."""
+        """Call act(), and turn an unreachable host into a failed result."""
         super().run(tmp, task_vars)
         task_vars = task_vars or {}
         try:
