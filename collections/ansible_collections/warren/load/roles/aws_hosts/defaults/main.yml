@@ -1,17 +1,17 @@
 ---
-# Everything that the settings say, see role cluster. Set warren_load_*, never this.
+# The cloud's settings, derived from the warren_load_* variables (see role cluster). Set those; do not override this variable.
 aws_hosts_settings: "{{ lookup('warren.load.cloud_hosts') }}"
-# Who owns Debian's images.
+# The AWS account that publishes Debian's images.
 aws_hosts_image_owner: "136693071363"
-# Says from which address it was asked.
+# A service that returns the caller's public IP address.
 aws_hosts_address_url: https://checkip.amazonaws.com
 aws_hosts_network: 10.77.0.0/16
 aws_hosts_mine:
   "tag:warren-load-run": "{{ aws_hosts_settings.name }}"
-# By these the route table is found again.
+# The tags by which the route table is found later.
 aws_hosts_route_tags:
   Name: "{{ aws_hosts_settings.resource }}"
   warren-load-run: "{{ aws_hosts_settings.name }}"
 aws_hosts_alive: [pending, running, stopping, stopped]
-# A forgotten host ends itself: it is terminated when it shuts down, and it shuts down when its time is over.
+# Forgotten hosts remove themselves: a host shuts down when it expires, and AWS terminates it on shutdown.
 aws_hosts_user_data: "{{ aws_hosts_plan.user_data }}"

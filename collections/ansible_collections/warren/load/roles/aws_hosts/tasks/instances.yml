@@ -5,7 +5,7 @@
     group/amazon.aws.aws:
       region: "{{ aws_hosts_settings.place }}"
   block:
-    # Included, so that the first failed batch ends the loop.
+    # Use include_tasks, so that the first failed batch ends the loop.
     - name: Create the hosts
       ansible.builtin.include_tasks: launch.yml
       loop: "{{ aws_hosts_batches }}"

@@ -5,7 +5,7 @@
     group/amazon.aws.aws:
       region: "{{ aws_hosts_settings.place }}"
   vars:
-    # The network outlives single hosts: it has no expiry of its own.
+    # The network outlives individual hosts, so it gets no expiry time.
     aws_hosts_lasting_tags:
       Name: "{{ aws_hosts_settings.resource }}"
       warren-load-run: "{{ aws_hosts_settings.name }}"
@@ -37,7 +37,7 @@
       amazon.aws.ec2_vpc_route_table:
         vpc_id: "{{ aws_hosts_vpc.vpc.id }}"
         subnets: ["{{ aws_hosts_subnet.subnet.id }}"]
-        # Hosts from an earlier attempt may be in another zone.
+        # Keep the other subnets, because hosts from an earlier attempt may be in another zone.
         purge_subnets: false
         routes:
           - dest: 0.0.0.0/0
@@ -53,7 +53,7 @@
           - proto: tcp
             ports: [22]
             cidr_ip: "{{ aws_hosts_ssh_from }}"
-          # API and Raft.
+          # The ports of Warren's API and of Raft.
           - proto: tcp
             ports: [8080, 7946]
             group_name: "{{ aws_hosts_settings.resource }}"

@@ -1,5 +1,5 @@
 ---
-# Where SSH is allowed from, which hosts are missing, and whether they fit.
+# Finds the address to allow SSH from and the hosts that are missing, and checks them against the account's limits.
 - name: Look up the public address of this machine
   ansible.builtin.uri:
     url: "{{ aws_hosts_address_url }}"

@@ -1,8 +1,8 @@
 ---
-# Everything about the cluster, derived from the public variables; see role cluster. Set warren_load_*, never this.
+# The cluster's settings, derived from the warren_load_* variables (see role cluster). Set those; do not override this variable.
 binary_cluster: "{{ lookup('warren.load.cluster') }}"
-# Of a node that is to run here: the cluster's folder, which is made, and its pid file, which tells whether it runs already.
+# For a node on this host: the cluster's folder to create, and the pid file that shows whether the node is already running.
 binary_folder: ""
 binary_pid_file: ""
-# Where the hosts see the controller's files, the program is used as it lies there, and one host speaks for all.
+# If the hosts see the controller's files, the program is used in place, and one host checks it for all.
 binary_in_place: "{{ ansible_connection | default('ssh') in ['local', 'warren.load.netns'] }}"

@@ -1,5 +1,5 @@
 ---
-# After hosts were waited for: names those that stayed silent, and fails if the rest is no cluster.
+# Runs after the wait for the hosts. Lists those that did not answer, and fails if too few remain for a cluster.
 - name: Check that enough hosts answer
   ansible.builtin.fail:
     msg: >-

@@ -1,8 +1,8 @@
 ---
-# A run from another controller is known only by its claim. A cluster that does not answer shows none.
+# A run from another controller is visible only through its claim in the cluster. An unreachable cluster counts as unclaimed.
 - name: Look for runs in progress
   warren.load.cluster_info:
-    # This controller may not have fetched the CA of our own cluster yet. Nothing is pinned, since that is for the plan to show.
+    # This controller may not have fetched our cluster's CA yet. Do not pin a certificate here, because the plan must report the first pin.
     ca_file: "{{ none if cluster_settings.ours else cluster_settings.connection.ca_file }}"
     pin_file: ""
     watch_claims: true
@@ -13,5 +13,5 @@
   vars:
     cluster_settings: "{{ lookup('warren.load.cluster') }}"
     ansible_python_interpreter: "{{ cluster_settings.python }}"
-  # All runs of a sandbox share its lock file.
+  # A sandbox needs no claims, because all of its runs share one lock file.
   when: not cluster_settings.sandbox

@@ -12,7 +12,7 @@
     follow_unlisted: "{{ cluster_settings.connection.follow_unlisted }}"
   register: cluster_state
   check_mode: false
-  # What it says is a part of the diagnosis.
+  # An error from the cluster is part of the diagnosis, not a failure.
   failed_when: false
   vars:
     cluster_settings: "{{ lookup('warren.load.cluster') }}"

@@ -1,6 +1,6 @@
 ---
 # Logs in to a cloud's first manager, so that a wrong key or firewall rule is found while only that host is billed.
-# cluster_first_login has ssh_from, the networks that the firewall admits, and pending, the number of hosts still to create.
+# cluster_first_login has ssh_from (the networks that the firewall admits) and pending (the number of hosts still to create).
 - name: Add the first manager to the inventory
   ansible.builtin.meta: refresh_inventory
 
@@ -20,7 +20,7 @@
         sleep: 2
         timeout: "{{ lookup('warren.load.hosts').answer_deadline | int }}"
       delegate_to: "{{ cluster_first_host }}"
-      # The play's connection and Python are those of the controller.
+      # Override the connection and the Python, because the play runs on the controller.
       connection: ssh
       vars:
         ansible_python_interpreter: "{{ hostvars[cluster_first_host].ansible_python_interpreter | default('auto_silent') }}"

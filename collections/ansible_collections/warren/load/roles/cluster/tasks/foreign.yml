@@ -1,5 +1,5 @@
 ---
-# After a cluster was taken down: what still answers there was started by somebody else.
+# Runs after a cluster was stopped. A manager that still answers was not started by these playbooks.
 - name: Check whether a cluster still answers
   ansible.builtin.wait_for:
     host: "{{ cluster_address.rpartition(':')[0] | regex_replace('[\\[\\]]', '') }}"
@@ -13,7 +13,7 @@
   failed_when: false
   when:
     - not ansible_check_mode
-    - ansible_limit is not defined  # what was left out on purpose may be ours
+    - ansible_limit is not defined  # hosts that --limit excluded may still run our nodes
 
 - name: Report the cluster that still runs
   ansible.builtin.debug:

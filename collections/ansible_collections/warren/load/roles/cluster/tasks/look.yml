@@ -1,5 +1,5 @@
 ---
-# On every host of the cluster, at once: what runs there and what it says. With cluster_evidence_dir, all of it comes along as an archive.
+# Collects the processes and logs of all hosts in parallel. With cluster_evidence_dir, it also fetches them as an archive.
 - name: Create the folder for logs
   warren.load.state_folder:
     path: "{{ cluster_evidence_dir }}"

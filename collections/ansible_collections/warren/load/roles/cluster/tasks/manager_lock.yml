@@ -1,5 +1,5 @@
 ---
-# The lock that all controllers see. If its host cannot be reached or written to, the claim in the cluster has to do.
+# Updates the lock that all controllers share. If its host is unreachable or not writable, only the claim in the cluster protects the run.
 - name: Update the lock on the first manager
   warren.load.run_lock:
     path: "{{ cluster_settings.first_manager_dir }}/locks/run.json"

@@ -1,5 +1,5 @@
 ---
-# A table of what runs. Nothing is started, stopped or changed.
+# Prints a table of the cluster's nodes. Changes nothing.
 - name: Report that the sandbox is not running
   ansible.builtin.debug:
     msg: >-

@@ -1,5 +1,5 @@
 ---
-# At the end of what stops processes: says where something may still run.
+# Runs after processes were stopped, and reports the hosts on which some may still be running.
 - name: Check that everything was stopped
   ansible.builtin.fail:
     msg: >-

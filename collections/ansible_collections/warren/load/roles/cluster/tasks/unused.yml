@@ -1,5 +1,5 @@
 ---
-# Asks before a cluster is stopped that somebody tests. Where nobody can answer, that is a no.
+# Asks for confirmation before stopping a cluster that a load test is using. Without a terminal, the answer is no.
 - name: Check whether a load test uses the cluster
   warren.load.run_lock:
     path: "{{ cluster_settings.lock_file }}"

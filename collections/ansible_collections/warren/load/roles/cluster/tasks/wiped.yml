@@ -1,5 +1,5 @@
 ---
-# Of a sandbox, that is all there was.
+# For a sandbox, this folder holds all of the cluster's files.
 - name: Remove the cluster's folder on the generator
   warren.load.state_folder:
     path: "{{ cluster_settings.dir }}"

@@ -1,12 +1,12 @@
 ---
-# Everything about the cluster, derived from the public variables; see role cluster. Set warren_load_*, never this.
+# The cluster's settings, derived from the warren_load_* variables (see role cluster). Set those; do not override this variable.
 containerd_cluster: "{{ lookup('warren.load.cluster') }}"
 containerd_dir: "{{ containerd_cluster.worker_dir }}/containerd"
-# A host in a network namespace sees the controller's files: nothing has to be copied into it.
+# Whether the host is a network namespace, which sees the controller's files and needs no copies.
 containerd_here: "{{ ansible_connection | default('ssh') == 'warren.load.netns' }}"
 containerd_files: "{{ role_path }}/files"
 containerd_registry: "{{ containerd_files if containerd_here else containerd_dir }}/image_registry.py"
-# What the registry takes of this collection is in the simulator's program.
+# The image registry imports this collection's modules from the simulator's archive.
 containerd_library: "{{ containerd_dir }}/warren-simulator.pyz"
 containerd_programs: >-
   {{ {containerd_registry: lookup('ansible.builtin.file', containerd_files ~ '/image_registry.py') | b64encode,

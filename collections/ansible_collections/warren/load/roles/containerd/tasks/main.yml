@@ -9,7 +9,7 @@
     - containerd_archive != ''
     - containerd_archive is not file
 
-# Prints "missing" and the package manager, "started", or nothing. No Python has to start for it.
+# Prints "missing" and the package manager, "started", or nothing. Uses raw to avoid starting Python on the host.
 - name: Start the containerd service
   ansible.builtin.raw: |
     test -S /run/containerd/containerd.sock && exit 0

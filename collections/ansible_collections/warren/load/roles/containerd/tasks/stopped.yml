@@ -2,7 +2,7 @@
 - name: Clear the network namespace of containers
   when: containerd_here
   block:
-    # Warren leaves containers running when it ends.
+    # Warren leaves its containers running when it exits.
     - name: Stop and delete the containers
       ansible.builtin.shell: |
         test -S /run/containerd/containerd.sock || exit 0

@@ -1,6 +1,6 @@
 ---
-# Everything about the cluster, derived from the public variables; see role cluster. Set warren_load_*, never this.
+# The cluster's settings, derived from the warren_load_* variables (see role cluster). Set those; do not override this variable.
 generator_cluster: "{{ lookup('warren.load.cluster') }}"
 generator_requirements: "{{ generator_cluster.requirements }}"
-# Empty: the first one that is new enough.
+# The Python to use on the generator. If empty, the first Python that is new enough.
 generator_base_python: ""

@@ -2,7 +2,7 @@
 - name: Create a batch of hosts
   ansible.builtin.include_tasks: servers.yml
 
-# Other clients of the project can use up the budget. Server names are unique, so a retry creates none twice.
+# Other clients of the project can exhaust the API rate limit. Server names are unique, so a retry creates no duplicates.
 - name: Retry the batch if it was throttled
   ansible.builtin.include_tasks: servers.yml
   when:

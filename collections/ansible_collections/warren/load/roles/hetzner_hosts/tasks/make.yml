@@ -6,7 +6,7 @@
     hetzner_hosts_known_keys: >-
       {{ hetzner_hosts_keys.hcloud_ssh_key_info | default([])
          | selectattr('public_key', 'search', hetzner_hosts_public_key.split()[:2] | join(' ') | regex_escape) | list }}
-    # The network outlives single hosts: it has no expiry of its own.
+    # The network outlives individual hosts, so it gets no expiry time.
     hetzner_hosts_lasting_labels:
       warren-load-run: "{{ hetzner_hosts_settings.name }}"
       warren-load-owner: "{{ hetzner_hosts_settings.owner }}"
@@ -24,7 +24,7 @@
         network_zone: "{{ hetzner_hosts_zones[hetzner_hosts_settings.place] | default('eu-central') }}"
         type: cloud
 
-    # It guards the public side; the private network is the hosts' own.
+    # The firewall filters only public traffic. Only the cluster's hosts are on the private network.
     - name: Create the firewall
       hetzner.hcloud.firewall:
         name: "{{ hetzner_hosts_settings.resource }}"
@@ -45,7 +45,7 @@
         name: "{{ hetzner_hosts_settings.resource }}"
         public_key: "{{ hetzner_hosts_public_key }}"
         labels: "{{ hetzner_hosts_lasting_labels }}"
-      # Hetzner takes each key once a project, by whatever name.
+      # Hetzner accepts each key only once per project, even under another name.
       when: hetzner_hosts_known_keys | length == 0
 
     - name: Remember the name of the key in the project

@@ -1,5 +1,5 @@
 ---
-# What SSH is opened to, what machines cost, and what is missing.
+# Finds the address to allow SSH from, the prices, and the hosts that are missing.
 - name: Look up the public address of this machine
   ansible.builtin.uri:
     url: "{{ hetzner_hosts_address_url }}"

@@ -13,7 +13,7 @@
   vars:
     ansible_async_dir: "{{ hetzner_hosts_jobs }}"
 
-# Other clients of the project can use up the budget.
+# Other clients of the project can exhaust the API rate limit.
 - name: Retry the hosts whose removal was throttled
   ansible.builtin.include_tasks: remove_servers.yml
   loop: >-
@@ -47,7 +47,7 @@
       {{ hetzner_hosts_left is succeeded
          and hetzner_hosts_settings.name not in hetzner_hosts_left.hcloud_server_info | map(attribute='labels.warren-load-run') }}
 
-# These are free, and a remaining host still needs them.
+# The firewall and the network cost nothing, so keep them while any host remains.
 - name: Remove the firewall and the network
   when: hetzner_hosts_all_gone
   block:

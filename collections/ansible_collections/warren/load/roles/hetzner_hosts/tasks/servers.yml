@@ -7,7 +7,7 @@
 
 - name: Start creating hosts
   hetzner.hcloud.server:
-    # Names are unique in a project, in which others may have hosts too.
+    # Add the cluster's name, because server names must be unique in a project that other clusters may share.
     name: "{{ hetzner_hosts_settings.name }}-{{ item }}"
     server_type: "{{ hetzner_hosts_settings.types[item.split('-')[0]] }}"
     image: "{{ hetzner_hosts_settings.image }}"

@@ -1,5 +1,5 @@
 ---
-# Everything about the cluster, derived from the public variables; see role cluster. Set warren_load_*, never this.
+# The cluster's settings, derived from the warren_load_* variables (see role cluster). Set those; do not override this variable.
 hollow_workers_cluster: "{{ lookup('warren.load.cluster') }}"
 hollow_workers_dir: "{{ hollow_workers_cluster.dir }}/{{ hollow_workers_cluster.fleet.name }}"
 hollow_workers_ready_timeout: "{{ 60 + hollow_workers_cluster.hollow_workers }}"
@@ -16,7 +16,7 @@ hollow_workers_argv: >-
 hollow_workers_fleet_ways: >-
   {{ hollow_workers_ways
      + (['--ca-file', hollow_workers_dir ~ '/ca.crt' if hollow_workers_remote else hollow_workers_cluster.ca_file] if hollow_workers_cluster.ca_file else []) }}
-# A host of the group hollow_workers that needs its own copy of the program, the libraries and the CA certificate.
+# Whether this host of the group hollow_workers needs its own copy of the program, the libraries and the CA certificate.
 hollow_workers_remote: >-
   {{ inventory_hostname in hollow_workers_cluster.fleet_hosts and inventory_hostname != hollow_workers_cluster.generator
      and not (hollow_workers_here and hostvars[hollow_workers_cluster.generator].ansible_connection | default('ssh') == 'local') }}
@@ -24,7 +24,7 @@ hollow_workers_files: >-
   {{ {hollow_workers_dir ~ '/warren-simulator.pyz': lookup('warren.load.simulator')}
      | combine({hollow_workers_dir ~ '/ca.crt': hollow_workers_ca.content} if hollow_workers_ca.content is defined else {})
      if hollow_workers_remote else {} }}
-# Of a sandbox in which one worker can fail alone, each its own.
+# The command line of a single hollow worker, for a sandbox in which each has its own process so that a fault can hit just one.
 hollow_workers_apart_argv: >-
   {{ [hollow_workers_cluster.python, hollow_workers_cluster.simulator, 'hollow-workers', 'start', '--node-id', item] + hollow_workers_fleet_ways }}
 hollow_workers_ways: "{{ ['--manager', hollow_workers_leader.api_address] + hollow_workers_cluster['_flags'].hollow }}"
@@ -32,7 +32,8 @@ hollow_workers_identity: >-
   {{ hollow_workers_cluster.found.founded | default((hollow_workers_first_manager.manager_founded | default({})).pid
      | default((hollow_workers_first_manager.manager_joined | default({})).pid | default(''))) }}
 hollow_workers_first_manager: "{{ hostvars[hollow_workers_cluster.manager_hosts[0] | default('localhost')] | default({}) }}"
-# One process a host of the group workers, with that host's name and address. Namespaces of the generator see its files.
+# Each host of the group workers runs one hollow worker with the host's name and address. A network namespace on the generator sees the generator's
+# files.
 hollow_workers_here: "{{ ansible_connection | default('ssh') in ['local', 'warren.load.netns'] }}"
 hollow_workers_host_argv: >-
   {{ [hollow_workers_cluster.python if hollow_workers_here else generator_python | default('python3'),
@@ -44,22 +45,22 @@ hollow_workers_host_argv: >-
 hollow_workers_host_ca: "{{ hollow_workers_cluster.ca_file if hollow_workers_here else hollow_workers_cluster.worker_dir ~ '/ca.crt' }}"
 hollow_workers_host_program: >-
   {{ hollow_workers_cluster.simulator if hollow_workers_here else hollow_workers_cluster.worker_dir ~ '/warren-simulator.pyz' }}
-# They come with the start, as a slow host takes seconds for each module.
+# Files that the start task uploads itself, because each extra module call takes seconds on a slow host.
 hollow_workers_host_files: >-
   {{ {} if hollow_workers_here else
      {hollow_workers_host_program: lookup('warren.load.simulator')}
      | combine({hollow_workers_host_ca: hollow_workers_first_manager.manager_ca.content}
                if hollow_workers_cluster.tls == 'tls' and not ansible_check_mode else {}) }}
-# "yes" for a fleet that a run starts for itself, empty for one that is to stay.
+# "yes" if a run starts the hollow workers only for itself; empty if they keep running afterwards.
 hollow_workers_for_run: ""
-# Whether this playbook started it; see role manager.
+# Whether this playbook started the hollow workers. See manager_started in role manager.
 hollow_workers_started: >-
   {{ hollow_workers_leave
      and (hollow_workers_starts | selectattr('started', 'defined') | selectattr('started') | list | length > 0
           or hostvars[hollow_workers_cluster.generator].load_lock.note is defined) }}
-# Whether it is one that a run started for itself.
+# Whether a run started the hollow workers only for itself.
 hollow_workers_leave: >-
   {{ hollow_workers_starts | selectattr('labels', 'defined') | selectattr('labels.run', 'equalto', 'yes') | list | length > 0 }}
 hollow_workers_starts: "{{ (hollow_workers_start | default({})).results | default([hollow_workers_start | default({})]) }}"
-# Labels without which nothing is stopped.
+# Stop the process only if it has these labels.
 hollow_workers_stop_only: {}

@@ -25,7 +25,7 @@
   warren.load.process:
     name: "{{ inventory_hostname }}"
     argv: "{{ hollow_workers_host_argv }}"
-    # A new cluster does not know the workers of the previous one.
+    # Restart the workers for a new cluster, which does not know those of the previous cluster.
     identity: "{{ hollow_workers_identity }}"
     chdir: "{{ hollow_workers_cluster.worker_dir }}"
     files: "{{ hollow_workers_host_files }}"

@@ -1,5 +1,5 @@
 ---
-# A worker keeps to one manager, and only the leader accepts its heartbeats: after a change of leader the workers are restarted.
+# A worker stays connected to one manager, and only the leader accepts heartbeats, so workers are restarted when the leader changes.
 - name: Find the leader
   warren.load.cluster_info:
     managers: "{{ hollow_workers_cluster.connection.managers }}"
@@ -23,7 +23,7 @@
   ansible.builtin.include_tasks: remote.yml
   when: hollow_workers_remote and hollow_workers_cluster.fleet.count > 0
 
-# Its node ids now belong to other hosts.
+# The node ids of this host's hollow workers now belong to other hosts.
 - name: Stop the fleet of a host without a share
   ansible.builtin.include_tasks: stopped.yml
   when: hollow_workers_cluster.hollow_workers | int > 0 and hollow_workers_cluster.fleet.count == 0
@@ -32,7 +32,7 @@
   warren.load.process:
     name: "{{ hollow_workers_cluster.fleet.name }}"
     argv: "{{ hollow_workers_argv }}"
-    # A new cluster does not know the workers of the previous one.
+    # Restart the workers for a new cluster, which does not know those of the previous cluster.
     identity: "{{ hollow_workers_identity }}"
     chdir: "{{ hollow_workers_dir }}"
     files: "{{ hollow_workers_files }}"

@@ -1,11 +1,11 @@
 ---
-# What the settings say of the hosts, see role cluster. Set warren_load_*, never this.
+# The hosts to create, derived from the warren_load_* variables (see role cluster). Set those; do not override this variable.
 lima_hosts_asked: "{{ lookup('warren.load.hosts') }}"
-# The program; the inventory plugin takes it from the same variable of the environment.
+# The limactl program. The inventory plugin reads the same environment variable.
 lima_hosts_limactl: "{{ lookup('ansible.builtin.env', 'WARREN_LOAD_LIMACTL') | default('limactl', true) }}"
 lima_hosts_prefix: warren-
 lima_hosts_image: ubuntu-24.04
-# Empty: Lima's default, which is qemu on Linux and vz on macOS, and this machine's architecture.
+# If empty, Lima's defaults apply: qemu on Linux and vz on macOS, and the controller's architecture.
 lima_hosts_vm_type: ""
 lima_hosts_arch: ""
 lima_hosts_cpus: 2

@@ -1,6 +1,6 @@
 ---
-# Cloud images by name, as Lima 2.2 has them in its own templates: a release with its digest first, since that can be checked; its maker removes
-# it after some months, and then the newest is taken.
+# Cloud images by name, as in the templates of Lima 2.2. A dated release comes first, because its digest can be verified. The publisher removes it
+# after some months, and Lima then falls back to the latest image.
 lima_hosts_images:
   ubuntu-24.04:
     - location: https://cloud-images.ubuntu.com/releases/noble/release-20260705/ubuntu-24.04-server-cloudimg-amd64.img

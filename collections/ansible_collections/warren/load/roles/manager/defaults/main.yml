@@ -1,18 +1,18 @@
 ---
-# Everything about the cluster, derived from the public variables; see role cluster. Set warren_load_*, never this.
+# The cluster's settings, derived from the warren_load_* variables (see role cluster). Set those; do not override this variable.
 manager_cluster: "{{ lookup('warren.load.cluster') }}"
 manager_program: "{{ [binary_program.path] if manager_cluster.binary else [manager_cluster.python, manager_cluster.simulator] }}"
 manager_data_dir: "{{ manager_cluster.node_dir }}/data"
 manager_home: "{{ manager_cluster.node_dir }}/home"
 manager_pid_file: "{{ manager_cluster.node_dir }}/pid.json"
 manager_log_file: "{{ manager_cluster.node_dir }}/log"
-# A sandbox's node starts afresh: Warren cannot be restarted on a used data directory.
+# A sandbox's manager always starts with empty folders, because Warren cannot restart on a used data directory.
 manager_wipe: "{{ manager_unused if manager_cluster.sandbox or manager_cluster.wipe else [] }}"
 manager_unused: ["{{ manager_data_dir }}", "{{ manager_home }}"]
-# In the sandbox only the first real manager gets port 9090, and all do without.
+# The ports that must be free. None in the sandbox: only its first real manager gets port 9090, and the others run without it.
 manager_free_ports: >-
   {{ [] if manager_cluster.sandbox else [manager_cluster.me.raft_address, manager_cluster.me.http_address] + manager_fixed_ports }}
-# Ingress and DNS; Warren would start without them, and say so only in its log.
+# The ports of ingress and DNS. If they are taken, Warren still starts, and reports that only in its log.
 manager_fixed_ports: >-
   {{ ['0.0.0.0:8000', 'udp:127.0.0.11:53'] if manager_cluster.binary != '' and manager_cluster.dialect == 'containers' else [] }}
 manager_port_remedies: >-
@@ -25,7 +25,7 @@ manager_port_remedies: >-
 manager_fixed_remedy: >-
   take another host into the group managers, as the program of warren_load_binary has no other port for this
 manager_unit: "{{ '' if manager_cluster.sandbox else 'warren-load-' ~ manager_cluster.name ~ '-' ~ inventory_hostname }}"
-# Those that run, or were just started.
+# The managers that are running or have just been started.
 manager_running: >-
   {{ manager_cluster.running_managers if manager_cluster.sandbox
      else manager_cluster.manager_hosts | select('in', manager_found_running + manager_just_founded) | list }}
@@ -33,12 +33,12 @@ manager_found_running: >-
   {{ dict(manager_cluster.manager_hosts | zip(manager_cluster.manager_hosts | map('extract', hostvars, manager_answer) | map('default', {})))
      | dict2items | selectattr('value.running', 'defined') | selectattr('value.running') | map(attribute='key') | list }}
 manager_answer: "{{ 'binary_found' if manager_cluster.binary else 'manager_asked' }}"
-# Elsewhere than here there is no looking at a file.
+# Whether to ask over the network which managers are running. Outside the sandbox, their pid files are on other hosts.
 manager_asks: "{{ not manager_cluster.sandbox and manager_cluster.manager_hosts | length > 1 }}"
 manager_just_founded: >-
   {{ manager_cluster.manager_hosts[:1]
      if (hostvars[manager_cluster.manager_hosts[0]].manager_founded | default({})).running | default(false) else [] }}
-# The first manager founds the cluster, unless others of it are up: then it joins them again.
+# The first manager initialises the cluster, unless other managers are already running; then it rejoins them.
 manager_founds: >-
   {{ inventory_hostname == manager_cluster.manager_hosts[0]
      and manager_running | difference([inventory_hostname]) | length == 0 }}
@@ -57,9 +57,9 @@ manager_addresses:
   - --enable-pprof
 manager_flags: "{{ manager_real_flags if manager_cluster.binary else manager_simulator_flags }}"
 manager_real_flags: "{{ binary_program.flags | default([]) }}"
-# Simulated managers see the folder of their program, wherever they run. What they have in common lies there, for their user alone to read.
+# The folder for files that simulated managers share, readable only by their user. Every simulated manager can see its program's folder.
 manager_common_dir: "{{ manager_cluster.simulator | dirname }}"
-# Warren takes a token on its command line only, where others can read it.
+# Warren accepts a join token only on its command line, where other users can read it.
 manager_token_flags: >-
   {{ ['--token', (manager_token.stdout | default('', true) | regex_findall('[0-9a-f]{64}') + ['unknown']) | first] if manager_cluster.binary
      else ['--token-file', manager_common_dir ~ '/join-token'] }}
@@ -77,12 +77,13 @@ manager_labels:
   binary: "{{ manager_cluster.binary }}"
   founded: "{{ now(utc=true).isoformat() if manager_founds else manager_cluster.found.founded | default('') }}"
   run: "{{ manager_for_run }}"
-# "yes" for a manager that a run starts for itself, empty for one that is to stay.
+# "yes" if a run starts the manager only for itself; empty if it keeps running afterwards.
 manager_for_run: ""
-# Whether this playbook started it. A run also counts as its own what a run before it started and left: it could take the lock, so that one is dead.
+# Whether this playbook started the manager. A run also adopts a manager that an earlier run left behind: this run holds the lock, so that run has
+# ended.
 manager_process: "{{ manager_founded if (manager_founded | default({})).pid is defined else manager_joined | default({}) }}"
 manager_started: >-
   {{ manager_process.started | default(false)
      or (manager_process.labels.run | default('') == 'yes' and hostvars[manager_cluster.generator].load_lock.note is defined) }}
-# Labels without which nothing is stopped.
+# Stop the process only if it has these labels.
 manager_stop_only: {}

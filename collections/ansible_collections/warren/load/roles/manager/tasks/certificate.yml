@@ -9,7 +9,7 @@
   warren.load.state_folder:
     path: "{{ manager_cluster.ca_file | dirname }}"
   delegate_to: "{{ manager_cluster.generator }}"
-  # A folder that the user names must exist already.
+  # If the user sets warren_load_ca_file, its folder must already exist.
   when: not ansible_check_mode and warren_load_ca_file | default('', true) == ''
 
 - name: Copy the CA certificate to the generator

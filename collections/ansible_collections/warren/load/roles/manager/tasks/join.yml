@@ -24,7 +24,7 @@
     - not ansible_check_mode
 
 - name: Get a join token from the leader
-  # Without a Python on the host.
+  # Use raw to avoid starting Python on the host.
   ansible.builtin.raw: >-
     HOME={{ manager_home | quote }} {{ manager_program | map('quote') | join(' ') }} cluster join-token manager
     --manager {{ manager_leader_address | quote }}
@@ -66,11 +66,11 @@
     ready_ports: ["{{ manager_cluster.me.api_address }}"]
     ready_timeout: 60
   register: manager_joined
-  # Warren waits only 30 s for a slow leader.
+  # Retry, because Warren waits only 30 s for a slow leader.
   until: manager_joined.log_tail | default([]) | last | default('') is not search('DeadlineExceeded')
   retries: 2
   delay: 1
-  # One after another: Raft takes one new voter at a time.
+  # Join one manager at a time, because Raft adds only one voter at a time.
   throttle: 1
   vars:
     manager_leader: "{{ manager_info.leader | default('', true) }}"

@@ -11,7 +11,7 @@
     # A manager that is no longer in the settings has no address.
     ready_ports: "{{ [manager_cluster.me.api_address] if manager_cluster.me else [] }}"
   vars:
-    # What a run started for itself goes but for its log; cluster-down leaves nothing of a sandbox.
+    # For a manager that a run started, remove everything but the log. For a sandbox, cluster-down removes everything.
     manager_stop_wipe: >-
       {{ manager_wipe if manager_keep_log | default(false) and manager_cluster.sandbox
          else ([manager_cluster.node_dir] if manager_cluster.sandbox or manager_cluster.wipe else []) }}

@@ -1,7 +1,7 @@
 ---
-# What is asked for, derived from the public variables; see role cluster. Set warren_load_*, never this.
+# The hosts to create, derived from the warren_load_* variables (see role cluster). Set those; do not override this variable.
 netns_hosts_wanted: "{{ lookup('warren.load.hosts') }}"
-# Whether -i names the inventory's folder or the file in it, the hosts are the same inventory's.
+# Drop the file name, so that the hosts have the same owner whether -i names the inventory's folder or its file.
 netns_hosts_owner: "{{ netns_hosts_wanted.mark | regex_replace('/[^/]*\\.ya?ml$', '') }}"
 netns_hosts_name: "{{ warren_load_netns_name | default('warren') }}"
 netns_hosts_directory: "{{ warren_load_netns_directory | default('/var/lib/warren-load-netns') }}"

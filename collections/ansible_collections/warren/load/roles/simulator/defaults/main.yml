@@ -1,3 +1,3 @@
 ---
-# Everything about the cluster, derived from the public variables; see role cluster. Set warren_load_*, never this.
+# The cluster's settings, derived from the warren_load_* variables (see role cluster). Set those; do not override this variable.
 simulator_cluster: "{{ lookup('warren.load.cluster') }}"

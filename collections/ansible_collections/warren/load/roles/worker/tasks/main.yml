@@ -4,7 +4,7 @@
     name: warren.load.binary
     rolespec_validate: false
 
-# A worker keeps to one manager, which must be the leader.
+# A worker stays connected to one manager, which must be the leader.
 - name: Find the leader
   warren.load.cluster_info:
     <<: &connection
@@ -64,7 +64,7 @@
     on_change: restart
     # A worker that ran before a load test keeps running after it.
     kept_labels: [run]
-    # Certificates of a cluster before this one would be used, and refused.
+    # Remove the certificates of a previous cluster: the worker would present them, and the manager would reject them.
     wipe: ["{{ worker_data_dir }}", "{{ worker_home }}"]
     free_ports: ["127.0.0.1:6060"]
     writes: [/run/containerd/containerd.sock]

@@ -6,6 +6,6 @@
     pid_file: "{{ worker_cluster.worker_dir }}/pid.json"
     only_labels: "{{ worker_stop_only }}"
     unused: ["{{ worker_data_dir }}", "{{ worker_home }}"]
-    # Not all of the node's directory: it has containerd's, which still runs.
+    # Do not wipe the node's whole directory: it also holds the files of containerd, which is still running.
     wipe: "{{ worker_written if worker_cluster.wipe else [] }}"
     wipe_labels: {run: "yes"}
