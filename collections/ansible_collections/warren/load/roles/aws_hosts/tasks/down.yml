@@ -1,12 +1,12 @@
 ---
 - name: Check the settings
-  ansible.builtin.import_tasks: settings.yml
+  ansible.builtin.import_tasks: check_settings.yml
 
 - name: Find the existing hosts
-  ansible.builtin.include_tasks: found.yml
+  ansible.builtin.include_tasks: find_hosts.yml
 
 - name: Search the other regions
-  ansible.builtin.import_tasks: elsewhere.yml
+  ansible.builtin.import_tasks: find_hosts_in_other_regions.yml
 
 - name: Find the existing network
   amazon.aws.ec2_vpc_net_info:

@@ -1,14 +1,14 @@
 ---
 - name: Check the settings
-  ansible.builtin.import_tasks: settings.yml
+  ansible.builtin.import_tasks: check_settings.yml
 
 - name: List the hosts of all clusters
-  ansible.builtin.include_tasks: found.yml
+  ansible.builtin.include_tasks: find_hosts.yml
   vars:
     aws_hosts_mine: {tag-key: warren-load-run}
 
 - name: Search the other regions
-  ansible.builtin.import_tasks: elsewhere.yml
+  ansible.builtin.import_tasks: find_hosts_in_other_regions.yml
 
 - name: Show the hosts
   ansible.builtin.debug:

@@ -1,17 +1,17 @@
 ---
 - name: Check the settings
-  ansible.builtin.import_tasks: settings.yml
+  ansible.builtin.import_tasks: check_settings.yml
   vars:
     aws_hosts_creating: true
 
 - name: Find the existing hosts
-  ansible.builtin.include_tasks: found.yml
+  ansible.builtin.include_tasks: find_hosts.yml
 
 - name: Search the other regions
-  ansible.builtin.import_tasks: elsewhere.yml
+  ansible.builtin.import_tasks: find_hosts_in_other_regions.yml
 
 - name: Find the image for new hosts
-  ansible.builtin.include_tasks: image.yml
+  ansible.builtin.include_tasks: find_image.yml
   when: lookup('warren.load.cloud_hosts', machines=aws_hosts_found.instances).plan.total > 0
 
 - name: Find out which hosts are missing
@@ -40,5 +40,5 @@
   when: aws_hosts_plan.total > 0
 
 - name: Create the missing hosts
-  ansible.builtin.include_tasks: make.yml
+  ansible.builtin.include_tasks: create_resources.yml
   when: not ansible_check_mode

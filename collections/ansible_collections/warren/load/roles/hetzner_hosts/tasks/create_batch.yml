@@ -1,10 +1,10 @@
 ---
 - name: Create a batch of hosts
-  ansible.builtin.include_tasks: servers.yml
+  ansible.builtin.include_tasks: create_servers.yml
 
 # Other clients of the project can exhaust the API rate limit. Server names are unique, so a retry creates no duplicates.
 - name: Retry the batch if it was throttled
-  ansible.builtin.include_tasks: servers.yml
+  ansible.builtin.include_tasks: create_servers.yml
   when:
     - hetzner_hosts_failed | length > 0
     - hetzner_hosts_failed | reject('search', 'rate_limit_exceeded') | list | length == 0

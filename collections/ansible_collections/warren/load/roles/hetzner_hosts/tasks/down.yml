@@ -1,9 +1,9 @@
 ---
 - name: Check the settings
-  ansible.builtin.import_tasks: settings.yml
+  ansible.builtin.import_tasks: check_settings.yml
 
 - name: Find the existing hosts
-  ansible.builtin.include_tasks: found.yml
+  ansible.builtin.include_tasks: find_hosts.yml
 
 - name: Find the existing network
   hetzner.hcloud.network_info:

@@ -1,9 +1,9 @@
 ---
 - name: Check the settings
-  ansible.builtin.import_tasks: settings.yml
+  ansible.builtin.import_tasks: check_settings.yml
 
 - name: List the hosts of the project
-  ansible.builtin.include_tasks: found.yml
+  ansible.builtin.include_tasks: find_hosts.yml
   vars:
     hetzner_hosts_selector: warren-load-run
 

@@ -1,11 +1,11 @@
 ---
 - name: Check the settings
-  ansible.builtin.import_tasks: settings.yml
+  ansible.builtin.import_tasks: check_settings.yml
   vars:
     hetzner_hosts_creating: true
 
 - name: Find the existing hosts
-  ansible.builtin.include_tasks: found.yml
+  ansible.builtin.include_tasks: find_hosts.yml
 
 - name: Find out which hosts are missing
   ansible.builtin.include_tasks: plan.yml
@@ -33,5 +33,5 @@
   when: hetzner_hosts_plan.total > 0
 
 - name: Create the missing hosts
-  ansible.builtin.include_tasks: make.yml
+  ansible.builtin.include_tasks: create_resources.yml
   when: not ansible_check_mode

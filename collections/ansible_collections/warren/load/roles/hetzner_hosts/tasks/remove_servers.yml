@@ -1,7 +1,7 @@
 ---
 # Removes one batch of servers in parallel, at about 10 requests each. Errors are collected for the final report.
 - name: Stay within the API rate limit
-  ansible.builtin.include_tasks: rate_limit.yml
+  ansible.builtin.include_tasks: wait_for_rate_limit.yml
   vars:
     hetzner_hosts_requests: "{{ hetzner_hosts_some | length * 10 }}"
 

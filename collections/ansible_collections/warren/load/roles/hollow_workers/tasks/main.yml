@@ -20,7 +20,7 @@
     - not hollow_workers_cluster.sandbox or hollow_workers_cluster.running_managers | length > 0
 
 - name: Prepare a host that does not see the generator's files
-  ansible.builtin.include_tasks: remote.yml
+  ansible.builtin.include_tasks: prepare_remote_host.yml
   when: hollow_workers_remote and hollow_workers_cluster.fleet.count > 0
 
 # The node ids of this host's hollow workers now belong to other hosts.
@@ -54,5 +54,5 @@
     - hollow_workers_cluster.workers_apart | length == 0
 
 - name: Start hollow workers in separate processes
-  ansible.builtin.include_tasks: apart.yml
+  ansible.builtin.include_tasks: start_one_process_each.yml
   when: hollow_workers_cluster.workers_apart | length > 0

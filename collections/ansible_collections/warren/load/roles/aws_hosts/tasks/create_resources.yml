@@ -89,10 +89,10 @@
       when: aws_hosts_plan.asleep | length > 0
   rescue:
     - name: Report what failed
-      ansible.builtin.import_tasks: refused.yml
+      ansible.builtin.import_tasks: report_api_error.yml
 
 - name: Create the first manager
-  ansible.builtin.include_tasks: instances.yml
+  ansible.builtin.include_tasks: create_hosts.yml
   vars:
     aws_hosts_batches: "{{ aws_hosts_plan.batches[: aws_hosts_plan.before_login] }}"
     aws_hosts_expected: "{{ aws_hosts_found.instances | length + aws_hosts_plan.before_login }}"
@@ -110,7 +110,7 @@
   when: aws_hosts_plan.total > 0
 
 - name: Create the other hosts
-  ansible.builtin.include_tasks: instances.yml
+  ansible.builtin.include_tasks: create_hosts.yml
   vars:
     aws_hosts_batches: "{{ aws_hosts_plan.batches[aws_hosts_plan.before_login :] }}"
     aws_hosts_expected: "{{ aws_hosts_found.instances | length + aws_hosts_plan.total }}"

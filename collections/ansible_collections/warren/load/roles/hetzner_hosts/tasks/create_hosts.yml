@@ -12,4 +12,4 @@
         ansible_async_dir: "{{ hetzner_hosts_jobs }}"
   rescue:
     - name: Report what failed
-      ansible.builtin.import_tasks: refused.yml
+      ansible.builtin.import_tasks: report_api_error.yml

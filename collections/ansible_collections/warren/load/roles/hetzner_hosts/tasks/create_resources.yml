@@ -67,10 +67,10 @@
       loop: "{{ hetzner_hosts_plan.asleep }}"
   rescue:
     - name: Report what failed
-      ansible.builtin.import_tasks: refused.yml
+      ansible.builtin.import_tasks: report_api_error.yml
 
 - name: Create the first manager
-  ansible.builtin.include_tasks: create.yml
+  ansible.builtin.include_tasks: create_hosts.yml
   vars:
     hetzner_hosts_new: "{{ hetzner_hosts_plan.names.manager[: hetzner_hosts_plan.before_login] }}"
 
@@ -86,6 +86,6 @@
   when: hetzner_hosts_plan.total > 0
 
 - name: Create the other hosts
-  ansible.builtin.include_tasks: create.yml
+  ansible.builtin.include_tasks: create_hosts.yml
   vars:
     hetzner_hosts_new: "{{ (hetzner_hosts_plan.names.values() | flatten)[hetzner_hosts_plan.before_login :] }}"

@@ -1,7 +1,7 @@
 ---
 # Creates one batch of servers in parallel. The module polls while a server starts, which takes about 35 requests.
 - name: Stay within the API rate limit
-  ansible.builtin.include_tasks: rate_limit.yml
+  ansible.builtin.include_tasks: wait_for_rate_limit.yml
   vars:
     hetzner_hosts_requests: "{{ hetzner_hosts_names | length * 35 }}"
 

@@ -7,7 +7,7 @@
   block:
     # Use include_tasks, so that the first failed batch ends the loop.
     - name: Create the hosts
-      ansible.builtin.include_tasks: launch.yml
+      ansible.builtin.include_tasks: launch_batch.yml
       loop: "{{ aws_hosts_batches }}"
       loop_control:
         loop_var: aws_hosts_batch
@@ -27,4 +27,4 @@
       when: aws_hosts_running.instances | default([]) | length < aws_hosts_expected | int
   rescue:
     - name: Report what failed
-      ansible.builtin.import_tasks: refused.yml
+      ansible.builtin.import_tasks: report_api_error.yml

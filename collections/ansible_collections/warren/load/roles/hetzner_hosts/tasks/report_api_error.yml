@@ -4,7 +4,7 @@
     hetzner_hosts_reason: "{{ ansible_failed_result }}"
 
 - name: Find the hosts that were created
-  ansible.builtin.include_tasks: found.yml
+  ansible.builtin.include_tasks: find_hosts.yml
 
 - name: Fail with the reason from Hetzner
   ansible.builtin.fail:
