@@ -81,7 +81,8 @@ def unused(text: str, path: str, services: int, typed: t.Collection[str] = ()) -
     shares = Workload(parse(text, path, IMAGE, 1, whole_names=False)).shares(services)
     if idle := [line for (line, _given), count in zip(entries, shares, strict=True) if not count]:
         needed = sum(given.get("weight", 1) for _line, given in entries)
-        problem = f"{len(idle)} of {len(entries)} kinds of service get none of the {services} services ({_format_lines(idle)})"
+        lines = _line_list(idle)
+        problem = f"{len(idle)} of {len(entries)} kinds of service get none of the {services} services ({lines})"
         warnings = [*warnings, f"{problem}: run with -e services={needed} or more."]
     for name in ("image", "replicas"):
         if name in typed and all(name in given for _line, given in entries):
@@ -100,7 +101,7 @@ def _error(path: str, line: int, problem: str) -> ServicesFileError:
     return ServicesFileError(untrusted.line(f"{_SETTING} {path}, line {line}: {problem}"))
 
 
-def _format_lines(lines: Sequence[int]) -> str:
+def _line_list(lines: Sequence[int]) -> str:
     return f"line{'s' * (len(lines) > 1)} {', '.join(map(str, lines[:5]))}{', ...' * (len(lines) > 5)}"
 
 
@@ -124,7 +125,7 @@ def _load(text: str, path: str) -> tuple[list[tuple[int, _KindArguments]], list[
             f"{_SETTING} {path} has {len(entries)} entries: give {MOST_KINDS} at most, and use `weight` to set each "
             "entry's share of the services."
         )
-    names = ", ".join(f"{name} ({_format_lines(lines)})" for name, lines in dropped.items())
+    names = ", ".join(f"{name} ({_line_list(lines)})" for name, lines in dropped.items())
     warning = (
         f"the run creates replicated services with its own names and cannot send these parts of manifests: {names}."
     )

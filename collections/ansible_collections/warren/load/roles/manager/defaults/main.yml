@@ -33,7 +33,7 @@ manager_found_running: >-
   {{ dict(manager_cluster.manager_hosts | zip(manager_cluster.manager_hosts | map('extract', hostvars, manager_answer) | map('default', {})))
      | dict2items | selectattr('value.running', 'defined') | selectattr('value.running') | map(attribute='key') | list }}
 manager_answer: "{{ 'binary_found' if manager_cluster.binary else 'manager_asked' }}"
-# Whether to ask over the network which managers are running. Outside the sandbox, their pid files are on other hosts.
+# Whether each manager's host must report if its manager is running. For a sandbox, the controller reads the pid files itself.
 manager_asks: "{{ not manager_cluster.sandbox and manager_cluster.manager_hosts | length > 1 }}"
 manager_just_founded: >-
   {{ manager_cluster.manager_hosts[:1]
