@@ -6,10 +6,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import shlex
-import subprocess
 import sys
 import tempfile
 import threading
@@ -25,6 +25,7 @@ import yaml
 
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_records import mac_address
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.limactl import machine_id
+from ansible_collections.warren.load.tests.support.forking_cli import InventoryCli
 
 COLLECTION = Path(__file__).resolve().parents[4]
 RECORDED = COLLECTION / "tests/unit/fixtures/limactl"
@@ -70,8 +71,9 @@ class Listing:
 class Stub:
     """A STUB of limactl in shell: what it prints and how it exits, by the arguments it is called with."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, cli: InventoryCli) -> None:
         self.folder = folder
+        self.cli = cli
         self.program = folder / "limactl"
         self.calls = folder / "calls"
         self._cases: list[tuple[str, str]] = []
@@ -111,9 +113,15 @@ class Stub:
         return sum(": list" in line for line in self.calls.read_text().splitlines()) if self.calls.exists() else 0
 
 
+@pytest.fixture(scope="module")
+def cli(tmp_path_factory: pytest.TempPathFactory) -> Iterator[InventoryCli]:
+    with contextlib.closing(InventoryCli(tmp_path_factory.mktemp("ansible"))) as running:
+        yield running
+
+
 @pytest.fixture
-def stub(tmp_path: Path) -> Stub:
-    return Stub(tmp_path)
+def stub(tmp_path: Path, cli: InventoryCli) -> Stub:
+    return Stub(tmp_path, cli)
 
 
 def inventory(
@@ -139,16 +147,8 @@ def inventory(
         "PATH": f"{stub.folder}{os.pathsep}{Path(sys.executable).parent}{os.pathsep}/usr/bin{os.pathsep}/bin",
         **(_environment or {}),
     }
-    done = subprocess.run(
-        [Path(sys.executable).with_name("ansible-inventory"), "-i", stub.folder / (_source or _file), "--list"],
-        env=environment,
-        cwd=stub.folder,
-        stdin=subprocess.DEVNULL,
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    return Listing(done.returncode, done.stdout, done.stderr)
+    arguments = ["-i", str(stub.folder / (_source or _file)), "--list"]
+    return Listing(*stub.cli.run(arguments, environment, stub.folder))
 
 
 @pytest.mark.parametrize("version", VERSIONS)
