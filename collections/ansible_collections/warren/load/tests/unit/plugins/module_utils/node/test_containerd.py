@@ -13,7 +13,7 @@ import threading
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import containerd, process_table
+from ansible_collections.warren.load.plugins.module_utils.node import containerd, containers, process_table
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampler, sampling
 from ansible_collections.warren.load.plugins.modules.containers import clean
 
@@ -166,6 +166,7 @@ def test_what_warren_still_removes_is_not_left(monkeypatch, step, stays):
 
     monkeypatch.setattr(containerd, "_active_pulls", lambda _address: [])
     monkeypatch.setattr(containerd, "look", look)
+    monkeypatch.setattr(containers, "started_by", lambda _address: {})  # skip a scan of all processes on each poll
     assert containerd.left_of("", ["0"], patience=0) == {"0": "running"}
     assert containerd.left_of("", [*"01234", "left"], patience=15) == stays
     assert clock.now == 10 * step + (15 if stays else 0)

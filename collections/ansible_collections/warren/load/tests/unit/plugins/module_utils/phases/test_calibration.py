@@ -12,6 +12,7 @@ import typing as t
 import grpc.aio
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.api import lean_client
 from ansible_collections.warren.load.plugins.module_utils.engine import loop, null_server
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.node.standalone import source
@@ -60,6 +61,7 @@ def test_a_stranger_who_connects_first_costs_a_run_its_calibration_only(run_phas
                 yield address
 
     monkeypatch.setattr(null_server, "running", beset)
+    monkeypatch.setattr(lean_client, "CONNECT_TIMEOUT", 0.5)
     ran = run_phase(latency, latency.Options(RUN_ID, calls=20, rate=1000.0, calibration=0.1))
     assert (ran.measurements["ok"], ran.measurements["calibration"]) == (20, None)
     assert [each for each in ran.reporter.problems if each.startswith("The generator's host could not be calibrated: ")]
