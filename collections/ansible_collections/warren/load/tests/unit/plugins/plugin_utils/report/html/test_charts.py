@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.pprof import reading
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts import BUILDERS, charts
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.series import Run
 
-UNIT = Path(__file__).parents[2]
+UNIT = Path(__file__).parents[4]
 ZERO = 1_800_000_000
 CALLS = "origin_unix_s,intended_s,sent_s,done_s,error,method"
 USAGE = "time,name,pid,start,rss_bytes,private_bytes,cpu_s,open_files,threads"

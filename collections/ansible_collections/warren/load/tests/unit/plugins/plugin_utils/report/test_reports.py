@@ -25,8 +25,11 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import files, printed_lines, screen_lines
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import LIMIT, encode
 from ansible_collections.warren.load.tests.support.results_rules import SCHEMA, strict_problems
-
-from .conftest import COLLECTION, environment, measurements
+from ansible_collections.warren.load.tests.unit.plugins.plugin_utils.conftest import (
+    COLLECTION,
+    environment,
+    measurements,
+)
 
 import yaml  # isort: skip
 
