@@ -248,7 +248,8 @@ def installer(kind: Kind) -> list[str]:
     """Return the command that installs wheels for the platform ``kind``: the controller's pip, or else uv."""
     if importlib.util.find_spec("pip"):
         pip = [sys.executable, "-m", "pip", "install", "--disable-pip-version-check", "--no-compile"]
-        return [*pip, *kind.pip()]
+        # Conflicts with the controller's packages do not affect hosts, so skip that slow check.
+        return [*pip, "--no-warn-conflicts", *kind.pip()]
     uv = [sys.executable, "-m", "uv"] if importlib.util.find_spec("uv") else [shutil.which("uv") or ""]
     if not uv[0]:
         raise WheelsError(
