@@ -66,7 +66,7 @@ class ActionModule(ControllerAction):
     def _two_runs(self, paths: list[Path]) -> dict[str, t.Any]:
         if paths[0] == paths[1]:
             raise ResultsError(f"base and new are the same run, {paths[0].parent.name}: name two different runs.")
-        documents = [load(path) for path in paths]
+        documents: list[dict[str, t.Any]] = [dict(load(path)) for path in paths]
         target = paths[1].parent / f"compare-{run_id(documents[0]['run'])}.md"
         with whole(*paths):
             found = compare(*documents)

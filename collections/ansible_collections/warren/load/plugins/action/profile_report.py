@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import typing as t
+from collections.abc import Mapping
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
@@ -18,30 +19,44 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.screen import s
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import write
 
 
+class _Options(t.TypedDict):
+    folder: str
+    results: list[dict[str, object]]
+    earlier: str
+    services: int
+    held_from: float | None
+    held_to: float | None
+    held_replaced: int
+    first_create: float | None
+    note: str
+    show: bool
+
+
 class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
 
-    def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, options: Mapping[str, object], task_vars: dict[str, object]) -> dict[str, object]:
         """Read, draw, write, print."""
         if self._task.check_mode:
             return {"changed": False, "skipped": True}
-        folder = Path(options["folder"]).expanduser()
-        rows, notes = profiles.rows_of(options["results"])
-        earlier = profiles.earlier_of(_folders(options["earlier"], folder), rows)
-        began, ended = options["held_from"], options["held_to"]
+        given = t.cast("_Options", options)
+        folder = Path(given["folder"]).expanduser()
+        rows, notes = profiles.rows_of(given["results"])
+        earlier = profiles.earlier_of(_folders(given["earlier"], folder), rows)
+        began, ended = given["held_from"], given["held_to"]
         held = None
         if began is not None and ended is not None:
-            held = profiles.Held(began, ended, options["held_replaced"])
-        first_create = options["first_create"]
-        found = profiles.study(rows, folder, options["services"], earlier, held, first_create)
-        if options["note"]:
-            notes.insert(0, options["note"])
+            held = profiles.Held(began, ended, given["held_replaced"])
+        first_create = given["first_create"]
+        found = profiles.study(rows, folder, given["services"], earlier, held, first_create)
+        if given["note"]:
+            notes.insert(0, given["note"])
         index = profiles.index(rows, notes, found, first_create)
         for name, page in found.pages.items():
             write(folder / name, page.encode("utf-8"))
         if rows:
             write(folder / "index.json", (json.dumps(index, indent=1) + "\n").encode("utf-8"))
-        if options["show"] and (rows or options["note"]):
+        if given["show"] and (rows or given["note"]):
             compared = profiles.since(rows, earlier) if earlier else ""
             show(profiles.table(index, shown(folder.absolute()), compared))
         return {

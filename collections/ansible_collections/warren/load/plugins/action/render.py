@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-import typing as t
+from collections.abc import Mapping
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.action.report import WANTED
@@ -26,20 +26,20 @@ class ActionModule(ReportAction):
     spec = documented_spec(__name__)
     of_killed = True
 
-    def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, options: Mapping[str, object], task_vars: dict[str, object]) -> dict[str, object]:
         """Read, render, write, print. A run that failed its objectives is no failed task."""
-        home = options["results_dir"] or results_home()
-        killed = unfinished.find(Path(home), options["run"])
+        home = str(options["results_dir"] or results_home())
+        killed = unfinished.find(Path(home), str(options["run"]))
         if killed:
             return self._of_killed(killed, task_vars)
-        path = find_run(home, options["run"])
+        path = find_run(home, str(options["run"]))
         document = load(path)
         with whole(path):
             # That of the run itself knows more: which tasks failed, and which hosts were away.
-            made = reports.files(document, path.parent, junit=not (path.parent / "junit.xml").exists())
+            made = reports.files(dict(document), path.parent, junit=not (path.parent / "junit.xml").exists())
         files = [] if self._task.check_mode else list(reports.write_all(path.parent, made, write))
         with whole(path):
-            show(reports.printed_lines(document, path.parent, files))
+            show(reports.printed_lines(dict(document), path.parent, files))
         judgement = document["judgement"]
         return {
             "changed": not self._task.check_mode,
@@ -51,7 +51,7 @@ class ActionModule(ReportAction):
             "warnings": [MISSING] if MISSING else [],
         }
 
-    def _of_killed(self, folder: Path, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def _of_killed(self, folder: Path, task_vars: dict[str, object]) -> dict[str, object]:
         """Report what is left of it: its journal and samples are fetched from the generator once more."""
         missing = []
         if not self._task.check_mode:
@@ -60,4 +60,4 @@ class ActionModule(ReportAction):
         with whole(folder / unfinished.BEGUN):
             found = unfinished.options(folder)
         found["findings"] += missing
-        return super().act({**found, "results_dir": str(folder.parent), "work_dir": None}, task_vars)
+        return self.report({**found, "results_dir": str(folder.parent), "work_dir": None}, task_vars)

@@ -10,6 +10,7 @@ import os
 import platform
 import typing as t
 import zlib
+from collections.abc import Mapping
 from pathlib import Path
 
 from ansible import context
@@ -22,7 +23,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common import ansible
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import collection_version
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
 from ansible_collections.warren.load.plugins.plugin_utils._run import unfinished
-from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import ReportOptions, assemble
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching import fetch
@@ -30,6 +31,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report import pending_
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import settings
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import MISSING, callback_writes
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Controller, Record, Results
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, known_to
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     SAMPLES,
@@ -54,8 +56,11 @@ class ActionModule(ControllerAction):
     of_killed = False
     """Whether the run was killed, so that what was kept of it is wanted for another report."""
 
-    def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
-        """Assemble, write, fetch, print. A run that failed its objectives is no failed task."""
+    def act(self, options: Mapping[str, object], task_vars: dict[str, object]) -> dict[str, object]:
+        return self.report(t.cast("ReportOptions", options), task_vars)
+
+    def report(self, options: ReportOptions, task_vars: dict[str, object]) -> dict[str, object]:
+        """Fetch the samples, write the results and print the summary. Missed objectives do not fail the task."""
         environment = {"program": None, "hosts": [], **options["environment"]}
         options["environment"] = {**environment, "controller": _controller()}
         secrets = known_to(task_vars, self._templar.template)
@@ -89,11 +94,11 @@ class ActionModule(ControllerAction):
             if "junit.xml" in files and not self.of_killed and (newest := pending_junit.path_of(task_vars)):
                 write(newest, (folder / "junit.xml").read_bytes())
             with whole(folder / "results.json"):
-                show(reports.printed_lines(document, folder, files))
+                show(reports.printed_lines(dict(document), folder, files))
         except ResultsError as error:
             problem = problem or str(error)
         judgement = document["judgement"]
-        result = {
+        result: dict[str, object] = {
             "changed": not self._task.check_mode,
             "results_path": str(folder),
             "run_id": document["run"]["id"],
@@ -108,7 +113,7 @@ class ActionModule(ControllerAction):
             result["warnings"] = [MISSING]
         return {**result, "failed": True, "msg": problem} if problem else result
 
-    def _command(self) -> dict[str, t.Any]:
+    def _command(self) -> dict[str, object]:
         """What ansible-playbook was called with; empty under another program."""
         playbooks = context.CLIARGS.get("args")
         if not isinstance(playbooks, (list, tuple)) or not playbooks:
@@ -145,7 +150,7 @@ class ActionModule(ControllerAction):
         return []
 
 
-def _written(document: dict[str, t.Any], folder: Path, *, junit: bool) -> tuple[list[str], str]:
+def _written(document: Results, folder: Path, *, junit: bool) -> tuple[list[str], str]:
     """Write results.json and all reports. Returns what is there then, and why it is not all."""
     files: list[str] = []
     try:
@@ -154,14 +159,14 @@ def _written(document: dict[str, t.Any], folder: Path, *, junit: bool) -> tuple[
         files.append("results.json")
         point_latest(folder)
         with whole(folder / "results.json"):
-            made = reports.files(document, folder, junit=junit)
+            made = reports.files(dict(document), folder, junit=junit)
         files.extend(reports.write_all(folder, made, write))
     except ResultsError as error:
         return files, str(error)
     return [*files, *document["files"]], ""
 
 
-def _write_records(records: dict[str, t.Any], folder: Path, secrets: Secrets) -> list[str]:
+def _write_records(records: Mapping[str, Record], folder: Path, secrets: Secrets) -> list[str]:
     """Write what each step returned. Returns a sentence if that failed."""
     try:
         for key in filter(state_folder.NAME.fullmatch, records):
@@ -198,7 +203,7 @@ def _made_clear(path: Path, secrets: Secrets) -> str:
     return ""
 
 
-def _controller() -> dict[str, t.Any]:
+def _controller() -> Controller:
     """What the results were written on."""
     return {
         "host": platform.node(),

@@ -6,14 +6,13 @@
 from __future__ import annotations
 
 import math
-import typing as t
 
 from ansible.errors import AnsibleFilterError
 
 from ansible_collections.warren.load.plugins.module_utils.units import duration_seconds
 
 
-def seconds(value: t.Any, name: str) -> float:
+def seconds(value: object, name: str) -> float:
     found = duration_seconds(str(value))
     if not 0 < found < math.inf:
         raise AnsibleFilterError(f"{name} is {str(value)!r}: give a time such as 90, 15m or 1h30m.")
@@ -21,5 +20,5 @@ def seconds(value: t.Any, name: str) -> float:
 
 
 class FilterModule:
-    def filters(self) -> dict[str, t.Callable[..., t.Any]]:
+    def filters(self) -> dict[str, object]:
         return {"_seconds": seconds}

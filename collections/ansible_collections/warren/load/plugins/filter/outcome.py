@@ -6,12 +6,10 @@
 
 from __future__ import annotations
 
-import typing as t
-
 from ansible_collections.warren.load.plugins.plugin_utils._released.outcome import outcome
 
 
 class FilterModule:
-    def filters(self) -> dict[str, t.Callable[..., t.Any]]:
+    def filters(self) -> dict[str, object]:
         """Filters by name."""
         return {"outcome": outcome}

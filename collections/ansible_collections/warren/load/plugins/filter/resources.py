@@ -6,12 +6,10 @@
 
 from __future__ import annotations
 
-import typing as t
-
 from ansible_collections.warren.load.plugins.plugin_utils.results.sampled import merged
 
 
 class FilterModule:
-    def filters(self) -> dict[str, t.Callable[..., t.Any]]:
+    def filters(self) -> dict[str, object]:
         """Filters by name."""
         return {"resources": merged}

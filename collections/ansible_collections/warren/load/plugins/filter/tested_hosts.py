@@ -6,12 +6,10 @@
 
 from __future__ import annotations
 
-import typing as t
-
 from ansible_collections.warren.load.plugins.plugin_utils.results.tested_hosts import tested_hosts
 
 
 class FilterModule:
-    def filters(self) -> dict[str, t.Callable[..., t.Any]]:
+    def filters(self) -> dict[str, object]:
         """Filters by name."""
         return {"tested_hosts": tested_hosts}

@@ -258,7 +258,7 @@ def main() -> None:
         module.fail_json(msg=str(error))
 
 
-def _judge_or_validate(options: dict[str, t.Any]) -> dict[str, t.Any]:
+def _judge_or_validate(options: dict[str, t.Any]) -> t.Mapping[str, object]:
     rows = load_rows(merge(options["objectives"], options["changes"]), options["steps"])
     added = {row.id for row in rows} - {row.get("id") for row in options["objectives"]}
     applying = per_step.applying(rows, options["scenario"], options["absent"], added)

@@ -217,10 +217,10 @@ class Trials:
             for one in judged["judgements"]:
                 if row.path == "resources.manager_rss_max" and one["limit"] is not None and not row.advisory:
                     self.memory_limit = convert(one["limit"], row.unit, "MB")
-                if one["direction"] == "below" and one["value"] is not None:
+                if one["direction"] == "below" and one["value"] is not None and one["limit"] is not None:
                     self.near |= one["value"] > NEAR * one["limit"]
                 if one["failing"] or one["verdict"] == "invalid":
-                    failures.append(_objective_failure(cause, one, generator, timed["errors"]))
+                    failures.append(_objective_failure(cause, dict(one), generator, timed["errors"]))
                     certain |= one["verdict"] == "fail"
         if probes["failed"]:
             error = next(iter(probes["errors"]))

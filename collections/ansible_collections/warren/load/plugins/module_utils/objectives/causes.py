@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-Judgement = t.Mapping[str, t.Any]
+from .model import Judgement
 
 # The objective id prefixes of each family. Causes are listed before their symptoms.
 FAMILIES = {
@@ -30,7 +30,7 @@ FAMILIES = {
 _API_DEPENDENT = ("calls", "reads", "creates", "containers", "cleanup")
 
 
-def family(entry: Judgement) -> str:
+def family(entry: t.Mapping[str, object]) -> str:
     """Return the name of an objective's family. An objective that matches no family uses its id as the name."""
     name = str(entry.get("id"))
     return next((found for found, prefixes in FAMILIES.items() if name.startswith(prefixes)), name)
@@ -51,7 +51,7 @@ def grouped(missed: t.Sequence[Judgement]) -> list[list[Judgement]]:
     return groups
 
 
-def is_root(entry: Judgement) -> bool:
+def is_root(entry: t.Mapping[str, object]) -> bool:
     """Return whether missing this objective makes other objectives fail too."""
     return family(entry) in ("crash", "replies", "writes")
 
@@ -84,6 +84,6 @@ def _explains(cause: Judgement, entry: Judgement, missed: t.Sequence[Judgement])
 
 
 def _unanswered_calls(entry: Judgement) -> float:
-    if not str(entry["id"]).startswith("calls-answered") or entry.get("value") is None:
+    if not str(entry["id"]).startswith("calls-answered") or (answered := entry.get("value")) is None:
         return 0.0
-    return float((entry.get("limit") or 0) - entry["value"])
+    return float((entry.get("limit") or 0) - answered)

@@ -15,12 +15,13 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.units import UNITS, convert
 
 from .rows import REQUIRED, ObjectiveError
+from .trees import Tree, as_tree
 
 _MERGED_KEYS = ("limits", "not_judged_with")  # merged key by key; all other keys are replaced
 _KEYS_WITH_UNIT = ("limits", "scales", "timers")
 
 
-def merge(rows: t.Sequence[t.Any], changes: t.Any) -> list[t.Any]:
+def merge(rows: t.Sequence[object], changes: object) -> list[object]:
     """Return a new list of ``rows`` with ``changes`` (a list of rows, or None) applied.
 
     A change to an existing id needs only the keys that differ. Its ``limits`` apply at every scale that the change does
@@ -51,17 +52,17 @@ def merge(rows: t.Sequence[t.Any], changes: t.Any) -> list[t.Any]:
         entry = {key: value for key, value in change.items() if key != "disabled"}
         if name not in merged:
             _check_new(name, entry, built_in, disabled=disabled)
-        row = _apply_change(_convert_unit(merged[name], entry), entry) if name in merged else entry
+        row = _apply_change(_convert_unit(as_tree(merged[name]), entry), entry) if name in merged else entry
         merged[name] = {**row, "disabled": True} if disabled else row
     return list(merged.values())
 
 
-def _error(change: t.Any, problem: str) -> ObjectiveError:
-    has_origin = isinstance(change, dict) and "origin" in change
-    return ObjectiveError(f"{change['origin']}: {problem}" if has_origin else problem)
+def _error(change: object, problem: str) -> ObjectiveError:
+    given = as_tree(change)
+    return ObjectiveError(f"{given['origin']}: {problem}" if "origin" in given else problem)
 
 
-def _check_new(name: str, entry: dict[str, t.Any], built_in: list[str], *, disabled: bool) -> None:
+def _check_new(name: str, entry: Tree, built_in: list[str], *, disabled: bool) -> None:
     missing = [key for key in REQUIRED if key not in entry]
     if not missing and not disabled:
         return
@@ -73,9 +74,9 @@ def _check_new(name: str, entry: dict[str, t.Any], built_in: list[str], *, disab
     raise _error(entry, f"Objective '{name}' is not a built-in objective ({hint}): {remedy}.")
 
 
-def _convert_unit(row: dict[str, t.Any], change: dict[str, t.Any]) -> dict[str, t.Any]:
+def _convert_unit(row: Tree, change: Tree) -> Tree:
     """Return the row with its limits and timers converted to the unit that ``change`` specifies."""
-    old, new = row.get("unit"), change.get("unit", row.get("unit"))
+    old, new = str(row.get("unit")), str(change.get("unit", row.get("unit")))
     same_path = change.get("path", row.get("path")) == row.get("path")
     row = {key: value for key, value in row.items() if same_path or key != "measured_in"}
     if old == new or old not in UNITS or new not in UNITS:  # load_rows refuses unknown units
@@ -94,16 +95,18 @@ def _convert_unit(row: dict[str, t.Any], change: dict[str, t.Any]) -> dict[str, 
     return row
 
 
-def _scaled(value: t.Any, factor: float) -> t.Any:
+def _scaled(value: object, factor: float) -> object:
     if isinstance(value, dict):
         return {key: _scaled(one, factor) for key, one in value.items()}
+    if isinstance(value, bool) or not isinstance(value, (int, float, str)):
+        return value
     try:
-        return value if isinstance(value, bool) else float(f"{float(value) * factor:.12g}")  # avoid 0.30000000000000004
-    except (TypeError, ValueError, OverflowError):
+        return float(f"{float(value) * factor:.12g}")  # avoid 0.30000000000000004
+    except (ValueError, OverflowError):
         return value  # a JMESPath expression; its result is converted during judging
 
 
-def _apply_change(row: dict[str, t.Any], change: dict[str, t.Any]) -> dict[str, t.Any]:
+def _apply_change(row: Tree, change: Tree) -> Tree:
     whole = {**row, **change}
     if "advisory" not in change:
         whole.pop("advisory", None)  # a row that the user changes is no longer advisory
@@ -111,10 +114,10 @@ def _apply_change(row: dict[str, t.Any], change: dict[str, t.Any]) -> dict[str, 
         whole.pop("junit_name", None)  # name the JUnit test case after the user's sentence
     for key in _MERGED_KEYS:
         if isinstance(row.get(key), dict) and isinstance(change.get(key), dict):
-            whole[key] = {**row[key], **change[key]}
+            whole[key] = as_tree(row[key]) | as_tree(change[key])
     known, given = row.get("scales"), change.get("scales") or {}
     if isinstance(known, dict) and isinstance(given, dict):
-        everywhere = change["limits"] if isinstance(change.get("limits"), dict) else {}
+        everywhere = as_tree(change.get("limits"))
         scales = {
             scale: {level: limit for level, limit in limits.items() if level not in everywhere}
             for scale, limits in known.items()

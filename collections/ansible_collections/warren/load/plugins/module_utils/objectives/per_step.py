@@ -10,8 +10,13 @@ import typing as t
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from .rows import ObjectiveError, Row
+from .trees import Tree, as_tree
 
-Data = dict[str, t.Any]
+
+class _Step(t.TypedDict):
+    key: str
+    id: str
+    stands_for: list[str]
 
 
 def applying(rows: Sequence[Row], scenario: str, absent: Collection[str], added: Collection[str] = ()) -> list[Row]:
@@ -33,29 +38,30 @@ def applying(rows: Sequence[Row], scenario: str, absent: Collection[str], added:
 
 
 def views(
-    row: Row, measurements: Data, audit: Data, steps: Sequence[Mapping[str, t.Any]]
-) -> Iterator[tuple[Row, Data, Data]]:
+    row: Row, measurements: Tree, audit: Tree, steps: Sequence[Mapping[str, object]]
+) -> Iterator[tuple[Row, Tree, Tree]]:
     """Yield (row, measurements, audit) for judging, once for each step whose measurements the row reads.
 
     ``steps`` has a ``{key, id, stands_for}`` for each step in ``measurements.steps``. ``stands_for`` lists the
     top-level measurement keys that the step writes, which keep only the result of the last step that wrote them.
     """
-    named = next((step["id"] for step in steps if row.reads(f"steps.{step['id']}")), None)
+    outlines = t.cast("Sequence[_Step]", steps)
+    named = next((step["id"] for step in outlines if row.reads(f"steps.{step['id']}")), None)
     if named:
-        own = [step for step in steps if step["id"] == named]
+        own = [step for step in outlines if step["id"] == named]
     else:
-        own = [step for step in steps if any(map(row.reads, step["stands_for"]))]
+        own = [step for step in outlines if any(map(row.reads, step["stands_for"]))]
     if not own:
         yield row, measurements, audit
         return
-    measured, audits = measurements.get("steps") or {}, audit.get("steps") or {}
+    measured, audits = as_tree(measurements.get("steps")), as_tree(audit.get("steps"))
     for step in own:
         found = measured.get(step["key"])
-        view = {key: (found or {}).get("planned", found) if key == "latency" else found for key in step["stands_for"]}
-        seen = {"steps": {**measured, named: found}} if named else view
+        view = {key: as_tree(found).get("planned", found) if key == "latency" else found for key in step["stands_for"]}
+        seen: Tree = {"steps": {**measured, named: found}} if named else view
         shared = {name: part for name, part in audit.items() if name != "steps"}
         yield (
             row.of_step(step["key"]) if len(own) > 1 else row,
             measurements | seen,
-            shared | audits.get(step["key"], {}),
+            shared | as_tree(audits.get(step["key"])),
         )

@@ -174,12 +174,12 @@ class Row:
         )
 
 
-def load_rows(raw: t.Any, steps: t.Iterable[t.Mapping[str, t.Any]] = ()) -> list[Row]:
+def load_rows(raw: object, steps: t.Iterable[t.Mapping[str, object]] = ()) -> list[Row]:
     """Validate a list of dicts and return them as rows. Raise ObjectiveError for the first problem.
 
     ``steps`` has an ``{id, phase}`` for each step in ``measurements.steps``.
     """
-    step_shapes = {step["id"]: MEASUREMENTS.of.get(step["phase"]) for step in steps}
+    step_shapes = {str(step["id"]): MEASUREMENTS.of.get(str(step["phase"])) for step in steps}
     shape = Fields({**MEASUREMENTS.of, "steps": Fields(step_shapes)}) if step_shapes else MEASUREMENTS
     if not isinstance(raw, list):
         raise ObjectiveError("The objectives are not a list: write one '- id: ...' entry for each.")
@@ -208,7 +208,7 @@ def compile_path(path: str) -> t.Any:
         raise ValueError(" ".join(str(error).split())) from error
 
 
-def search(path: str, measurements: t.Any) -> t.Any:
+def search(path: str, measurements: object) -> object:
     """Evaluate a validated JMESPath expression. Return None on errors, such as the sum of a missing measurement."""
     try:
         return compile_path(path).search(measurements)
@@ -216,7 +216,7 @@ def search(path: str, measurements: t.Any) -> t.Any:
         return None
 
 
-def _parse_row(entry: t.Any, position: int, shape: Fields) -> Row:
+def _parse_row(entry: object, position: int, shape: Fields) -> Row:
     if not isinstance(entry, dict):
         raise ObjectiveError(f"Objective number {position} is not a mapping: write 'id: ...', 'path: ...' and so on.")
     name = f"Objective '{entry['id']}'" if isinstance(entry.get("id"), str) else f"Objective number {position}"
@@ -253,9 +253,10 @@ def _parse_row(entry: t.Any, position: int, shape: Fields) -> Row:
     if "promised" in entry:
         _path_shape(name, "promised", entry["promised"], shape)
     limits = _parse_limits(name, entry, "limits", entry["limits"], shape)
-    scales = _parse_mapping(name, "scales", entry.get("scales"), SCALES)
-    for scale, changed in scales.items():
-        scales[scale] = _parse_limits(name, entry, f"scales.{scale}", changed, shape, limits)
+    scales = {
+        scale: _parse_limits(name, entry, f"scales.{scale}", changed, shape, limits)
+        for scale, changed in _parse_mapping(name, "scales", entry.get("scales"), SCALES).items()
+    }
     not_judged_with = _parse_mapping(name, "not_judged_with", entry.get("not_judged_with"), MARKS)
     advice = entry.get("advice") or []
     if not isinstance(advice, (str, list)):
@@ -310,7 +311,7 @@ def _check_path(name: str, key: str, path: str, unit: str, within: Fields) -> No
         )
 
 
-def _parse_choices(name: str, key: str, value: t.Any, allowed: tuple[str, ...]) -> list[str]:
+def _parse_choices(name: str, key: str, value: object, allowed: tuple[str, ...]) -> list[str]:
     if value is None:
         return []
     if not isinstance(value, list) or any(word not in allowed for word in value):
@@ -318,7 +319,7 @@ def _parse_choices(name: str, key: str, value: t.Any, allowed: tuple[str, ...]) 
     return list(value)
 
 
-def _parse_mapping(name: str, key: str, value: t.Any, allowed: tuple[str, ...]) -> dict[str, t.Any]:
+def _parse_mapping(name: str, key: str, value: object, allowed: tuple[str, ...]) -> dict[str, object]:
     if value is None:
         return {}
     if not isinstance(value, dict) or any(entry not in allowed for entry in value):
@@ -327,16 +328,17 @@ def _parse_mapping(name: str, key: str, value: t.Any, allowed: tuple[str, ...]) 
 
 
 def _parse_limits(
-    name: str, entry: dict[str, t.Any], key: str, value: t.Any, shape: Fields, base: dict[str, Limit] | None = None
+    name: str, entry: dict[str, object], key: str, value: object, shape: Fields, base: dict[str, Limit] | None = None
 ) -> dict[str, Limit]:
     """Validate and return a row's limits, or one scale's overrides of ``base``, without filling in defaults."""
-    limits: dict[str, Limit] = _parse_mapping(name, key, value, _LIMITS)
-    for level, limit in limits.items():
+    limits: dict[str, Limit] = {}
+    for level, limit in _parse_mapping(name, key, value, _LIMITS).items():
         number = _to_float(limit)
         if math.isfinite(number):
             limits[level] = number
         elif isinstance(limit, str) and not limit.strip()[:1].isdigit():
-            _check_path(name, f"{key}.{level}", limit, entry["unit"], shape)
+            _check_path(name, f"{key}.{level}", limit, str(entry["unit"]), shape)
+            limits[level] = limit
         else:
             problem = f"must be a number or a JMESPath expression, not {reprlib.repr(limit)}"
             raise ObjectiveError(f"{name}: {key}.{level} {problem}.")
@@ -354,11 +356,11 @@ def _parse_limits(
     return limits
 
 
-def _to_float(limit: t.Any) -> float:
+def _to_float(limit: object) -> float:
     """Convert a limit to a float, or NaN if that fails. Strings are accepted, because YAML parses 1e3 as a string."""
     try:
-        return math.nan if isinstance(limit, bool) else float(limit)
-    except (TypeError, ValueError, OverflowError):
+        return float(limit) if isinstance(limit, (int, float, str)) and not isinstance(limit, bool) else math.nan
+    except (ValueError, OverflowError):
         return math.nan
 
 

@@ -25,6 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import co
 from ansible_collections.warren.load.plugins.module_utils.stats.growth import FEWEST_SIZES
 from ansible_collections.warren.load.plugins.module_utils.units import clock, number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Table
+from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_shortage import STARVED
 from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_waits import of_managers, of_rows
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
@@ -41,7 +42,6 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     value_at,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
-from ansible_collections.warren.load.plugins.plugin_utils.results.shortages import STARVED
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
 from . import timing

@@ -9,12 +9,12 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils._run.fold import BEFORE, fold
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import Record
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Outcome, Record
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps
 
 __all__ = ["BEFORE", "Told", "outcome"]
 
-Told = t.Mapping[str, t.Any]
+Told = t.Mapping[str, object]
 
 
 def outcome(
@@ -23,16 +23,17 @@ def outcome(
     broken: t.Mapping[str, str] | None = None,
     resources: Told | None = None,
     hollow: Told | None = None,
-) -> dict[str, t.Any]:
+) -> Outcome:
     """``{measurements, audit, phases, problems}`` from what the modules returned, by phase. See outcome.yml."""
     steps = built_in_steps(scenario)
+    records = t.cast("dict[str, Record]", {name: dict(result) for name, result in results.items()})
     found = fold(
         steps,
-        {name: t.cast("Record", dict(result)) for name, result in results.items()},
+        records,
         broken or {},
         Observations(resources=dict(resources or {}), hollow=dict(hollow or {})),
     )
-    for name, result in results.items():  # also of phases that the scenario does not have
+    for name, result in records.items():  # also of phases that the scenario does not have
         if "measurements" in result and name not in found["measurements"]:
             found["measurements"][name] = result["measurements"]
             found["audit"] |= result.get("audit") or {}

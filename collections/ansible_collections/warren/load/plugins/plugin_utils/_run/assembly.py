@@ -8,19 +8,60 @@ from __future__ import annotations
 import datetime
 import json
 import typing as t
+from collections.abc import Mapping
 
 from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING_KNOWN, Secrets
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import conclude
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
-from ansible_collections.warren.load.plugins.plugin_utils.results import shortages
+from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_shortage
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import anatomy
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    require,
+    rows_at,
+    tree_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import (
+    Audit,
+    FindingRow,
+    Judgement,
+    Measurements,
+    PhaseRow,
+    Record,
+    Results,
+    Timeline,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import SCHEMA, bounded, moment, plain, run_id
 from ansible_collections.warren.load.plugins.plugin_utils.results.timeline import timeline
 
 METHOD = 2  # of measuring: raise it when a value changes its meaning. Results without run.method have method 1.
 
 
-def assemble(options: dict[str, t.Any], secrets: Secrets = NOTHING_KNOWN) -> dict[str, t.Any]:
+class JudgeResult(t.TypedDict, total=False):
+    """The result of the judge. It has only ``msg`` if the judge failed, and is empty if it did not run."""
+
+    judgements: list[Judgement]
+    msg: str
+
+
+class ReportOptions(t.TypedDict):
+    """The arguments of the ``report`` module."""
+
+    run: dict[str, object]
+    marks: list[str]
+    phases: list[PhaseRow]
+    environment: dict[str, object]
+    plan: dict[str, object]
+    measurements: Measurements
+    audit: Audit
+    judgement: JudgeResult | None
+    findings: list[str]
+    records: Mapping[str, Record]
+    files: t.NotRequired[list[str]]
+    results_dir: t.NotRequired[str]
+    work_dir: t.NotRequired[str | None]
+
+
+def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Results:
     """The results document, from the arguments of the module ``report``: plain JSON data without ``secrets``."""
     run = dict(options["run"])
     run["id"] = run_id(run)
@@ -29,8 +70,9 @@ def assemble(options: dict[str, t.Any], secrets: Secrets = NOTHING_KNOWN) -> dic
         run[name] = value.isoformat(timespec="seconds") if value else None
     lasted = (finished - started).total_seconds() if started and finished else None
     run["duration"] = None if lasted is None or lasted < 0 else round(lasted, 3)
-    if isinstance(run.get("services"), int) and isinstance(run.get("replicas"), int):
-        run.setdefault("containers", run["services"] * run["replicas"])
+    services, replicas = run.get("services"), run.get("replicas")
+    if isinstance(services, int) and isinstance(replicas, int):
+        run.setdefault("containers", services * replicas)
     run.setdefault("method", METHOD)
     run["marks"] = list(options["marks"])
     run["phases"] = list(options["phases"])
@@ -38,11 +80,13 @@ def assemble(options: dict[str, t.Any], secrets: Secrets = NOTHING_KNOWN) -> dic
     judged = options["judgement"] or {}
     judgements = judged.get("judgements", [])
     broken = {
-        str(phase.get("name")): str(phase.get("error")) for phase in run["phases"] if phase.get("status") == "failed"
+        str(phase.get("name")): str(phase.get("error"))
+        for phase in options["phases"]
+        if phase.get("status") == "failed"
     }
     # A phase that ran out of time on starved hosts is no error, provided that an objective says so.
     notes = {entry.get("note") for entry in judgements if entry["verdict"] == "invalid"}
-    starved = {name: why for name, why in shortages.by_phase(measurements).items() if why in notes}
+    starved = {name: why for name, why in cpu_shortage.by_phase(measurements).items() if why in notes}
     broken = {name: error for name, error in broken.items() if name not in starved}
     concluded = conclude(judgements, options["audit"], broken=broken, unjudged=_reason(judged))
     if starved:
@@ -63,8 +107,8 @@ def assemble(options: dict[str, t.Any], secrets: Secrets = NOTHING_KNOWN) -> dic
         "files": list(options.get("files") or []),
     }
     secrets = _present(secrets, [raw, options["findings"]])
-    document = plain(raw, secrets=secrets)
-    findings = [
+    document = t.cast("Results", plain(raw, secrets=secrets))
+    findings: list[FindingRow] = [
         {"id": found.id, "severity": found.severity, "sentence": found.sentence, "because": found.because}
         for found in find(document)
     ]
@@ -80,7 +124,7 @@ def assemble(options: dict[str, t.Any], secrets: Secrets = NOTHING_KNOWN) -> dic
     return bounded(document)
 
 
-def _clock_set_back(seconds: float) -> dict[str, t.Any]:
+def _clock_set_back(seconds: float) -> FindingRow:
     return {
         "id": "clock-set-back",
         "severity": "warning",
@@ -89,7 +133,7 @@ def _clock_set_back(seconds: float) -> dict[str, t.Any]:
     }
 
 
-def _present(secrets: Secrets, value: t.Any) -> Secrets:
+def _present(secrets: Secrets, value: object) -> Secrets:
     """Those secrets that are somewhere in ``value``, which is told faster of all of it than of each text."""
     try:
         return secrets.found_in(json.dumps(value, ensure_ascii=False, default=str))
@@ -97,15 +141,15 @@ def _present(secrets: Secrets, value: t.Any) -> Secrets:
         return secrets
 
 
-def _timeline(measurements: dict[str, t.Any], started: datetime.datetime | None) -> dict[str, t.Any]:
-    """``timeline`` of a run with faults or probes; nothing of another."""
-    faults, probe = (measurements.get("faults") or {}).get("faults") or [], measurements.get("probe") or None
-    begins = [*([started.timestamp()] if started else []), *([probe["started"]] if probe else [])]
+def _timeline(measurements: Measurements, started: datetime.datetime | None) -> dict[str, Timeline]:
+    """Return the ``timeline`` key of the results, or nothing if the run had neither faults nor probes."""
+    faults, probe = rows_at(measurements, "faults.faults"), tree_at(measurements, "probe")
     if not (faults or probe):
         return {}
-    return {"timeline": timeline((begins or [faults[0]["start"]])[0], faults, measurements)}
+    zero = started.timestamp() if started else require(probe, "started") if probe else require(faults[0], "start")
+    return {"timeline": timeline(zero, faults, measurements)}
 
 
-def _reason(judged: dict[str, t.Any]) -> str:
+def _reason(judged: JudgeResult) -> str:
     """Why there is no judgement: what the module said, if it ran and failed."""
     return " ".join(str(judged.get("msg") or "the run ended before its objectives could be judged").split())

@@ -9,7 +9,6 @@ PRIVATE to the collection.
 from __future__ import annotations
 
 import itertools
-import typing as t
 from collections.abc import Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, phase_of
@@ -18,22 +17,21 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.step import St
 from ansible_collections.warren.load.plugins.plugin_utils.results import (
     container_lives,
     cost,
+    cpu_shortage,
     cpu_waits,
     published_targets,
     replies,
     sampled,
-    shortages,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     rows_at,
     tree_at,
     value_at,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, PhaseRow, Record
-from ansible_collections.warren.load.plugins.plugin_utils.results.probed import with_probes
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Outcome, PhaseRow, Record
+from ansible_collections.warren.load.plugins.plugin_utils.results.overall_figures import with_probes
 from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import over_rounds
 
-Data = Mapping[str, t.Any]
 BEFORE = ("lock", "bring-up", "preflight", "plan")  # what a run passes before its steps, in this order
 
 
@@ -42,7 +40,7 @@ def fold(
     records: Mapping[str, Record],
     broken: Mapping[str, str],
     seen: Observations | None = None,
-) -> dict[str, t.Any]:
+) -> Outcome:
     """``{measurements, audit, phases, problems}`` for the judge and the report.
 
     ``records``: the result of each step by its key, and those of preflight and cleanup. A step that was not reached
@@ -90,7 +88,7 @@ def fold(
     clocks = seen.clocks
     waits = cpu_waits.of_managers(seen.resources, clocks)
     measurements = cpu_waits.annotated(measurements, waits, busy=bool(audits["managers"]))
-    measurements = shortages.marked(measurements, seen.resources, clocks)
+    measurements = cpu_shortage.marked(measurements, seen.resources, clocks)
     problems = [text for result in results.values() for text in result.get("problems") or []]
     return {
         "measurements": measurements,
@@ -111,21 +109,14 @@ def by_phase(steps: Sequence[StepOutline], records: Mapping[str, Record]) -> dic
     results = {"preflight": records.get("preflight", {})}
     for name in dict.fromkeys(step["phase"] for step in steps if phase_of(step).module):
         merge = PHASES[name].merged
-        own = _records(
-            steps, records, lambda step, name=name, merge=merge: step["phase"] == name and (step["merged"] or not merge)
-        )
+        keys = (step["key"] for step in steps if step["phase"] == name and (step["merged"] or not merge))
+        own = [records[key] for key in keys if key in records]
         measured = [result for result in own if "measurements" in result]
         results[name] = over_rounds(measured) if merge and measured else (measured or own or [{}])[-1]
     return results | {"cleanup": records.get("cleanup", {})}
 
 
-def _records(
-    steps: Sequence[StepOutline], records: Mapping[str, Record], wanted: t.Callable[..., bool]
-) -> list[Record]:
-    return [records[step["key"]] for step in steps if step["key"] in records and wanted(step)]
-
-
-def _cost(run: Folding) -> Data:
+def _cost(run: Folding) -> Measurements:
     seen = run.seen
     calls = [found for name, phase in PHASES.items() for one in run.of_phase(name) if (found := phase.timed_calls(one))]
     # Behind an endpoint there can be more managers than the one that is sampled.

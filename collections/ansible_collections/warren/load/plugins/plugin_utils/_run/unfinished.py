@@ -22,6 +22,11 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.create import 
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Interrupted
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import StepOutline
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import playbook_pid
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    text_at,
+    value_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Record
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     ResultsError,
     encode,
@@ -30,15 +35,35 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 )
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps
 
+from .assembly import ReportOptions
 from .fold import fold
 
 BEGUN = "begun.json"
 STATUS = "status.json"  # of the engine that was killed
 
-Document = dict[str, t.Any]
+Document = dict[str, object]
 
 
-def begin(folder: Path, told: Document) -> None:
+class Owner(t.TypedDict):
+    """The ansible-playbook process of a run."""
+
+    machine: str
+    pid: int
+    start: str
+
+
+class Begun(t.TypedDict):
+    """The content of begun.json. Older releases wrote no steps."""
+
+    run: Document
+    work_dir: str
+    marks: t.NotRequired[list[str]]
+    plan: t.NotRequired[Document]
+    steps: t.NotRequired[list[StepOutline]]
+    owner: t.NotRequired[Owner]
+
+
+def begin(folder: Path, told: t.Mapping[str, object]) -> None:
     """Keep what a report needs to know: ``run``, ``marks``, ``plan``, ``steps``, ``work_dir``. Raises ResultsError."""
     pid = playbook_pid()
     owner = {"machine": process_table.machine(), "pid": pid, "start": process_table.start_time(pid)}
@@ -74,22 +99,24 @@ def find(home: Path, wanted: str) -> Path | None:
     return folder.resolve()
 
 
-def told(folder: Path) -> Document:
+def told(folder: Path) -> Begun:
     """What begin() kept. Raises ResultsError."""
     path = folder / BEGUN
     try:
         found = untrusted.clean(untrusted.load_json(untrusted.read_file(path), str(path)))
-        return {**found, "run": dict(found["run"]), "work_dir": str(found["work_dir"])}
+        return t.cast("Begun", {**found, "run": dict(found["run"]), "work_dir": str(found["work_dir"])})
     except (OSError, ValueError, TypeError, KeyError) as error:
         raise ResultsError(f"{path} is damaged ({error}): no further data on this run is available.") from error
 
 
 def _goes_on(folder: Path) -> bool:
-    owner = told(folder).get("owner") or {}
-    return "machine" in owner and bool(process_table.owner_alive(owner["machine"], int(owner["pid"]), owner["start"]))
+    owner = told(folder).get("owner")
+    if not owner or "machine" not in owner:
+        return False
+    return bool(process_table.owner_alive(owner["machine"], int(owner["pid"]), owner["start"]))
 
 
-def options(folder: Path) -> Document:
+def options(folder: Path) -> ReportOptions:
     """The arguments of M(report) for a killed run whose journal and samples lie in ``folder``/samples."""
     known = told(folder)
     run = known["run"]
@@ -105,13 +132,13 @@ def options(folder: Path) -> Document:
         if part := phase_of(one).salvage(Interrupted(one["key"], events[began[one["key"]] :], folder / "samples")):
             records[one["key"]] = {"measurements": part}
     status = _taken(folder / "samples" / STATUS)
-    last = max([status.get("updated") or 0.0, *(float(event.get("t") or 0.0) for event in events)])
+    last = max(filter(None, [value_at(status, "updated"), *(value_at(event, "t") for event in events)]), default=None)
     killed = f"the run was killed in phase {step['id']}"
     if status.get("phase") == step["phase"] and step["key"] in began:
         killed += f"; last progress: {status.get('text')}"
     found = fold(steps, records, {step["id"]: killed})
     return {
-        "run": {**run, "finished": last or None, "incomplete": killed},
+        "run": {**run, "finished": last, "incomplete": killed},
         "measurements": found["measurements"],
         "audit": found["audit"],
         "phases": found["phases"],
@@ -124,13 +151,13 @@ def options(folder: Path) -> Document:
     }
 
 
-def _replay(known: Document, events: t.Sequence[Document]) -> tuple[list[StepOutline], Document, dict[str, int]]:
+def _replay(known: Begun, events: t.Sequence[Document]) -> tuple[list[StepOutline], dict[str, Record], dict[str, int]]:
     """The run's steps, the last result of each, and the position of the event with which each last began."""
     marks = [(place, event) for place, event in enumerate(events) if event.get("event") in (BEGINS, ENDED)]
     # Older releases kept no steps, and named only the phase in the journal. Then each create starts a round.
     starts = {place for place, event in marks if (event["phase"], event["event"]) == (Create.name, BEGINS)}
-    steps = known.get("steps") or built_in_steps(known["run"].get("scenario") or "load", {"rounds": len(starts)})
-    records: Document = {}
+    steps = known.get("steps") or built_in_steps(text_at(known, "run.scenario") or "load", {"rounds": len(starts)})
+    records: dict[str, Record] = {}
     began: dict[str, int] = {}
     rounds = 0
     for place, event in marks:
@@ -141,7 +168,7 @@ def _replay(known: Document, events: t.Sequence[Document]) -> tuple[list[StepOut
             began[key] = place
             records.pop(key, None)  # the run was killed in it before, and resumed
         elif isinstance(event.get("result"), dict):
-            records[key] = event["result"]
+            records[key] = t.cast("Record", event["result"])
     return [step.copy() for step in steps], records, began
 
 

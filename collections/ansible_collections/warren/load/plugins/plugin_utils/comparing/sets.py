@@ -76,7 +76,7 @@ def read_set(paths: Iterable[Path]) -> RunSet:
     """Load runs into a set. Raises ResultsError if a file is damaged."""
     found = RunSet()
     for path in paths:
-        document = load(path)
+        document: dict[str, t.Any] = dict(load(path))
         with whole(path):
             if broke_off(document):
                 found.errors.append(f"{document['run']['id']}: {document['judgement']['summary']}")

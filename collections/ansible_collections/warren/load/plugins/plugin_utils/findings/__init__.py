@@ -9,12 +9,11 @@ The names of the former file findings.py can still be imported from here.
 from __future__ import annotations
 
 import importlib.util
-import typing as t
 
 _PARTS = ("evidence", "rules", "call_rules", "container_rules", "fault_rules", "leftover_rules", "resource_rules")
 
 
-def __getattr__(name: str) -> t.Any:
+def __getattr__(name: str) -> object:
     # For a submodule, Python imports it after an AttributeError. Loading the rules for it could be a circular import.
     if not name.startswith("__") and not importlib.util.find_spec(f"{__name__}.{name}"):
         for part in (importlib.import_module(f"{__name__}.{each}") for each in _PARTS):

@@ -23,7 +23,13 @@ from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import audit_reasons, shortfalls
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import highest_rate_text
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, value_of
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    count_at,
+    counts_at,
+    lookup,
+    tree_at,
+    value_at,
+)
 
 from .evidence import Evidence, Finding, listed
 
@@ -51,7 +57,7 @@ def audit_void(evidence: Evidence) -> Iterator[Finding]:
     if less := shortfalls(evidence.audit):
         yield Finding("less-offered", "warning", f"The generator sent less than planned: {'; '.join(less)}")
     if disturbance := lookup(evidence.audit, "managers.disturbance"):
-        stolen, waited = (value_of(lookup(evidence.audit, f"managers.{name}")) or 0 for name in ("stolen", "disturbed"))
+        stolen, waited = (value_at(evidence.audit, f"managers.{name}") or 0 for name in ("stolen", "disturbed"))
         remedy = "Move other programs to another host, or run them later."
         if 2 * stolen > waited:
             remedy = "Give the managers dedicated cores."
@@ -64,7 +70,7 @@ def audit_void(evidence: Evidence) -> Iterator[Finding]:
 
 
 def latency(evidence: Evidence) -> Iterator[Finding]:
-    calls = evidence.count("latency.calls")
+    calls = evidence.read("latency.calls")
     if errors := evidence.count("latency.error_count"):
         causes = listed(evidence.counts("latency.errors"))
         yield Finding("latency-errors", "problem", f"{errors} of {calls} measured calls failed{causes}")
@@ -82,13 +88,13 @@ def latency(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "closed-loop",
             "warning",
-            f"Latency was measured in a closed loop of {evidence.count('latency.concurrency')} callers, so no "
+            f"Latency was measured in a closed loop of {evidence.read('latency.concurrency')} callers, so no "
             "objective judges it",
             _OMISSION,
         )
     lag, response = evidence.value("latency.send_lag.p99"), evidence.value("latency.response_time.p99")
     if lag is not None and response and lag > 1.0 and lag > 0.5 * response:
-        own = value_of(lookup(evidence.audit, "generator.send_lag_p99_ms"))
+        own = value_at(evidence.audit, "generator.send_lag_p99_ms")
         whose = "the generator's own send lag"
         if own is not None and own < 0.5 * lag:
             whose = "send lag: calls waited for a new connection, or for the server to accept more concurrent calls"
@@ -102,7 +108,7 @@ def wrong_replies(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "wrong-replies",
             "problem",
-            f"{wrong} of {many(evidence.count('replies.checked'), 'checked reply', 'checked replies')} "
+            f"{wrong} of {evidence.counted('replies.checked', 'checked reply', 'checked replies')} "
             f"{'was' if wrong == 1 else 'were'} wrong",
             " ".join(f"{str(example).rstrip('.')}." for example in evidence.rows("replies.examples")[:3]),
         )
@@ -112,10 +118,13 @@ def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
     """Lists that failed while services were created or deleted, or that were much slower then."""
     idle = evidence.value("latency.response_time.p50")
     for phase, verb in (("create", "created"), ("settle", "deleted"), ("cleanup", "deleted")):
-        calls, median = evidence.count(f"{phase}.reads.calls"), evidence.value(f"{phase}.reads.response_time.p50")
+        calls, median = (
+            evidence.counted(f"{phase}.reads.calls", "list"),
+            evidence.value(f"{phase}.reads.response_time.p50"),
+        )
         if errors := evidence.count(f"{phase}.reads.error_count"):
             causes = listed(evidence.counts(f"{phase}.reads.errors"))
-            sentence = f"{errors} of {many(calls, 'list')} failed while services were {verb}{causes}"
+            sentence = f"{errors} of {calls} failed while services were {verb}{causes}"
             yield Finding(f"reads-failed-{phase}", "problem", sentence)
         elif median and median > max(SLOW_READ, TIMES_SLOWER * (idle or 0.0)):
             later = f", and {number(idle)} ms in the latency phase" if idle else ""
@@ -147,11 +156,11 @@ def regular_stalls(evidence: Evidence) -> Iterator[Finding]:
     stalls = evidence.get("latency.stalls")
     if not isinstance(stalls, dict):
         return
-    period, slower = float(stalls["period"]), value_of(stalls.get("slower"))
+    period, slower = float(stalls["period"]), value_at(stalls, "slower")
     took = f"took {number(slower)} times longer" if slower else "had to wait"
     sentence = f"Every {number(period)} s, calls planned within a window of {number(float(stalls['length']))} s {took}"
     because = _matching_timers(evidence, period)
-    started, first = value_of(evidence.get("latency.started")), value_of(stalls.get("first"))
+    started, first = evidence.value("latency.started"), value_at(stalls, "first")
     if started is not None and first is not None:
         began = datetime.datetime.fromtimestamp(started + first, datetime.UTC)
         because += f" The first stall was at {began:%H:%M:%S}.{began.microsecond // 100_000} UTC."
@@ -183,23 +192,23 @@ def throughput(evidence: Evidence) -> Iterator[Finding]:
     for part, what in (("ab", "sent concurrently"), ("parallel", "by parallel clients")):
         if errors := evidence.count(f"throughput.{part}.error_count"):
             causes = listed(evidence.counts(f"throughput.{part}.errors"))
-            calls = evidence.count(f"throughput.{part}.calls")
+            calls = evidence.read(f"throughput.{part}.calls")
             yield Finding(f"throughput-errors-{part}", "problem", f"{errors} of {calls} calls {what} failed{causes}")
     if evidence.value("throughput.highest_rate"):
         limit = evidence.get("throughput.limit.of")
         yield Finding(
             "throughput",
             "note" if limit == "server" else "warning",
-            f"The server answered up to {highest_rate_text(evidence.get('throughput'))}",
+            f"The server answered up to {highest_rate_text(tree_at(evidence.measurements, 'throughput'))}",
             f"Latency objectives use open-loop calls sent at half of that rate, not the closed-loop calls. {_OMISSION}",
         )
 
 
 def retried(evidence: Evidence) -> Iterator[Finding]:
     """Calls that failed and were repeated; under a fault of ours that is to be expected."""
-    phases = {str(phase.get("name")): phase.get("retries") or {} for phase in evidence.phases}
+    phases = {str(phase.get("name")): counts_at(phase, "retries") for phase in evidence.phases}
     counts = {name: sum(texts.values()) for name, texts in phases.items() if texts}
-    if scrapes := sum(row.get("scrapes_failed") or 0 for row in evidence.rows("resources.sampler")):
+    if scrapes := sum(count_at(row, "scrapes_failed") or 0 for row in evidence.table("resources.sampler")):
         counts["the sampler"] = scrapes
     if not counts:
         return

@@ -13,7 +13,11 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     SCHEDULER_TICK,
 )
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    lookup,
+    read,
+    require,
+)
 
 from .evidence import MOST_DEATHS, Evidence, Finding, listed, only_scheduler
 
@@ -21,7 +25,7 @@ SLACK = 1.0  # seconds beyond its period that the scheduler may take to place a 
 
 
 def creations(evidence: Evidence) -> Iterator[Finding]:
-    services = evidence.count("create.services")
+    services = evidence.read("create.services")
     failed, ambiguous = evidence.count("create.failed"), evidence.count("create.ambiguous")
     if failed:
         causes = listed(evidence.counts("create.causes"))
@@ -60,7 +64,7 @@ def running(evidence: Evidence) -> Iterator[Finding]:
     because = ""
     if evidence.count("hollow.missed_deadlines"):
         because = "Workers missed heartbeat deadlines, so the managers may not know which containers are running."
-    elif not evidence.count("await.nodes_ready"):
+    elif evidence.value("await.nodes_ready") == 0:
         because = "No node was ready to run the containers."
     if seen := evidence.rows("await.missing"):
         because = " ".join([*map(str, seen), *([because] if because.startswith("Workers missed") else [])])
@@ -78,25 +82,25 @@ def running(evidence: Evidence) -> Iterator[Finding]:
 
 def containers_died(evidence: Evidence) -> Iterator[Finding]:
     """What containerd saw, and Warren may not have said."""
-    for row in evidence.rows("containers.deaths")[:MOST_DEATHS]:
+    for row in evidence.table("containers.deaths")[:MOST_DEATHS]:
         how = "out of memory" if row["out_of_memory"] else f"with exit code {row['exit_code']}"
         how = "with an unknown exit code" if row["exit_code"] is None else how
         one = row["count"] == 1
-        age = f", {number(row['age'])} s after {'it' if one else 'they'} began" if row["age"] is not None else ""
+        age = f", {read(row, 'age')} s after {'it' if one else 'they'} began" if row["age"] is not None else ""
         because = f"Warren did not replace {'it' if one else 'them'}."
         if row["replaced"]:
             which = "it after" if one else f"{row['replaced']} of them after a median of"
-            because = f"Warren replaced {which} {number(row['replaced_after'])} s."
+            because = f"Warren replaced {which} {read(row, 'replaced_after')} s."
         if row["noticed"]:
-            because += f" Warren's records showed the exit after {number(row['noticed_after'])} s."
-        sentence = f"{many(row['count'], 'container')} on {row['host']} ended {how}{age}"
+            because += f" Warren's records showed the exit after {read(row, 'noticed_after')} s."
+        sentence = f"{many(int(require(row, 'count')), 'container')} on {row['host']} ended {how}{age}"
         yield Finding(f"containers-died-{row['host']}-{row['exit_code']}", "problem", sentence, because)
     if evidence.get("containers.deaths") is None and (died := evidence.count("containers.died")):
         yield Finding(
             "containers-died",
             "problem",
             f"According to Warren's records, {many(died, 'container')} ended before the cleanup, and "
-            f"{evidence.count('containers.came')} new ones were created",
+            f"{evidence.read('containers.came')} new ones were created",
             "The cause is unknown without access to the workers' hosts.",
         )
     if unnoticed := evidence.count("containers.unnoticed"):
@@ -165,16 +169,17 @@ def scheduling(evidence: Evidence) -> Iterator[Finding]:
 
 def burst(evidence: Evidence) -> Iterator[Finding]:
     """How the scheduler took a burst of creates."""
-    rows = evidence.rows("await.scheduler.rows")
+    rows = evidence.table("await.scheduler.rows")
     if not only_scheduler(evidence.phases) or not rows:
         return
-    ticks, largest = evidence.count("await.scheduler.ticks"), evidence.count("await.scheduler.largest")
-    placed = evidence.count("await.expected") - evidence.count("await.unscheduled")
-    sentence = f"The scheduler placed {many(placed, 'container')} in {many(ticks, 'tick')}"
+    ticks, largest = evidence.count("await.scheduler.ticks"), evidence.read("await.scheduler.largest")
+    expected, unscheduled = evidence.read("await.expected"), evidence.count("await.unscheduled")
+    placed = many(int(expected.value) - unscheduled, "container") if expected else "the containers"
+    sentence = f"The scheduler placed {placed} in {evidence.counted('await.scheduler.ticks', 'tick')}"
     if ticks > 1:
         sentence += f", {largest} of them in the busiest tick"
     yield Finding("burst", "note", sentence)
-    longest = max(float(row["duration"]) for row in rows)
+    longest = max(require(row, "duration") for row in rows)
     period, source = _scheduler_period(evidence)
     if longest > period:
         yield Finding(

@@ -15,6 +15,8 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.node import journald
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 
+from .diagnosis_input import ClusterInfo, HostEvidence, Process, Sign
+
 BUSY = 90.0  # percent of a core from which on a manager may be the bottleneck
 DISK_LEFT = 1 << 30  # bytes below which a disk counts as full
 MEMORY = {"manager": 512 << 20, "worker": 256 << 20}  # the guide's critical limits
@@ -43,20 +45,20 @@ class Picture:
 
     managers: list[str]
     workers: list[str]
-    hosts: dict[str, dict[str, t.Any]]
-    cluster: dict[str, t.Any]
+    hosts: dict[str, HostEvidence]
+    cluster: ClusterInfo
     image: str = ""
     real_workers: bool = True
     provider: str = ""
 
-    def rows(self, kind: str = "") -> t.Iterator[tuple[str, dict[str, t.Any]]]:
+    def rows(self, kind: str = "") -> t.Iterator[tuple[str, Process]]:
         """(host, process) of all processes that were looked for, or of those of a kind."""
         for host, seen in self.hosts.items():
             for row in seen.get("processes", []):
                 if not kind or row["kind"] == kind:
                     yield host, row
 
-    def signs(self, name: str, kind: str = "") -> list[tuple[str, dict[str, t.Any]]]:
+    def signs(self, name: str, kind: str = "") -> list[tuple[str, Sign]]:
         """The logs that show a sign."""
         return [(row["name"], row["signs"][name]) for _host, row in self.rows(kind) if name in row.get("signs", {})]
 
@@ -85,7 +87,7 @@ def _alike(check: str, known: t.Mapping[str, str], one: str, several: str, remed
     )
 
 
-def _last_words(row: dict[str, t.Any]) -> str:
+def _last_words(row: Process) -> str:
     """What the log of a process that ended shows last, or why nothing runs."""
     words = " / ".join(row.get("last_words") or [])
     return (
@@ -95,7 +97,7 @@ def _last_words(row: dict[str, t.Any]) -> str:
     )
 
 
-def _quoted(sign: dict[str, t.Any]) -> str:
+def _quoted(sign: Sign) -> str:
     """The last line that shows a sign, with its age."""
     age = "age unknown" if sign.get("age") is None else f"at least {sign['age']:.0f} s ago"
     return f"{sign['last']} ({age})"
@@ -236,10 +238,10 @@ def leader_there(picture: Picture) -> t.Iterator[Finding]:
 
 def managers_keep_up(picture: Picture) -> t.Iterator[Finding]:
     """The guide's "hangs during service creation": CPU, memory and disk."""
-    busy = {row["name"]: row["cpu_share"] for _host, row in picture.rows("manager") if row.get("cpu_share")}
+    busy = {row["name"]: share for _host, row in picture.rows("manager") if (share := row.get("cpu_share"))}
     yield from _alike(
         "load",
-        {name: f"The process is using {share:.0f} % of a core." for name, share in busy.items() if share >= BUSY},
+        {name: f"The process is using {used:.0f} % of a core." for name, used in busy.items() if used >= BUSY},
         "{who} is short of CPU.",
         "{count} managers are short of CPU: {who}.",
         "In v1.6.0 the scheduler's work grows with services times containers: use a smaller load or a faster CPU.",
@@ -247,9 +249,9 @@ def managers_keep_up(picture: Picture) -> t.Iterator[Finding]:
     yield from _alike(
         "disk",
         {
-            host: f"{seen['disk_free'] / (1 << 20):.0f} MB are left, and {seen.get('disk_used', 0):g} % are used."
+            host: f"{free / (1 << 20):.0f} MB are left, and {seen.get('disk_used', 0):g} % are used."
             for host, seen in picture.hosts.items()
-            if seen.get("disk_free") is not None and seen["disk_free"] < DISK_LEFT
+            if (free := seen.get("disk_free")) is not None and free < DISK_LEFT
         },
         "The disk of {who} is nearly full.",
         "The disks of {count} hosts are nearly full: {who}.",
@@ -270,9 +272,9 @@ def memory_in_limits(picture: Picture) -> t.Iterator[Finding]:
         yield from _alike(
             "memory",
             {
-                row["name"]: f"The process uses {row['rss'] / (1 << 20):.0f} MB."
+                row["name"]: f"The process uses {rss / (1 << 20):.0f} MB."
                 for _host, row in picture.rows(kind)
-                if (row.get("rss") or 0) > limit
+                if (rss := row.get("rss") or 0) > limit
             },
             f"{{who}} uses more memory than the load testing guide's {limit >> 20} MB for a {kind}.",
             f"{{count}} {kind}s use more memory than the load testing guide's {limit >> 20} MB: {{who}}.",
@@ -531,6 +533,6 @@ def journals(picture: Picture) -> list[str]:
     """A line for each service whose log was read in systemd's journal."""
     readers: dict[str, list[str]] = {}
     for _host, row in picture.rows():
-        if (row.get("log_file") or "").startswith(journald.PREFIX):
-            readers.setdefault(journald.shown(row["log_file"]), []).append(row["name"])
+        if (log_file := row.get("log_file") or "").startswith(journald.PREFIX):
+            readers.setdefault(journald.shown(log_file), []).append(row["name"])
     return [f"- The log of {_names(names)} came from the journal: {command}" for command, names in readers.items()]

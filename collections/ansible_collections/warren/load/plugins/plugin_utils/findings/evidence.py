@@ -9,7 +9,22 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, value_of
+from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    Measurement,
+    count_at,
+    counts_at,
+    list_at,
+    lookup,
+    read,
+    rows_at,
+    text_at,
+    texts_at,
+    tree_at,
+    value_at,
+    value_of,  # noqa: F401 (released here)
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
 MOST_DEATHS = 5  # hosts that are named
 
@@ -27,65 +42,71 @@ class Finding:
     because: str = ""
 
 
-def only_scheduler(phases: t.Iterable[t.Mapping[str, t.Any]]) -> bool:
+def only_scheduler(phases: t.Iterable[t.Mapping[str, object]]) -> bool:
     """Whether the steps of a run are a create and an await, so that it is about the scheduler."""
     names = [str(phase.get("name")) for phase in phases]
     return names[names.index("create") :][:3] == ["create", "await", "cleanup"] if "create" in names else False
 
 
 class Evidence:
-    """The measurements and what belongs to them, with look-ups that survive what was not measured."""
+    """The parts of a run's results that the rules read. Its accessors tolerate missing measurements."""
 
-    def __init__(self, document: dict[str, t.Any]) -> None:
-        self.measurements: dict[str, t.Any] = document.get("measurements") or {}
-        self.audit: dict[str, t.Any] = document.get("audit") or {}
-        self.environment: dict[str, t.Any] = document.get("environment") or {}
-        run = document.get("run") or {}
-        self.marks: list[str] = run.get("marks") or []
-        self.phases: list[dict[str, t.Any]] = run.get("phases") or []
-        self.keep = bool(run.get("keep"))
-        self.scenario = str(run.get("scenario") or "load")
-        rows = (document.get("judgement") or {}).get("objectives") or []
-        self.missed = [entry["id"] for entry in rows if entry.get("failing")]
+    def __init__(self, document: t.Mapping[str, object]) -> None:
+        self.measurements = tree_at(document, "measurements")
+        self.audit = tree_at(document, "audit")
+        self.environment = tree_at(document, "environment")
+        self.marks = texts_at(document, "run.marks")
+        self.phases = rows_at(document, "run.phases")
+        self.keep = bool(lookup(document, "run.keep"))
+        self.scenario = text_at(document, "run.scenario") or "load"
+        self.missed = [entry["id"] for entry in rows_at(document, "judgement.objectives") if entry.get("failing")]
 
-    def get(self, path: str) -> t.Any:
-        """What is at ``path`` (``await.placement``), or None."""
+    def get(self, path: str) -> object:
+        """Return whatever is stored at a path such as ``await.placement``, or None."""
         return lookup(self.measurements, path)
 
+    def read(self, path: str) -> Measurement:
+        """Return the measurement at a path. In a sentence, a missing one appears as ``?``."""
+        return read(self.measurements, path)
+
     def value(self, path: str) -> float | None:
-        """The number at ``path``, whether it stands alone or in ``{"value": ...}``."""
-        return value_of(self.get(path))
+        """Return the number at a path, or None if it is missing or invalid."""
+        return value_at(self.measurements, path)
 
     def count(self, path: str) -> int:
-        """The number at ``path`` as a count, 0 where it was not measured."""
-        return int(self.value(path) or 0)
+        """Return the count at a path, or 0 if it is missing. Use it to trigger a rule, and read() to show a number."""
+        return count_at(self.measurements, path) or 0
+
+    def counted(self, path: str, thing: str, things: str = "") -> str:
+        """Format the count at a path with its noun: ``1 poll``, ``3 polls``, or ``? polls`` if it is missing."""
+        count = count_at(self.measurements, path)
+        return f"? {things or thing + 's'}" if count is None else many(count, thing, things)
 
     @property
     def clock_factor(self) -> float:
-        """How much faster than Warren's the simulator's timers ran."""
-        return value_of(self.environment.get("clock_factor")) or 1.0
+        """The factor by which the simulator's timers ran faster than Warren's."""
+        return value_at(self.environment, "clock_factor") or 1.0
 
     @property
     def scheduler_period(self) -> float | None:
-        """The period of the scheduler in s, if this run measured it."""
+        """The scheduler's period in seconds, if this run measured it."""
         return self.value("latency.probes.scheduler_period")
 
-    def rows(self, path: str) -> list[t.Any]:
-        """The list at ``path``, empty where it was not measured."""
-        found = self.get(path)
-        return found if isinstance(found, list) else []
+    def rows(self, path: str) -> list[object]:
+        """Return the list at a path, or an empty one."""
+        return list_at(self.measurements, path)
 
-    def processes(self, *kinds: str) -> list[dict[str, t.Any]]:
-        """The rows of the processes that were sampled."""
-        kinds = kinds or ("managers", "workers", "others")
-        return [row for kind in kinds for row in self.rows(f"resources.{kind}") if isinstance(row, dict)]
+    def table(self, path: str) -> list[Measurements]:
+        """Return the dictionaries in the list at a path."""
+        return rows_at(self.measurements, path)
+
+    def processes(self, *kinds: str) -> list[Measurements]:
+        """Return the rows of the sampled processes of the given kinds, or of all kinds."""
+        return [row for kind in kinds or ("managers", "workers", "others") for row in self.table(f"resources.{kind}")]
 
     def counts(self, path: str) -> dict[str, int]:
-        """The {text: count} at ``path``, largest first."""
-        found = self.get(path)
-        if not isinstance(found, dict):
-            return {}
-        pairs = [(str(name), int(value_of(entry) or 0)) for name, entry in found.items()]
+        """Return the non-zero entries of the ``{text: count}`` at a path, largest first."""
+        pairs = counts_at(self.measurements, path).items()
         return dict(sorted((pair for pair in pairs if pair[1]), key=lambda pair: (-pair[1], pair[0])))
 
 

@@ -9,6 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    require,
+)
 
 from .evidence import Evidence, Finding
 
@@ -55,10 +58,10 @@ def outages(evidence: Evidence) -> Iterator[Finding]:
 
 def moved(evidence: Evidence) -> Iterator[Finding]:
     """A leadership that nobody took away, and went all the same."""
-    terms = evidence.rows("probe.terms")
-    was, rows = evidence.get("failover.was"), evidence.rows("faults.faults")
-    hit = min((one["start"] for one in rows if one.get("target") == was), default=0.0)
-    before = [term for term in terms if not was or term["start"] <= hit]
+    terms = evidence.table("probe.terms")
+    was, rows = evidence.get("failover.was"), evidence.table("faults.faults")
+    hit = min((require(one, "start") for one in rows if one.get("target") == was), default=0.0)
+    before = [term for term in terms if not was or require(term, "start") <= hit]
     parts = {"before the fault": before, "after the failover": terms[len(before) :]}  # between them the fault's move
     if not before or before[-1]["leader"] != was:
         parts = {"though the fault did not hit the leader": terms}
@@ -77,18 +80,18 @@ def moved(evidence: Evidence) -> Iterator[Finding]:
 
 def lost(evidence: Evidence) -> Iterator[Finding]:
     """What a fault did to workers and their containers."""
-    down, workers = evidence.count("loss.down"), evidence.count("loss.workers")
-    detection, restored = evidence.value("loss.detection"), evidence.value("loss.restored")
+    down, workers = evidence.count("loss.down"), evidence.counted("loss.workers", "worker")
+    detection, restored = evidence.read("loss.detection"), evidence.value("loss.restored")
     hit = evidence.rows("loss.targets")
     names = " and ".join(map(str, hit))
-    if down and not evidence.count("loss.ready_end"):
+    if down and evidence.value("loss.ready_end") == 0:
         replaced = evidence.count("loss.replaced")
         again = f", and {replaced} were rescheduled to workers that went down as well" if replaced else ""
         yield Finding(
             "workers-lost",
             "problem",
-            f"After the loss of {names} all {many(workers, 'worker')} went down, the first after "
-            f"{number(detection or 0)} s, and none came back: {many(evidence.count('loss.missing'), 'container')} did "
+            f"After the loss of {names} all {workers} went down, the first after "
+            f"{detection} s, and none came back: {evidence.counted('loss.missing', 'container')} did "
             f"not run again{again}",
             "Check whether workers follow the leader. In v1.6.0 a worker knows only one manager, which refuses its "
             "heartbeats once it no longer leads.",
@@ -97,12 +100,9 @@ def lost(evidence: Evidence) -> Iterator[Finding]:
         one = len(hit) < 2
         again = f", and all {'its' if one else 'their'} replicas ran elsewhere " if restored is not None else ""
         again += f"after {number(restored)} s" if restored is not None else ""
-        when = f"was marked down {number(detection or 0)} s after the fault"
+        when = f"was marked down {detection} s after the fault"
         if not one:
-            when = (
-                f"were hit, and Warren marked {many(down, 'worker')} down, each within {number(detection or 0)} s of "
-                "its fault"
-            )
+            when = f"were hit, and Warren marked {many(down, 'worker')} down, each within {detection} s of its fault"
             again += ", counted from the first fault" if again else ""
         yield Finding("workers-down", "note", f"{names} {when}{again}")
         if missing := evidence.count("loss.missing"):

@@ -9,6 +9,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    read,
+    require,
+    text_at,
+    texts_at,
+    tree_at,
+)
 
 from .evidence import MOST_DEATHS, Evidence, Finding
 
@@ -27,9 +34,9 @@ _WHY_DATABASE = "Leftover container records may explain the growth."
 def held(evidence: Evidence) -> Iterator[Finding]:
     """What became of a load that was held."""
     if short := evidence.count("hold.short_looks"):
-        least = evidence.value("hold.running_least")
-        sentence = f"In {short} of {many(evidence.count('hold.looks'), 'poll')}, some containers were not running"
-        yield Finding("load-short", "problem", f"{sentence}; at worst, only {number(least or 0)} % were running")
+        least = evidence.read("hold.running_least")
+        sentence = f"In {short} of {evidence.counted('hold.looks', 'poll')}, some containers were not running"
+        yield Finding("load-short", "problem", f"{sentence}; at worst, only {least} % were running")
     churn = evidence.get("hold.churn")
     if not isinstance(churn, dict):
         return
@@ -44,10 +51,11 @@ def held(evidence: Evidence) -> Iterator[Finding]:
             _WHY_RECORDS,
         )
     if churn["late"]:
-        sentence = f"{churn['late']} of {many(churn['cycles'], 'churn cycle')} took longer than the churn interval"
+        cycles = evidence.counted("hold.churn.cycles", "churn cycle")
+        sentence = f"{churn['late']} of {cycles} took longer than the churn interval"
         yield Finding("churn-late", "note", f"{sentence}: raise warren_load_churn_interval")
     if churn["slow"]:
-        sentence = f"The containers of {many(churn['slow'], 'replaced service')} did not run within 60 s"
+        sentence = f"The containers of {many(int(require(churn, 'slow')), 'replaced service')} did not run within 60 s"
         yield Finding("churn-slow", "warning", sentence)
 
 
@@ -68,20 +76,21 @@ def leaked(evidence: Evidence) -> Iterator[Finding]:
         )
     elif each == 0:
         yield Finding("no-leaked-records", "note", f"{churned} deleted services left no container record behind")
-    for row in evidence.rows("leaks.held"):
-        if row["grew"] and row["what"] in _LEAKED:
-            figure = row["per_service"]
-            span = f" ({number(figure['low'])} to {number(figure['high'])})" if figure["low"] != figure["high"] else ""
-            sentence = f"{row['process']} keeps {number(figure['value'])} {row['unit']}{span} {_LEAKED[row['what']]}"
-            because = _WHY_DATABASE if row["what"] == "database" and each else ""
-            yield Finding(f"leaked-{row['what'].replace('_', '-')}", "warning", sentence, because)
-        elif row.get("fills") and row["what"] in _LEAKED:
-            sentence = f"The {row['what'].replace('_', ' ')} of {row['process']} fill up, which is not a leak"
-            if row["what"] in ("heap", "database"):
+    for row in evidence.table("leaks.held"):
+        what = text_at(row, "what")
+        if row["grew"] and what in _LEAKED:
+            figure = tree_at(row, "per_service")
+            span = f" ({read(figure, 'low')} to {read(figure, 'high')})" if figure["low"] != figure["high"] else ""
+            sentence = f"{row['process']} keeps {read(figure, 'value')} {row['unit']}{span} {_LEAKED[what]}"
+            because = _WHY_DATABASE if what == "database" and each else ""
+            yield Finding(f"leaked-{what.replace('_', '-')}", "warning", sentence, because)
+        elif row.get("fills") and what in _LEAKED:
+            sentence = f"The {what.replace('_', ' ')} of {row['process']} fill up, which is not a leak"
+            if what in ("heap", "database"):
                 sentence = sentence.replace("fill up", "fills up")
             yield Finding("fills-up", "note", sentence, "The growth slowed from round to round.")
-    for sentence in evidence.rows("leaks.unavailable"):
-        yield Finding("leaks-unavailable", "warning", str(sentence))
+    for sentence in texts_at(evidence.measurements, "leaks.unavailable"):
+        yield Finding("leaks-unavailable", "warning", sentence)
 
 
 def containers_left(evidence: Evidence) -> Iterator[Finding]:
@@ -97,15 +106,15 @@ def containers_left(evidence: Evidence) -> Iterator[Finding]:
             "In v1.6.0 a restarted worker forgets its containers, and containers that exit on their own are never "
             "deleted.",
         )
-    for row in evidence.rows("containers.silent"):
-        lasted = "until the end of the run" if row["seconds"] is None else f"for {number(row['seconds'])} s"
+    for row in evidence.table("containers.silent"):
+        lasted = "until the end of the run" if row["seconds"] is None else f"for {read(row, 'seconds')} s"
         yield Finding(
             f"containerd-silent-{row['host']}",
             "problem",
             f"containerd on {row['host']} did not answer {lasted}: {row['reason']}",
             "In v1.6.0 the worker keeps running without containerd, and reports stale container states.",
         )
-    if cold := evidence.get("containers.cold"):
+    if cold := texts_at(evidence.measurements, "containers.cold"):
         yield Finding(
             "image-cold",
             "note",
@@ -119,8 +128,8 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
         services = evidence.count("create.created") + evidence.count("create.found")
         stayed = many(services - evidence.count("cleanup.services_vanished"), "service")
         if evidence.get("settle"):  # which deleted them again
-            records = many(evidence.count("settle.records_left"), "container record")
-            stayed = f"{many(evidence.count('settle.services_left'), 'service')} and {records} of deleted services"
+            records = evidence.counted("settle.records_left", "container record")
+            stayed = f"{evidence.counted('settle.services_left', 'service')} and {records} of deleted services"
         yield Finding("kept", "note", f"{stayed} stayed on the cluster because warren_load_keep is set")
         return
     purged, left = evidence.count("cleanup.containers_purged"), evidence.count("cleanup.containers_left")

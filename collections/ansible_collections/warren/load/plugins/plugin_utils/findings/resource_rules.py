@@ -10,7 +10,13 @@ from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, value_of
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    count_at,
+    lookup,
+    text_at,
+    texts_at,
+    value_at,
+)
 
 from .evidence import Evidence, Finding
 
@@ -19,7 +25,7 @@ BOUNDED, PLATEAU = 4.0, 1.0
 
 
 def crashes(evidence: Evidence) -> Iterator[Finding]:
-    hit = {one.get("target") for one in evidence.rows("faults.faults") if one.get("kind") in FATAL}
+    hit = {one.get("target") for one in evidence.table("faults.faults") if one.get("kind") in FATAL}
     for row in evidence.processes():
         if row.get("name") in hit:
             continue  # that was us
@@ -34,7 +40,7 @@ def logs(evidence: Evidence) -> Iterator[Finding]:
     reason = "In v1.6.0 the scheduler and reconciler run on every manager, and their writes on a follower are refused."
     kinds = (("error", "warning", ""), ("warning", "note", ""), ("refused", "note", reason))
     for level, severity, because in kinds:
-        counts = [(int(value_of(lookup(row, f"log.{level}")) or 0), row) for row in evidence.processes()]
+        counts = [(count_at(row, f"log.{level}") or 0, row) for row in evidence.processes()]
         told = sorted((each for each in counts if each[0]), key=lambda each: -each[0])
         if not told:
             continue
@@ -44,9 +50,11 @@ def logs(evidence: Evidence) -> Iterator[Finding]:
         if len(told) > 1:
             who = f"{len(told)} processes logged {lines}; {row.get('name')} logged the most ({most}), starting with"
         yield Finding(f"log-{level}", severity, f"{who}: {lookup(row, f'log.first_{level}')}", because)
-    if read := [row for row in evidence.processes() if str(lookup(row, "log.place")).startswith("journalctl ")]:
-        first = f"For {read[0].get('name')}, see {lookup(read[0], 'log.place')}"
-        yield Finding("log-journal", "note", f"The sampler read {many(len(read), 'log')} from the journal. {first}")
+    if journaled := [row for row in evidence.processes() if str(lookup(row, "log.place")).startswith("journalctl ")]:
+        first = f"For {journaled[0].get('name')}, see {lookup(journaled[0], 'log.place')}"
+        yield Finding(
+            "log-journal", "note", f"The sampler read {many(len(journaled), 'log')} from the journal. {first}"
+        )
 
 
 def memory(evidence: Evidence) -> Iterator[Finding]:
@@ -55,7 +63,7 @@ def memory(evidence: Evidence) -> Iterator[Finding]:
         growth = row.get("growth")
         if not isinstance(growth, dict):
             continue
-        rate, low, high = (value_of(lookup(growth, path)) for path in ("rate", "rate.low", "rate.high"))
+        rate, low, high = (value_at(growth, path) for path in ("rate", "rate.low", "rate.high"))
         if rate is None:
             reasons.setdefault(str(growth.get("why")), str(row.get("name")))
         elif low is not None and high is not None and low > 0.1:
@@ -97,9 +105,9 @@ def sampling(evidence: Evidence) -> Iterator[Finding]:
     """What samplers cost. A slow host takes more of its time for the same work, whoever does it."""
     costly: dict[str, float] = {}
     slowness: list[float] = []
-    for row in evidence.rows("resources.sampler"):
-        share = value_of(row.get("cpu_share")) or 0.0
-        slow = max(1.0, value_of(row.get("slowness")) or 1.0)
+    for row in evidence.table("resources.sampler"):
+        share = value_at(row, "cpu_share") or 0.0
+        slow = max(1.0, value_at(row, "slowness") or 1.0)
         if share > slow:
             costly[str(row.get("host"))] = share
             slowness.append(slow)
@@ -125,9 +133,9 @@ def resources(evidence: Evidence) -> Iterator[Finding]:
 
 def profiles(evidence: Evidence) -> Iterator[Finding]:
     """What the functions of Warren hold, see profiles.py."""
-    for found in evidence.rows("profiles.findings"):
-        yield Finding(found["id"], "note", found["sentence"], found["because"])
-    missing = evidence.rows("profiles.unavailable")
+    for found in evidence.table("profiles.findings"):
+        yield Finding(text_at(found, "id"), "note", text_at(found, "sentence"), text_at(found, "because"))
+    missing = texts_at(evidence.measurements, "profiles.unavailable")
     for sentence in missing[:3]:
         yield Finding("profile-missing", "warning", sentence)
     if len(missing) > 3:

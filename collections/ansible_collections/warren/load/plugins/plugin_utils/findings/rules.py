@@ -25,7 +25,7 @@ SEVERITIES = ("problem", "warning", "note")
 """Most serious first: something went wrong; something limits what the numbers mean; something to know."""
 
 
-def find(document: dict[str, t.Any]) -> list[Finding]:
+def find(document: t.Mapping[str, object]) -> list[Finding]:
     """All findings of a results document, most serious first."""
     evidence = Evidence(document)
     found = [

@@ -9,10 +9,9 @@ The names of the former file profiles.py can still be imported from here.
 from __future__ import annotations
 
 import importlib.util
-import typing as t
 
 
-def __getattr__(name: str) -> t.Any:
+def __getattr__(name: str) -> object:
     # Python imports a submodule after this AttributeError. Loading summary.py first could cause a circular import.
     if name.startswith("__") or importlib.util.find_spec(f"{__name__}.{name}"):
         raise AttributeError(name)

@@ -9,11 +9,20 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    count_at,
+    require,
+    rows_at,
+    text_at,
+    value_at,
+)
+
+from .model import Capture
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-Row = dict[str, t.Any]
+Row = Capture
 
 SUMMARIZED = 5  # maximum number of processes that get a summary line
 BESIDE = ("load", "during")  # capture moments at which the cluster may be under load
@@ -34,10 +43,10 @@ def _preference(row: Row) -> tuple[float, ...]:
     return (-1, -services, -first) if row["moment"] in BESIDE else (ORDER.index(row["moment"]), 0, 0)
 
 
-def summary(profiles: Mapping[str, t.Any]) -> Iterator[tuple[str, str]]:
+def summary(profiles: Mapping[str, object]) -> Iterator[tuple[str, str]]:
     """Yield the name and a summary, like ``2.9 s of CPU in 30 s (9.7 % of a core), …``, of the busiest processes."""
     by_process: dict[tuple[str, str], dict[str, Row]] = {}
-    for row in sorted(profiles["captures"], key=_preference):
+    for row in sorted(t.cast("list[Capture]", profiles["captures"]), key=_preference):
         kinds = by_process.setdefault((row["kind"], row["process"]), {})
         if row["top"]:
             kinds.setdefault(row["profile"], row)
@@ -46,13 +55,13 @@ def summary(profiles: Mapping[str, t.Any]) -> Iterator[tuple[str, str]]:
         parts = []
         if (cpu := kinds.get("cpu")) is not None:
             used, seconds = cpu["cpu"], cpu["seconds"]
-            cpu_time = cpu["top"]["total"] if used is None else f"{number(used)} s"
+            cpu_time = text_at(cpu, "top.total") if used is None else f"{number(used)} s"
             of_core = f" ({number(100 * used / seconds)} % of a core)" if used is not None and seconds else ""
             parts.append(f"{cpu_time} of CPU in {number(round(seconds))} s{of_core}")
         if (heap := kinds.get("heap")) is not None:
-            parts.append(f"{heap['top']['total']} of heap")
+            parts.append(f"{text_at(heap, 'top.total')} of heap")
         if (routines := kinds.get("goroutine")) is not None:
-            parts.append(routines["top"]["total"])
+            parts.append(text_at(routines, "top.total"))
         if parts:
             yield process, ", ".join(parts)
     if len(ordered) > SUMMARIZED:
@@ -60,7 +69,7 @@ def summary(profiles: Mapping[str, t.Any]) -> Iterator[tuple[str, str]]:
 
 
 def _cpu_seconds(kinds: dict[str, Row]) -> float:
-    return float((kinds.get("cpu") or {}).get("cpu") or 0.0)
+    return value_at(kinds, "cpu.cpu") or 0.0
 
 
 def pages_text(pages: list[str], folder: str = "") -> str:
@@ -69,14 +78,14 @@ def pages_text(pages: list[str], folder: str = "") -> str:
     return f"{folder}{name}" + (f" and {len(pages) - 1} more" if pages[1:] else "")
 
 
-def cost(profiles: Mapping[str, t.Any]) -> str:
+def cost(profiles: Mapping[str, object]) -> str:
     """Describe how many profiles were captured, and the most CPU time that capturing cost any one process."""
-    overhead = profiles["overhead"]
-    text = many(len(profiles["captures"]), "profile") + " of " + many(len(overhead), "process", "processes")
-    measured = [one for one in overhead if one["cpu"]["n"]]
+    overhead = rows_at(profiles, "overhead")
+    text = many(len(rows_at(profiles, "captures")), "profile") + " of " + many(len(overhead), "process", "processes")
+    measured = [one for one in overhead if count_at(one, "cpu.n")]
     if not measured:
         return text
-    largest = max(measured, key=lambda one: float(one["cpu"]["value"]))
-    spent = f"{number(1e3 * largest['cpu']['value'])} ms of CPU"
+    largest = max(measured, key=lambda one: require(one, "cpu"))
+    spent = f"{number(1e3 * require(largest, 'cpu'))} ms of CPU"
     besides = ", excluding the CPU profile" if largest["cpu_profiled"] else ""
     return f"{text}; they cost " + (f"it {spent}" if len(measured) == 1 else f"at most {spent} per process") + besides

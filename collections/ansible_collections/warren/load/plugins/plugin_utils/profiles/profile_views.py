@@ -19,14 +19,22 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.profile import (
     pruned,
 )
 from ansible_collections.warren.load.plugins.module_utils.pprof.reading import read
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    require,
+    rows_at,
+    text_at,
+    tree_at,
+    value_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Hashable, Iterator
 
     from ansible_collections.warren.load.plugins.module_utils.pprof.profile import Location
     from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line
 
-    Answer = tuple[list[Line], list[dict[str, t.Any]]]
+    Answer = tuple[list[Line], list[Measurements]]
 
 VIEWS = ("top", "cum", "packages", "list", "peek", "stacks")
 OF_A_FUNCTION = ("list", "peek")
@@ -65,7 +73,7 @@ class Scale:
         return f"{100 * number / self.total:.1f} %" if self.total else "-"
 
 
-def answer(question: Question) -> tuple[list[Line], list[dict[str, t.Any]]]:
+def answer(question: Question) -> tuple[list[Line], list[Measurements]]:
     """Return the requested view as terminal lines and as data rows. Raises ProfileError if it cannot be produced."""
     _validate(question)
     profile = read(Path(question.file).expanduser())
@@ -115,7 +123,7 @@ class _ErrorBars:
         except ProfileError:
             self.available = False  # not a heap profile, or two heaps with different sampling rates
 
-    def of(self, places: sampling.Places, *, tested: bool = False) -> dict[t.Any, dict[str, t.Any]]:
+    def of(self, places: sampling.Places, *, tested: bool = False) -> dict[Hashable, Measurements]:
         """Return ``value``, ``low`` and ``high`` by code location. ``tested`` adds ``significant`` for a heap diff."""
         if self.before is None:
             figures = sampling.live(self.profile, self.kind, places)
@@ -134,7 +142,7 @@ class _Intervals:
         self.found = bars.of(places, tested=tested) if bars.available else {}
         self.prefix = prefix
 
-    def of(self, place: t.Any, value: int) -> dict[str, t.Any]:
+    def of(self, place: Hashable, value: int) -> Measurements:
         """Return the interval fields for the row of ``place``, or {} if no interval matches the row's ``value``.
 
         A recursive function's value is not the sum of its lines, so it gets no interval.
@@ -150,7 +158,7 @@ def _top_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorBa
     find, keys = (views.by_package, views.packages) if packages else (views.top, views.functions)
     flat = _Intervals(bars, views.innermost(keys), tested=True)
     cum = _Intervals(bars, views.anywhere(keys), "cum_")
-    rows = [
+    rows: list[Measurements] = [
         {**row._asdict(), **flat.of(row.name, row.flat), **cum.of(row.name, row.cum)}
         for row in find(profile, question.sample_type, question.view == "cum")
     ]
@@ -164,7 +172,7 @@ def _list_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorB
     flat, cum = _Intervals(bars, views.innermost(routines)), _Intervals(bars, views.anywhere(routines), "cum_")
     line_flat = _Intervals(bars, views.innermost(views.lines))
     line_cum = _Intervals(bars, views.anywhere(views.lines), "cum_")
-    rows: list[dict[str, t.Any]] = []
+    rows: list[Measurements] = []
     for one in views.by_line(profile, question.function, question.sample_type):
         place = (one.name, one.file)
         within = [
@@ -179,8 +187,8 @@ def _list_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorB
     lines: list[Line] = []
     for row in rows[: question.rows or None]:
         lines.append([(f"{row['name']} in {row['file'] or 'an unknown file'}", "title")])
-        lines.append([(f"{_flat_and_cum(row, scale, bars)}  (flat, cum), {scale.share(row['cum'])}", "")])
-        lines += [[(f"{_flat_and_cum(line, scale, bars)}  line {line['line']}", "")] for line in row["lines"]]
+        lines.append([(f"{_flat_and_cum(row, scale, bars)}  (flat, cum), {scale.share(require(row, 'cum'))}", "")])
+        lines += [[(f"{_flat_and_cum(line, scale, bars)}  line {line['line']}", "")] for line in rows_at(row, "lines")]
     return lines, rows
 
 
@@ -190,7 +198,7 @@ def _peek_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorB
     found = views.peek(profile, question.function, question.sample_type)
     shown = {one.row.name for one in found}
     calls = _Intervals(bars, lambda sample: [call for call in views.calls(sample) if not shown.isdisjoint(call)])
-    rows = [
+    rows: list[Measurements] = [
         {
             **one.row._asdict(),
             **flat.of(one.row.name, one.row.flat),
@@ -202,16 +210,20 @@ def _peek_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorB
     ]
     lines: list[Line] = []
     for row in rows[: question.rows or None]:
-        lines += [[(f"{_edge_columns(edge, scale, bars)}  from {edge['name']}", "dim")] for edge in row["callers"]]
+        lines += [
+            [(f"{_edge_columns(edge, scale, bars)}  from {edge['name']}", "dim")] for edge in rows_at(row, "callers")
+        ]
         lines.append([(f"{_flat_and_cum(row, scale, bars)}  {row['name']}", "title")])
-        lines += [[(f"{_edge_columns(edge, scale, bars)}  in {edge['name']}", "dim")] for edge in row["callees"]]
+        lines += [
+            [(f"{_edge_columns(edge, scale, bars)}  in {edge['name']}", "dim")] for edge in rows_at(row, "callees")
+        ]
     return lines, rows
 
 
 def _stacks_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorBars) -> Answer:
     stacks = _Intervals(bars, views.whole)
     groups = views.by_stack(profile, question.sample_type)
-    rows = [
+    rows: list[Measurements] = [
         {
             "value": group.value,
             **stacks.of((group.stack, group.labels), group.value),
@@ -222,31 +234,33 @@ def _stacks_view(profile: Profile, question: Question, scale: Scale, bars: _Erro
     ]
     lines: list[Line] = []
     for row in rows[: question.rows or None]:
-        names = [f"{one['function']} {Path(one['file']).name}:{one['line']}" for one in row["stack"]] or ["<unknown>"]
-        value = f"{scale.value(row['value']):>10}{_interval(row, scale, bars)}"
+        names = [
+            f"{one['function']} {Path(text_at(one, 'file')).name}:{one['line']}" for one in rows_at(row, "stack")
+        ] or ["<unknown>"]
+        value = f"{scale.value(require(row, 'value')):>10}{_interval(row, scale, bars)}"
         lines.append([(f"{value}  {names[0]}", "title")])
-        lines += [[(f"{'':{len(value)}}  {key}: {label}", "")] for key, label in row["labels"].items()]
+        lines += [[(f"{'':{len(value)}}  {key}: {label}", "")] for key, label in tree_at(row, "labels").items()]
         lines += [[(f"{'':{len(value)}}  {name}", "dim")] for name in names[1:]]
     return lines, rows
 
 
-def _interval(row: dict[str, t.Any], scale: Scale, bars: _ErrorBars, prefix: str = "") -> str:
+def _interval(row: Measurements, scale: Scale, bars: _ErrorBars, prefix: str = "") -> str:
     """Format a row's confidence interval column, or return "" if the profile has no intervals."""
     if not bars.available:
         return ""
-    low, high = row.get(f"{prefix}low"), row.get(f"{prefix}high")
+    low, high = value_at(row, f"{prefix}low"), value_at(row, f"{prefix}high")
     return f"{'' if low is None or high is None else f'{scale.value(low)} to {scale.value(high)}':>{INTERVAL}}"
 
 
-def _flat_and_cum(row: dict[str, t.Any], scale: Scale, bars: _ErrorBars) -> str:
-    flat = f"{scale.value(row['flat']):>10}{_interval(row, scale, bars)}"
-    return f"{flat} {scale.value(row['cum']):>10}{_interval(row, scale, bars, 'cum_')}"
+def _flat_and_cum(row: Measurements, scale: Scale, bars: _ErrorBars) -> str:
+    flat = f"{scale.value(require(row, 'flat')):>10}{_interval(row, scale, bars)}"
+    return f"{flat} {scale.value(require(row, 'cum')):>10}{_interval(row, scale, bars, 'cum_')}"
 
 
-def _edge_columns(edge: dict[str, t.Any], scale: Scale, bars: _ErrorBars) -> str:
+def _edge_columns(edge: Measurements, scale: Scale, bars: _ErrorBars) -> str:
     """Format a caller's or callee's value and interval, aligned with the `cum` columns."""
     before = 11 + (INTERVAL if bars.available else 0)
-    return f"{'':{before}}{scale.value(edge['value']):>10}{_interval(edge, scale, bars)}"
+    return f"{'':{before}}{scale.value(require(edge, 'value')):>10}{_interval(edge, scale, bars)}"
 
 
 def _validate(question: Question) -> None:
@@ -268,12 +282,13 @@ def _validate(question: Question) -> None:
         raise ProfileError(f"rows is {question.rows}: it must be 0 (all rows) or more.")
 
 
-def _table(rows: list[dict[str, t.Any]], scale: Scale, bars: _ErrorBars) -> Iterator[Line]:
+def _table(rows: list[Measurements], scale: Scale, bars: _ErrorBars) -> Iterator[Line]:
     interval_header = f"{'95 % interval':>{INTERVAL}}" if bars.available else ""
     yield [(f"{'flat':>10} {'flat%':>8}{interval_header} {'cum':>10} {'cum%':>8}{interval_header}  function", "dim")]
     for row in rows:
-        flat = f"{scale.value(row['flat']):>10} {scale.share(row['flat']):>8}{_interval(row, scale, bars)}"
-        cum = f"{scale.value(row['cum']):>10} {scale.share(row['cum']):>8}{_interval(row, scale, bars, 'cum_')}"
-        name = row["name"] + (f" ({row['inlined']})" if row["inlined"] else "")
+        own, total = require(row, "flat"), require(row, "cum")
+        flat = f"{scale.value(own):>10} {scale.share(own):>8}{_interval(row, scale, bars)}"
+        cum = f"{scale.value(total):>10} {scale.share(total):>8}{_interval(row, scale, bars, 'cum_')}"
+        name = text_at(row, "name") + (f" ({row['inlined']})" if row["inlined"] else "")
         grew = " - grew by more than sampling noise" if row.get("significant") else ""
         yield [(f"{flat} {cum}  {name}{grew}", "problem" if grew else "")]

@@ -21,7 +21,13 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.profile import P
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line, clean, wrapped
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    count_at,
+    texts_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
+from .model import Capture, Index, Overhead, Top
 from .profile_lines import BESIDE, cost, fullness, pages_text, summary
 
 if t.TYPE_CHECKING:
@@ -32,7 +38,7 @@ if t.TYPE_CHECKING:
 
 LARGEST = untrusted.PROFILE  # deprecated
 
-Row = dict[str, t.Any]
+Row = Capture
 
 # Matches the functions that time and memory are attributed to: all of Warren's, except plain storage accessors.
 WARREN = r"^(github\.com/cuemby/warren/(cmd|pkg/(?!storage\.|manager\.\(\*Manager\)\.(List|Get|Apply)))|main\.)"
@@ -117,7 +123,7 @@ def unpack(archive: Path, folder: Path, rows: list[Row]) -> tuple[list[Row], lis
     return kept, notes + [f"{name} is missing from the files that its host sent: capture it again." for name in known]
 
 
-def top_of(profile: Profile, kind: str) -> dict[str, t.Any] | None:
+def top_of(profile: Profile, kind: str) -> Top | None:
     """Return ``{function, share, total}`` for the profile's top function, or None if the profile is empty.
 
     ``share`` is the function's percentage, and ``total`` is the formatted total of the whole profile.
@@ -141,7 +147,7 @@ def top_of(profile: Profile, kind: str) -> dict[str, t.Any] | None:
     }
 
 
-def rows_of(results: Iterable[Mapping[str, t.Any]]) -> tuple[list[Row], list[str]]:
+def rows_of(results: Iterable[Mapping[str, object]]) -> tuple[list[Row], list[str]]:
     """Merge the looped ``profile`` module results of all hosts into profile rows, and notes on missing profiles."""
     rows: list[Row] = []
     notes: list[str] = []
@@ -151,8 +157,8 @@ def rows_of(results: Iterable[Mapping[str, t.Any]]) -> tuple[list[Row], list[str
         item = result.get("item")
         host = str(item["host"]) if isinstance(item, dict) and "host" in item else "a host"
         if "rows" in result:
-            rows += [{**row, "host": host} for row in result["rows"]]
-            notes += result.get("unavailable") or []
+            rows += [{**row, "host": host} for row in t.cast("list[Capture]", result["rows"])]
+            notes += texts_at(result, "unavailable")
             continue
         reason = " ".join(str(result.get("msg") or "the host did not answer").split()).rstrip(".")
         if result.get("unreachable"):
@@ -182,8 +188,8 @@ class Found(t.NamedTuple):
     findings: list[dict[str, str]]
     pages: dict[str, str]
     notes: list[str]
-    growth: Sequence[Row] = ()
-    stacks: Sequence[Row] = ()
+    growth: Sequence[Measurements] = ()
+    stacks: Sequence[Measurements] = ()
 
 
 class Held(t.NamedTuple):
@@ -216,8 +222,8 @@ def study(
     and while a load was ``held``. The heaps and goroutines of ``now`` are compared with ``earlier`` if the process is
     the same. Captures from before ``first_create`` do not count as under load.
     """
-    growth: list[Row] = []
-    stacks: list[Row] = []
+    growth: list[Measurements] = []
+    stacks: list[Measurements] = []
     found = Found([], {}, [], growth, stacks)
     processes = [_Process(first, own, folder) for first, own in _by_process(rows, first_create)]
     for position, process in enumerate(processes):
@@ -316,13 +322,13 @@ def _settled_rows(rows: list[Row], process: _Process, profile: str) -> list[Row]
     return [*(row for row in own if row["moment"] == "baseline"), *settled] if settled else []
 
 
-def _heap_growth(process: _Process) -> Iterator[Row]:
+def _heap_growth(process: _Process) -> Iterator[Measurements]:
     """Yield the functions whose heap grew significantly, with the growth per service and per hour of steady load."""
     if len(process.heaps) < 2 or not (process.services or process.hours):
         return
     found = sampling.leaks([_without_observer(each) for each in process.heaps], places=remarks.places(WARREN))
     for each in found[:SAID]:
-        row: Row = {"process": process.name, "function": views.shortened(each.place)}
+        row: Measurements = {"process": process.name, "function": views.shortened(each.place)}
         if process.services:
             row["per_service"] = _figure(each.per(process.services * 1024), "KB", process.services)
         if process.hours:
@@ -330,12 +336,12 @@ def _heap_growth(process: _Process) -> Iterator[Row]:
         yield row
 
 
-def _figure(growth: sampling.Growth, unit: str, n: int) -> Row:
+def _figure(growth: sampling.Growth, unit: str, n: int) -> Measurements:
     value, low, high = (round(end, 4) for end in (growth.value, growth.low, growth.high))
     return {"value": value, "unit": unit, "low": low, "high": high, "n": n}
 
 
-def _goroutine_growth(process: _Process) -> Iterator[Row]:
+def _goroutine_growth(process: _Process) -> Iterator[Measurements]:
     """Yield the stacks whose goroutine count grew, with the growth per service created and removed."""
     if len(process.goroutines) < 2 or not process.churned:
         return
@@ -402,12 +408,11 @@ def since(rows: list[Row], earlier: Earlier) -> str:
 
 def _describe_load(rows: list[Row]) -> str:
     for row in reversed(rows):
-        load = row.get("load") or {}
-        if load.get("services") is not None:
+        if (services := count_at(row, "load.services")) is not None:
             # Warren's container gauge keeps its last value when no containers are left, so ignore it without services.
-            known = load["services"] and load.get("containers")
-            running = f", {many(int(load['containers']), 'running container')}" if known else ""
-            return many(int(load["services"]), "service") + running
+            containers = count_at(row, "load.containers")
+            running = f", {many(containers, 'running container')}" if services and containers else ""
+            return many(services, "service") + running
     return ""
 
 
@@ -515,7 +520,7 @@ def _describe_moment(row: Row) -> str:
     return words.get(row["moment"], "before the load")
 
 
-def index(rows: list[Row], notes: list[str], found: Found, first_create: float | None) -> dict[str, t.Any]:
+def index(rows: list[Row], notes: list[str], found: Found, first_create: float | None) -> Index:
     """Build ``measurements.profiles``: the captures, their overhead, the findings, and notes on missing profiles."""
     captures = [
         {
@@ -525,7 +530,7 @@ def index(rows: list[Row], notes: list[str], found: Found, first_create: float |
         for row in rows
     ]
     return {
-        "captures": captures,
+        "captures": t.cast("list[Capture]", captures),
         "overhead": [_overhead(process, rows) for process, _rows_by_moment in _by_process(rows)],
         "findings": found.findings,
         "growth": list(found.growth),
@@ -534,7 +539,7 @@ def index(rows: list[Row], notes: list[str], found: Found, first_create: float |
     }
 
 
-def _overhead(process: Row, rows: list[Row]) -> Row:
+def _overhead(process: Row, rows: list[Row]) -> Overhead:
     """Return a process's profiling overhead: CPU seconds if known, the longest capture, and the CPU profiling time."""
     own = [row for row in rows if (row["kind"], row["process"]) == (process["kind"], process["process"])]
     costs = [row["cost"] for row in own if row["cost"] is not None]
@@ -549,7 +554,7 @@ def _overhead(process: Row, rows: list[Row]) -> Row:
     }
 
 
-def table(profiles: Mapping[str, t.Any], folder: str, compared: str = "") -> list[Line]:
+def table(profiles: Index, folder: str, compared: str = "") -> list[Line]:
     """Return the terminal summary: one line per process, the findings, missing profiles, and the output folder."""
     lines: list[Line] = []
     for process, text in summary(profiles):

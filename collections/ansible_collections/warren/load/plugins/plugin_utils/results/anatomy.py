@@ -10,17 +10,18 @@ instead: what it has in common with its neighbours was measured, and of that a t
 
 from __future__ import annotations
 
+from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
+from .model import AnatomyRow, Measurements
+
 import math
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, WORKER_POLL
-from .measurement import lookup
-from .measurement import value_of
 
 from .rounds import in_rounds
 from .timeline import offsets
 
-Row = dict[str, t.Any]
+Row = Measurements
 Span = tuple[float, float]
 
 STEPS = ("commit", "scheduler tick", "assignment", "worker poll", "start", "heartbeat", "look")
@@ -36,7 +37,7 @@ MEANING = {
 }
 
 
-def anatomy(measurements: t.Mapping[str, t.Any], run: t.Mapping[str, t.Any], environment: Row) -> list[Row]:
+def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> list[AnatomyRow]:
     """Rows ``{step, low, high, timer}`` in s, in the order of STEPS; nothing where no run waited for its containers.
 
     ``low`` and ``high`` bound the mean; both are None where nothing tells. ``timer``: the most that the timer behind
@@ -44,15 +45,15 @@ def anatomy(measurements: t.Mapping[str, t.Any], run: t.Mapping[str, t.Any], env
     """
 
     def mean(path: str) -> float | None:
-        return value_of(lookup(measurements, f"{path}.mean"))
+        return value_at(measurements, f"{path}.mean")
 
-    waited = measurements.get("await") or {}
+    waited = tree_at(measurements, "await")
     commit, scheduling = mean("create.service_time"), mean("await.scheduling_latency")
     if commit is None or scheduling is None or in_rounds(measurements):
         return []
     commit /= 1e3
     factor = value_of(environment.get("clock_factor")) or 1.0
-    period = value_of(lookup(measurements, "latency.probes.scheduler_period"))
+    period = value_at(measurements, "latency.probes.scheduler_period")
     timers = {
         "scheduler tick": period or 0.0,
         "worker poll": WORKER_POLL / factor,
@@ -64,7 +65,7 @@ def anatomy(measurements: t.Mapping[str, t.Any], run: t.Mapping[str, t.Any], env
     if placed:
         # The leader takes its stamp of a service somewhere within the create.
         between = (scheduling - commit, scheduling)
-        placing = value_of(lookup(waited, "scheduler.placing"))
+        placing = value_at(waited, "scheduler.placing")
         if placing is None:
             found |= _shared(between, {"scheduler tick": period or math.inf, "assignment": math.inf})
         else:
@@ -81,10 +82,10 @@ def anatomy(measurements: t.Mapping[str, t.Any], run: t.Mapping[str, t.Any], env
             found |= _shared(begun, {"worker poll": timers["worker poll"], "start": math.inf})
             found |= _shared(reported, {name: timers[name] for name in ("heartbeat", "look")})
         else:
-            hollow = "hollow" in (run.get("marks") or [])  # whose containers have no process to start
+            hollow = "hollow" in texts_at(run, "marks")  # whose containers have no process to start
             others = [name for name in STEPS[3:] if not (hollow and name == "start")]
             found |= _shared(left, {name: timers.get(name, math.inf) for name in others})
-    rows = []
+    rows: list[AnatomyRow] = []
     for step in STEPS:
         low, high = (round(end, 6) for end in found[step]) if step in found else (None, None)
         rows.append({"step": step, "low": low, "high": high, "timer": timers.get(step) or None})
@@ -93,7 +94,7 @@ def anatomy(measurements: t.Mapping[str, t.Any], run: t.Mapping[str, t.Any], env
 
 def _apart(environment: Row) -> float:
     """By how many s the clocks of hosts and generator may still differ: their offset is already taken out."""
-    known = offsets(environment.get("hosts") or [], str(environment.get("generator")))
+    known = offsets(rows_at(environment, "hosts"), str(environment.get("generator")))
     return max((within for _ahead, within in known.values()), default=0.0)
 
 

@@ -13,6 +13,11 @@ The containers of probe services count only if they are left on a host in the en
 
 from __future__ import annotations
 
+from .container_records import RunContainers, Service, Watch
+
+from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
+from .model import Measurements
+
 import dataclasses
 import math
 import typing as t
@@ -26,7 +31,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import number, s
 
 from .timeline import offsets
 
-Told = t.Mapping[str, t.Any]
+Told = t.Mapping[str, object]
 Step = tuple[float, int]  # Unix s, and a count or its change
 
 REPORTED = "as Warren reports"
@@ -74,7 +79,7 @@ def measured(
     clocks: t.Iterable[Told] = (),
     generator: str = "",
     workers: t.Iterable[str] = (),
-) -> dict[str, t.Any]:
+) -> Measurements:
     """``measurements.containers``; nothing of hollow workers alone.
 
     ``seen``: what module ``sampler`` returned, host by host. ``run``: ``containers`` of module ``cleanup``.
@@ -82,38 +87,40 @@ def measured(
     ``clocks``: ``environment.hosts``, by which the times of hosts are put on the clock of the ``generator``.
     ``workers``: the hosts that were to be watched.
     """
-    hosts = {_host(result): result["containerd"] for result in seen if result.get("containerd")}
+    hosts = {_host(result): t.cast("Watch", result["containerd"]) for result in seen if result.get("containerd")}
     if not run or (hollow and not hosts):
         return {}
-    run = {**run, "services": [row for row in run["services"] if not row.get("probe")]}
-    services = run["services"]
+    known = t.cast("RunContainers", dict(run))
+    known["services"] = [row for row in known["services"] if not row.get("probe")]
+    services = known["services"]
     service_of = {container: index for index, row in enumerate(services) for container in row["ids"]}
-    duties = _duties(run, measurements)
-    recorded = _recorded("ended", service_of, duties, run, measurements)
-    journal = [{**row, "host": generator} for row in run.get("unreadable") or []]
+    duties = _duties(known, measurements)
+    recorded = _recorded("ended", service_of, duties, known, measurements)
+    journal = [{**row, "host": generator} for row in known.get("unreadable") or []]
     damaged = ["unreadable records in the run's journal"] if journal else []
     if not hosts:
         found = {
-            "running": _least_running(None, duties, run, measurements),
+            "running": _least_running(None, duties, known, measurements),
             "died": len(recorded) if duties else None,
-            "came": len(_recorded("came", service_of, duties, run, measurements)) if duties else None,
+            "came": len(_recorded("came", service_of, duties, known, measurements)) if duties else None,
         }
         gaps = {"running": _unrecovered(measurements)}
-        return {
+        counts: Measurements = {
             name: _count(value, gaps.get(name, []) + damaged, source=REPORTED)
             for name, value in found.items()
             if value is not None
-        } | ({"unreadable": journal} if journal else {})
+        }
+        return counts | ({"unreadable": journal} if journal else {})
     ahead = offsets(clocks, generator)
     # What may be no difference is none: a host may be a part of the generator's own machine.
     shift = dict.fromkeys(hosts, 0.0) | {host: by for host, (by, within) in ahead.items() if abs(by) > within}
     lives = [
         Life(one, host, service_of[one], _earlier(start, shift[host]), _earlier(end, shift[host]), code, out_of_memory)
-        for host, told in hosts.items()
-        for one, start, end, code, out_of_memory in told["lives"]
+        for host, watch in hosts.items()
+        for one, start, end, code, out_of_memory in watch["lives"]
         if one in service_of
     ]
-    ended = run["records"]["ended"]
+    ended = known["records"]["ended"]
     deaths = [
         life
         for life in lives
@@ -126,7 +133,7 @@ def measured(
     partial = {host for host in workers if host not in hosts or not _saw_all(hosts[host], first + shift[host])}
     unwatched = [f"{some(sorted(partial), 1)} not watched throughout"] if partial else []
     unreadable = [{**row, "host": host} for host, watch in hosts.items() for row in watch.get("unreadable") or []]
-    garbled = {row["host"] for row in unreadable}
+    garbled = {text_at(row, "host") for row in unreadable}
     gone = {host for host, watch in hosts.items() if any(end is None for _start, end, _why in watch["silent"])}
     no_events = [f"no events from {some(sorted(gone), 1)} at the end"] if gone else []
     missed = [*unwatched, *_unreadable_on(garbled), *no_events, *damaged]
@@ -137,17 +144,17 @@ def measured(
     filled = [life for life in lives if life.id in certain]
     filled += [Life(one, "", service_of[one], None, ended.get(one), None, False) for one in unseen]
     slack = 2 * max((within for _by, within in ahead.values()), default=0.0)
-    running = None if hollow else _least_running(filled, duties, run, measurements, slack)
+    running = None if hollow else _least_running(filled, duties, known, measurements, slack)
     removed = list(removed)
     cleaned = [result for result in removed if not result.get("skipped")]
     silent = _silent(hosts, cleaned)
     used = {life.host: hosts[life.host]["image_at_hand"] for life in lives}
-    told = {
+    told: Measurements = {
         "hosts": sorted(hosts),
         "running": _count(running, missed + _unrecovered(measurements)),
         "died": _count(len(deaths) + len(recorded & unseen), missed),
         "deaths": _deaths(deaths, _replacements(lives, services), ended),
-        "unnoticed": _unnoticed(lives, deaths, run),
+        "unnoticed": _unnoticed(lives, deaths, known),
         "silent": silent,
         "silent_hosts": _count(len({row["host"] for row in silent}), unwatched, "nodes"),
         "cold": sorted(host for host, at_hand in used.items() if at_hand is False),
@@ -161,11 +168,11 @@ def measured(
     for name in ("running", "stopped", "left"):
         key = "left" if name == "left" else f"left_{name}"
         # What one host does not tell may be left there.
-        told[key] = sum(result[name] for result in cleaned) if cleaned and complete else None
+        told[key] = sum(int(require(result, name)) for result in cleaned) if cleaned and complete else None
     skipped = workers - {_host(result) for result in removed}
-    lists = [{**row, "host": _host(result)} for result in cleaned for row in result.get("unreadable") or []]
+    lists = [{**row, "host": _host(result)} for result in cleaned for row in rows_at(result, "unreadable")]
     unchecked = [f"{some(sorted(skipped), 1)} not checked"] if skipped else []
-    told["left"] = _count(told["left"], unchecked + _unreadable_on({row["host"] for row in lists}) + damaged)
+    told["left"] = _count(count_at(told, "left"), unchecked + _unreadable_on({text_at(row, "host") for row in lists}) + damaged)
     told["unreadable"] = unreadable + lists + journal
     return told
 
@@ -174,12 +181,12 @@ def _unreadable_on(hosts: set[str]) -> list[str]:
     return [f"unreadable records on {some(sorted(hosts), 1)}"] if hosts else []
 
 
-def _saw_all(watch: Told, first: float) -> bool:
+def _saw_all(watch: Watch, first: float) -> bool:
     """Whether a host's watch had begun at the time ``first`` of its clock, and lasted to the end."""
     return watch["since"] is not None and watch["since"] <= first and watch["until"] is None
 
 
-def _count(value: int | None, gaps: list[str], unit: str = "containers", source: str = "") -> t.Any:
+def _count(value: int | None, gaps: list[str], unit: str = "containers", source: str = "") -> int | Measurements | None:
     """A count, with what it covers if that needs saying. With ``gaps`` it can fail, but not pass."""
     coverage = ", ".join(filter(None, [source, *gaps]))
     if value is None or not coverage:
@@ -205,20 +212,20 @@ def _by_clocks(spread: dict[str, Number], within: float | None) -> dict[str, Num
 
 def _host(result: Told) -> str:
     """The inventory's name of the host, which the loop was over."""
-    return str(result["item"]["host"])
+    return text_at(result, "item.host")
 
 
 def _fault(measurements: Told) -> tuple[float, float]:
     """When the first fault began, and when the cluster had recovered; infinite for what did not happen."""
-    faults = (measurements.get("faults") or {}).get("faults") or []
-    recovery = measurements.get("recovery") or {}
-    began = min((fault["start"] for fault in faults), default=math.inf)
-    return began, recovery["ended"] if faults and recovery.get("settled") else math.inf
+    faults = rows_at(measurements, "faults.faults")
+    recovery = tree_at(measurements, "recovery")
+    began = min((require(fault, "start") for fault in faults), default=math.inf)
+    return began, require(recovery, "ended") if faults and recovery.get("settled") else math.inf
 
 
 def _unrecovered(measurements: Told) -> list[str]:
     """The gap in a run whose cluster never recovered. That is for objective replicas-missing to judge."""
-    recovery = measurements.get("recovery")
+    recovery = tree_at(measurements, "recovery")
     return ["only before the fault"] if recovery and not recovery.get("settled") else []
 
 
@@ -228,15 +235,15 @@ def _counts(when: float | None, deleted: float | None, measurements: Told) -> bo
     return when is not None and (deleted is None or when < deleted) and not began <= when <= over
 
 
-def _given_up(life: Life, ended: Told, measurements: Told) -> bool:
+def _given_up(life: Life, ended: t.Mapping[str, float], measurements: Told) -> bool:
     """Whether Warren wrote it off during a fault while it still ran: its worker stops it when it comes back."""
     began, over = _fault(measurements)
     return life.id in ended and began <= ended[life.id] <= min(over, life.end or math.inf)
 
 
-def _duties(run: Told, measurements: Told) -> dict[int, Duty]:
+def _duties(run: RunContainers, measurements: Told) -> dict[int, Duty]:
     """By service: what Warren once reported as running is to run from then on, after await, until it is deleted."""
-    awaited = (measurements.get("await") or {}).get("last_running") or 0.0
+    awaited = value_at(measurements, "await.last_running") or 0.0
     found = {}
     for index, row in enumerate(run["services"]):
         until = min(math.nextafter(run["time"], math.inf), row["deleted"] or math.inf)  # the last look counts
@@ -249,7 +256,7 @@ def _duties(run: Told, measurements: Told) -> dict[int, Duty]:
 
 
 def _recorded(
-    what: str, service_of: dict[str, int], duties: dict[int, Duty], run: Told, measurements: Told
+    what: str, service_of: dict[str, int], duties: dict[int, Duty], run: RunContainers, measurements: Told
 ) -> set[str]:
     """The containers whose records ``came`` or ``ended`` after their service was up, and not because of the run."""
     return {
@@ -264,14 +271,14 @@ def _recorded(
 
 
 def _least_running(
-    lives: list[Life] | None, duties: dict[int, Duty], run: Told, measurements: Told, slack: float = 0.0
+    lives: list[Life] | None, duties: dict[int, Duty], run: RunContainers, measurements: Told, slack: float = 0.0
 ) -> int | None:
     """All containers of the run, less those that were missing at the worst moment, by Warren or by the hosts.
 
     ``slack``: by how many s the times of ``lives`` may be wrong.
     """
-    waited = measurements.get("await") or {}
-    expected = waited.get("expected", (measurements.get("recovery") or {}).get("expected"))
+    waited = tree_at(measurements, "await")
+    expected = count_at(measurements, "await.expected" if "expected" in waited else "recovery.expected")
     if expected is None:
         return None
     fault = _fault(measurements)
@@ -291,7 +298,8 @@ def _least_running(
     if not waited:
         return int(expected - missing)
     came_up = min(expected, sum(duty.wanted for duty in duties.values()))
-    return int(max(0, min(waited["running"], came_up - missing)) if missing else waited["running"])
+    running = int(require(waited, "running"))
+    return max(0, min(running, came_up - missing)) if missing else running
 
 
 def _most_missing(counts: dict[int, list[Step]], duties: dict[int, Duty], fault: tuple[float, float]) -> int:
@@ -315,7 +323,7 @@ def _summed(steps: list[Step]) -> list[Step]:
 
 def _deaths(
     deaths: list[Life], replaced: t.Mapping[str, float], noticed: t.Mapping[str, float]
-) -> list[dict[str, t.Any]]:
+) -> list[Measurements]:
     """A row a host and exit code, the most frequent first; ``age`` at death and times ``after`` it are medians in s.
 
     ``replaced``: see _replacements(). ``noticed``: when Warren's record said that a container had ended, in Unix s.
@@ -323,7 +331,7 @@ def _deaths(
     groups: dict[tuple[str, int | None, bool], list[Life]] = defaultdict(list)
     for life in deaths:
         groups[life.host, life.code, life.out_of_memory].append(life)
-    rows = []
+    rows: list[Measurements] = []
     for (host, code, out_of_memory), group in groups.items():
         ages = [life.end - life.start for life in group if life.start is not None and life.end is not None]
         waits = [replaced[life.id] for life in group if life.id in replaced]
@@ -341,10 +349,10 @@ def _deaths(
                 "replaced_after": round(median(waits), 3) if waits else None,
             }
         )
-    return sorted(rows, key=lambda row: (-int(str(row["count"])), str(row["host"])))
+    return sorted(rows, key=lambda row: (-require(row, "count"), str(row["host"])))
 
 
-def _replacements(lives: list[Life], services: list[Told]) -> dict[str, float]:
+def _replacements(lives: list[Life], services: list[Service]) -> dict[str, float]:
     """Seconds from the end of a container until another took its place, by id; the first to end is replaced first."""
     starts: dict[int, list[float]] = defaultdict(list)
     for life in lives:
@@ -362,16 +370,16 @@ def _next(starts: list[float], end: float) -> float | None:
     return later
 
 
-def _unnoticed(lives: list[Life], deaths: list[Life], run: Told) -> int:
+def _unnoticed(lives: list[Life], deaths: list[Life], run: RunContainers) -> int:
     """How many containers Warren reported as running, at any look, long after they had ended."""
     reported = {life.id: run["records"]["ran"].get(life.id, 0.0) for life in deaths}
     reported |= dict.fromkeys(run["running"], run["time"])
     return sum(life.end is not None and life.end < reported.get(life.id, 0.0) - NOTICED for life in lives)
 
 
-def _silent(hosts: dict[str, Told], cleaned: list[Told]) -> list[dict[str, t.Any]]:
+def _silent(hosts: dict[str, Watch], cleaned: list[Told]) -> list[Measurements]:
     """When containerd did not answer, in s (None: to the end), and why."""
-    rows = [
+    rows: list[Measurements] = [
         {"host": host, "seconds": None if end is None else round(end - start, 1), "reason": reason}
         for host, told in hosts.items()
         for start, end, reason in told["silent"]
@@ -384,15 +392,15 @@ def _silent(hosts: dict[str, Told], cleaned: list[Told]) -> list[dict[str, t.Any
     ]
 
 
-def _start_times(lives: list[Life], services: list[Told], measurements: Told) -> list[float]:
+def _start_times(lives: list[Life], services: list[Service], measurements: Told) -> list[float]:
     """Seconds from the create of each service until the processes of its containers ran, by the hosts' clocks.
 
     What began after all had been seen running replaced another one. Nothing where nobody waited for that.
     """
-    since = (measurements.get("await") or {}).get("last_running") or 0.0
+    since = value_at(measurements, "await.last_running") or 0.0
     return [
-        life.start - services[life.service]["sent"]
+        life.start - sent
         for life in lives
-        if life.start is not None and life.start <= since and services[life.service]["sent"] is not None
+        if life.start is not None and life.start <= since and (sent := services[life.service]["sent"]) is not None
         if all(life.start < began for began, _end, _replicas in services[life.service].get("rollouts", ()))
     ]

@@ -9,6 +9,9 @@ the calls that were answered between those same two moments. Whatever else a man
 
 from __future__ import annotations
 
+from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
+from .model import Measurements
+
 import itertools
 import statistics
 import typing as t
@@ -18,7 +21,6 @@ from ansible_collections.warren.load.plugins.module_utils.engine.answers import 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 
-Data = Mapping[str, t.Any]
 Span = tuple[float, float]
 Offsets = Mapping[str, tuple[float, float]]
 
@@ -35,7 +37,7 @@ class Unknown(Exception):
     """A figure that cannot be known; str() says why, in half a sentence."""
 
 
-def measured(steps: Sequence[Data], managers: Sequence[Data], expected: int, offsets: Offsets) -> dict[str, t.Any]:
+def measured(steps: Sequence[Measurements], managers: Sequence[Measurements], expected: int, offsets: Offsets) -> Measurements:
     """Both figures, pooled over the measurements of ``steps``; empty if none of them has ``answers``.
 
     ``managers``: the samplers' rows, of ``expected`` managers. ``offsets``: as timeline.offsets() gives them.
@@ -44,7 +46,7 @@ def measured(steps: Sequence[Data], managers: Sequence[Data], expected: int, off
     if not any("answers" in step for step in steps):  # no calls, those of a killed step, or an older release
         return {}
     recorded = [step.get("answers") for step in steps]
-    found: dict[str, t.Any] = {}
+    found: Measurements = {}
     unknown = {}
     for name, (counter, words, unit, factor) in FIGURES.items():
         try:
@@ -59,15 +61,15 @@ def measured(steps: Sequence[Data], managers: Sequence[Data], expected: int, off
     return found | {"unknown": unknown}
 
 
-def _answers(recorded: Sequence[t.Any]) -> list[Answers]:
+def _answers(recorded: Sequence[object]) -> list[Answers]:
     try:
-        return [Answers(one) for one in recorded]
+        return [Answers(tree_at(one)) for one in recorded]
     except (KeyError, TypeError, ValueError):
         raise Unknown("a step did not record when its calls were answered") from None
 
 
 def _per_call(
-    steps: Sequence[Answers], managers: Sequence[Data], counter: str, words: str, offsets: Offsets
+    steps: Sequence[Answers], managers: Sequence[Measurements], counter: str, words: str, offsets: Offsets
 ) -> tuple[float, float]:
     """The sum of the managers' figures, and the fewest calls that one of them rests on."""
     windows = _windows(steps)
@@ -78,7 +80,7 @@ def _per_call(
         lives, margin = _readings(manager, counter, words, offsets)
         calls = 0.0
         for (start, end), weight in zip(windows, weights, strict=True):
-            (first, before), (last, after) = _ends(lives, (start + margin, end - margin), manager["name"], words)
+            (first, before), (last, after) = _ends(lives, (start + margin, end - margin), text_at(manager, "name"), words)
             answered = sum(step.between(first, last) for step in steps)
             if answered < FEWEST_CALLS:
                 raise Unknown(f"fewer than {FEWEST_CALLS} calls were answered between two readings of the {words}")
@@ -99,17 +101,17 @@ def _windows(steps: Sequence[Answers]) -> list[Span]:
     return windows
 
 
-def _readings(manager: Data, counter: str, words: str, offsets: Offsets) -> tuple[list[list[Span]], float]:
+def _readings(manager: Measurements, counter: str, words: str, offsets: Offsets) -> tuple[list[list[Span]], float]:
     """A counter in each life of a manager, on the generator's clock, and by how many s its times may be off."""
     try:
-        lives = counters.decode((manager.get("counters") or {}).get(counter) or "")
+        lives = counters.decode(text_at(manager, f"counters.{counter}"))
     except ValueError:
         lives = []
     if not lives:
         raise Unknown(f"the {words} of {manager['name']} could not be read")
     if manager["host"] not in offsets:
         raise Unknown(f"the clock of {manager['host']} was not compared with the generator's")
-    ahead, within = offsets[manager["host"]]
+    ahead, within = offsets[text_at(manager, "host")]
     shift = ahead if abs(ahead) > within else 0.0  # the host may be the generator's own machine
     return [[(when - shift, value) for when, value in life] for life in lives], within
 

@@ -13,6 +13,8 @@ fast does not explain the slow ones: only the excess over it does.
 from __future__ import annotations
 
 from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
+from .model import Measurements
+
 
 import bisect
 import math
@@ -32,8 +34,23 @@ MIN_HEADROOM = 0.5
 READS_PER_CREATE = 10  # a create is assumed to wait for a CPU at most this many times as long as a read takes
 SLACK = 0.05  # seconds by which clocks may differ beyond what is known
 
-Data = Mapping[str, t.Any]
 Span = tuple[float, float]
+
+
+class SlowSpan(t.TypedDict):
+    """A period in Unix seconds during which calls were slow."""
+
+    start: float
+    end: float
+    calls: t.NotRequired[int]
+
+
+class _Context(t.TypedDict, total=False):
+    """When the times in a part of the measurements were taken, and which manager answered."""
+
+    window: Span
+    spans: Sequence[SlowSpan]
+    manager: str
 
 
 class Waits:
@@ -48,7 +65,7 @@ class Waits:
         self._asleep = [float(word[1:]) - shift for word in series.split() if word.startswith("@")]
         self._slack = SLACK + within
 
-    def _slept(self, span: Data) -> bool:
+    def _slept(self, span: SlowSpan) -> bool:
         """Whether it wanted no CPU at some time in the span. A starved process always wants one."""
         first = bisect.bisect_left(self._asleep, span["start"] + self._slack)
         return first < bisect.bisect_right(self._asleep, span["end"] - self._slack)
@@ -76,7 +93,7 @@ class Waits:
         ends = [end for end in self._times[1:] if self._times[0] + seconds <= end <= until] or [until]
         return max((share for end in ends if (share := self.mean((end - seconds, end))) is not None), default=None)
 
-    def of_tail(self, window: Span, spans: Sequence[Data]) -> float | None:
+    def of_tail(self, window: Span, spans: Sequence[SlowSpan]) -> float | None:
         """The share of the slow calls' time that waiting explains, for the median call of ``spans``."""
         covering = [self._samples(span["start"], span["end"]) for span in spans]
         if not spans or not all(covering):
@@ -98,30 +115,30 @@ class Waits:
         return float(statistics.median_low(shares))
 
 
-def of_managers(resources: Data, clocks: Mapping[str, tuple[float, float]]) -> dict[str, Waits]:
+def of_managers(resources: Measurements, clocks: Mapping[str, tuple[float, float]]) -> dict[str, Waits]:
     """By name, of the managers that have a series. ``clocks``: see timeline.offsets()."""
-    return of_rows(resources.get("managers") or [], clocks)
+    return of_rows(rows_at(resources, "managers"), clocks)
 
 
-def of_rows(rows: Sequence[Data], clocks: Mapping[str, tuple[float, float]]) -> dict[str, Waits]:
+def of_rows(rows: Sequence[Measurements], clocks: Mapping[str, tuple[float, float]]) -> dict[str, Waits]:
     """The same of any processes."""
     return {
-        row["name"]: Waits(row["cpu_wait"], *clocks.get(row.get("host", ""), (0.0, 0.0)))
+        text_at(row, "name"): Waits(text_at(row, "cpu_wait"), *clocks.get(text_at(row, "host"), (0.0, 0.0)))
         for row in rows
         if row.get("cpu_wait")
     }
 
 
-def annotated(measurements: Data, waits: Mapping[str, Waits], *, busy: bool) -> dict[str, t.Any]:
+def annotated(measurements: Measurements, waits: Mapping[str, Waits], *, busy: bool) -> Measurements:
     """A copy with ``starved`` in the times and rates. Unless the host was ``busy`` on average, 0 is left out."""
     if not waits:
         return dict(measurements)
-    first_sent = (measurements.get("create") or {}).get("first_sent")
+    first_sent = value_at(measurements, "create.first_sent")
 
-    def walk(node: t.Any, context: Data) -> t.Any:
+    def walk(node: object, context: _Context) -> object:
         if isinstance(node, list):
             return [walk(item, context) for item in node]
-        if not isinstance(node, Mapping):
+        if not isinstance(node, dict):
             return node
         context = _narrowed(context, node, first_sent)
         timed = {key: value for key, value in node.items() if key in TIMED and isinstance(value, Mapping)}
@@ -139,30 +156,31 @@ def annotated(measurements: Data, waits: Mapping[str, Waits], *, busy: bool) -> 
                     }
         return found
 
-    def mark(number: t.Any, share: float | None) -> t.Any:
+    def mark(number: object, share: float | None) -> object:
         if share is None or not isinstance(number, Mapping):
             return number
         share = min(1.0, round(share, 3)) if 1e3 * share > DISTURBED_LIMIT else 0.0
         return {**number, "starved": share} if share or busy else number
 
-    found: dict[str, t.Any] = walk(measurements, {})
+    found = tree_at(walk(measurements, {}))
     if (work := _scheduler_work(found)) is not None:
         share = max(one.mean((first_sent or 0.0, math.inf)) or 0.0 for one in waits.values())
-        figures = found["await"]["overall_scheduling_latency"]
+        figures = tree_at(found, "await.overall_scheduling_latency")
         for name, figure in figures.items():
-            if figure.get("value"):
-                figures[name] = mark(figure, min(1.0, share) * min(1.0, work / figure["value"]))
+            if seconds := value_at(figure):
+                figures[name] = mark(figure, min(1.0, share) * min(1.0, work / seconds))
     if (explained := _of_probe_creates(found, waits)) is not None:
-        found["create"]["overall_rate"] = mark(found["create"]["overall_rate"], explained)
+        create = tree_at(found, "create")
+        create["overall_rate"] = mark(create["overall_rate"], explained)
     return found
 
 
-def _of_probe_creates(measurements: Data, waits: Mapping[str, Waits]) -> float | None:
+def _of_probe_creates(measurements: Measurements, waits: Mapping[str, Waits]) -> float | None:
     """The share of the probes' create time that waiting explains; None unless they set the creation rate.
 
     The manager that answered the reads beside them cannot have starved much more than those reads show.
     """
-    latency = measurements.get("latency") or {}
+    latency = tree_at(measurements, "latency")
     create, read_time = value_at(latency, "probes.create_time.mean"), value_at(latency, "service_time.mean")
     if not (
         create
@@ -171,42 +189,46 @@ def _of_probe_creates(measurements: Data, waits: Mapping[str, Waits]) -> float |
         and lookup(measurements, "create.overall_rate.coverage") == "probe services"
     ):
         return None
-    shares = {name: one.mean((latency["started"], latency["ended"])) or 0.0 for name, one in waits.items()}
-    if latency["manager"] in shares:
-        shares[latency["manager"]] = min(shares[latency["manager"]], READS_PER_CREATE * read_time / create)
+    window = require(latency, "started"), require(latency, "ended")
+    shares = {name: one.mean(window) or 0.0 for name, one in waits.items()}
+    if (manager := text_at(latency, "manager")) in shares:
+        shares[manager] = min(shares[manager], READS_PER_CREATE * read_time / create)
     return max(shares.values())
 
 
-def _scheduler_work(measurements: Data) -> float | None:
+def _scheduler_work(measurements: Measurements) -> float | None:
     """Seconds of a scheduling latency that can be work, and not a wait for the next tick; None without probes.
 
     A service waits for at most two passes. A pass scans all services, which the one that placed the load did with half
     of the containers on average. A stall of the whole manager shows in the calls beside the probes.
     """
-    waited = measurements.get("await") or {}
+    waited = tree_at(measurements, "await")
     placing = max((require(tick, "duration") for tick in rows_at(waited, "scheduler.rows")), default=None)
     if placing is None or not waited.get("overall_scheduling_latency"):
         return None
     return float(4 * placing + (value_at(measurements, "latency.response_time.max") or 0.0) / 1e3)
 
 
-def _narrowed(context: Data, node: Data, first_sent: float | None) -> Data:
-    """When and where the times in a part of the measurements were taken. It inherits what it does not say."""
-    ends = [(node.get(start), node.get(end)) for start, end in WINDOWS] + [(first_sent, node.get("last_running"))]
-    window = next((pair for pair in ends if all(isinstance(one, (int, float)) for one in pair)), None)
-    spans = node.get("slow_spans") or [
-        {"start": call["due"], "end": call["due"] + call["waited"] / 1e3} for call in node.get("slowest") or []
+def _narrowed(context: _Context, node: Measurements, first_sent: float | None) -> _Context:
+    """Return the context of a subtree. A subtree without a time window inherits its parent's context."""
+    ends = [(value_at(node, start), value_at(node, end)) for start, end in WINDOWS]
+    ends.append((first_sent, value_at(node, "last_running")))
+    window = next(((start, end) for start, end in ends if start is not None and end is not None), None)
+    spans = t.cast("list[SlowSpan]", rows_at(node, "slow_spans")) or [
+        {"start": require(call, "due"), "end": require(call, "due") + require(call, "waited") / 1e3}
+        for call in rows_at(node, "slowest")
     ]
-    found: dict[str, t.Any] = {"window": window} if window else dict(context)
+    found: _Context = {"window": window} if window else context.copy()
     if spans:
         found["spans"] = spans
         found.setdefault("window", (min(span["start"] for span in spans), max(span["end"] for span in spans)))
     if "mix" in node:  # a write waits for the followers too
-        found["manager"] = None if any(name in WRITES for name in node["mix"]) else node.get("manager")
+        writes = any(name in WRITES for name in (*tree_at(node, "mix"), *texts_at(node, "mix")))
+        found["manager"] = "" if writes else text_at(node, "manager")
     return found
 
 
-def _shares(context: Data, waits: Mapping[str, Waits]) -> tuple[float | None, float | None]:
+def _shares(context: _Context, waits: Mapping[str, Waits]) -> tuple[float | None, float | None]:
     """The share over the whole window, and that of the slowest calls, of the manager that waited most."""
     managers = [waits[context["manager"]]] if context.get("manager") in waits else waits.values()
     means = [share for one in managers if (share := one.mean(context["window"])) is not None]

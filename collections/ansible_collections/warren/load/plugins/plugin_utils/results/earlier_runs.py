@@ -6,14 +6,17 @@
 
 from __future__ import annotations
 
+from .errors import ResultsError
+from .loader import load
+from .run_folders import run_folder, runs_in
+
+from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
+from .model import Results
+
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from .measurement import lookup
-from .measurement import value_of
 
-from .storage import run_folder
-from .storage import runs_in
 from .rounds import in_rounds
 
 LOOKED_AT = 20  # runs, the newest first
@@ -29,8 +32,8 @@ def with_containers(results_dir: str, cluster: str, *, at_hand: bool | None) -> 
     home = run_folder(results_dir, "")
     for name in reversed(runs_in(home)[-LOOKED_AT:]):
         try:
-            document = untrusted.load_json(untrusted.read_file(home / name / "results.json"))
-        except (OSError, ValueError):
+            document = load(home / name / "results.json", masked=False)  # only numbers are used
+        except ResultsError:
             continue
         row = _row(document, cluster, at_hand)
         if row:
@@ -40,16 +43,16 @@ def with_containers(results_dir: str, cluster: str, *, at_hand: bool | None) -> 
     return found
 
 
-def _row(document: t.Any, cluster: str, at_hand: bool | None) -> dict[str, float]:
+def _row(document: Results, cluster: str, at_hand: bool | None) -> dict[str, float]:
     """What a run tells; nothing if it was another cluster's, or not all of its containers ran."""
-    measured = lookup(document, "measurements")
+    measured = document["measurements"]
     hosts, cold = lookup(measured, "containers.hosts"), bool(lookup(measured, "containers.cold"))
     settled = lookup(measured, "await.settled") is True and not in_rounds(measured)
-    if lookup(document, "run.cluster") != cluster or not hosts or not settled or at_hand is cold:
+    if document["run"].get("cluster") != cluster or not hosts or not settled or at_hand is cold:
         return {}
     row = {
-        "containers": value_of(lookup(measured, "await.expected")),
-        "await": value_of(lookup(measured, "await.duration")),
-        "cleanup": value_of(lookup(measured, "cleanup.duration")),
+        "containers": value_at(measured, "await.expected"),
+        "await": value_at(measured, "await.duration"),
+        "cleanup": value_at(measured, "cleanup.duration"),
     }
     return {name: value for name, value in row.items() if value} if row["containers"] and row["await"] else {}

@@ -5,6 +5,9 @@
 
 from __future__ import annotations
 
+from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
+from .model import Measurements
+
 import typing as t
 from collections.abc import Mapping, Sequence
 
@@ -13,15 +16,15 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler.fleet_sta
 TOTALS = (*COUNTERS, "nodes", "registered", "containers", "states", "rss_bytes")
 
 
-def merged(fleets: Sequence[Mapping[str, t.Any]]) -> dict[str, t.Any]:
+def merged(fleets: Sequence[Mapping[str, object]]) -> Measurements:
     """The totals of all fleets. Every other value is that of the fleet with the most missed deadlines."""
     if not fleets:
         return {}
-    worst = max(fleets, key=lambda stats: _total([stats.get("missed_deadlines")]))
+    worst = max(fleets, key=lambda stats: value_at(stats, "missed_deadlines") or 0.0)
     return {name: _total([one.get(name) for one in fleets]) if name in TOTALS else worst[name] for name in worst}
 
 
-def _total(values: Sequence[t.Any]) -> t.Any:
+def _total(values: Sequence[object]) -> object:
     """The sum of numbers, or of mappings of numbers key by key."""
     if tables := [one for one in values if isinstance(one, Mapping)]:
         names = dict.fromkeys(name for table in tables for name in table)

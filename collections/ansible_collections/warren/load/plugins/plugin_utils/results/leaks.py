@@ -15,6 +15,9 @@ cache that fills grows less and less (``LATE``), which is told as such (``fills`
 
 from __future__ import annotations
 
+from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
+from .model import Measurements
+
 import math
 import statistics
 import typing as t
@@ -25,7 +28,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.slopes import qu
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
-Row = dict[str, t.Any]
+Row = Measurements
 Points = list[tuple[int, float]]
 
 
@@ -69,8 +72,8 @@ WARM = 4  # rounds from which on the first is left out, in which caches fill
 
 
 def leaks(
-    rounds: t.Sequence[t.Mapping[str, t.Any]],
-    footprints: t.Sequence[t.Sequence[t.Mapping[str, t.Any]]],
+    rounds: t.Sequence[Measurements],
+    footprints: t.Sequence[t.Sequence[Measurements]],
     goroutine_stacks: t.Sequence[Row] = (),
 ) -> Row:
     """``measurements.leaks`` from what each round measured, and from what the hosts said before it and after each.
@@ -80,16 +83,17 @@ def leaks(
     """
     churned = [0]
     for one in rounds:
-        churned.append(churned[-1] + int(one["deleted"]))
+        churned.append(churned[-1] + int(require(one, "deleted")))
     if not churned[-1]:
         return {}
     last = rounds[-1]
+    unavailable: list[str] = []
     found: Row = {
         "rounds": len(rounds),
         "churned": churned[-1],
         # Of the worst round: the next one deletes them once more.
-        "service_records": _exact(max(one["services_left"] for one in rounds), churned[-1], "services"),
-        "container_records": _exact(last["orphans"], churned[-1], "records"),
+        "service_records": _exact(max(require(one, "services_left") for one in rounds), churned[-1], "services"),
+        "container_records": _exact(require(last, "orphans"), churned[-1], "records"),
         "still_running": last["running"],
         "points": [
             {"churned": total, **{name: one[name] for name in ("records_left", "orphans", "running")}}
@@ -99,62 +103,60 @@ def leaks(
         "goroutine_stacks": list(goroutine_stacks),
         "unavailable": [],
     }
-    moments = [_by_process(moment, found["unavailable"]) for moment in footprints[: len(churned)]]
+    moments = [_by_process(moment, unavailable) for moment in footprints[: len(churned)]]
     processes: dict[tuple[str, str], list[tuple[int, Row]]] = {}
     for key in dict.fromkeys(key for moment in moments for key in moment):
         seen = [(total, moment[key]) for total, moment in zip(churned, moments, strict=False) if key in moment]
         if len({(row["pid"], row["start"]) for _total, row in seen}) > 1:
-            found["unavailable"].append(
+            unavailable.append(
                 f"{key[1]} cannot be checked for leaks: it was restarted between the measurements."
             )
         else:
             processes[key] = seen
-    found["held"] = list(_held(processes))
+    found["held"] = held = list(_held(processes))
     expected = _expected(footprints, moments)
-    found["unreadable"] = [
-        {**row, "host": (result.get("item") or {}).get("host", "")}
+    found["unreadable"] = unreadable = [
+        {**row, "host": text_at(result, "item.host")}
         for result in chain.from_iterable(footprints)
-        for row in result.get("unreadable") or []
+        for row in rows_at(result, "unreadable")
     ]
     for name, things in JUDGED.items():
-        rows = [row for row in found["held"] if row["what"] in things]
+        rows = [row for row in held if row["what"] in things]
         worst = _worst(rows)
         found[name] = worst and worst | _gaps(rows, expected, len(churned), of_managers=things != COUNTED)
-        if worst and any(row["source"] == PROFILES.get(name) for row in found["unreadable"]):
-            found[name] = {"coverage": "unreadable records", **found[name], "complete": False}
-    found["unavailable"] = list(dict.fromkeys(found["unavailable"]))
+        if worst and any(row["source"] == PROFILES.get(name) for row in unreadable):
+            found[name] = {"coverage": "unreadable records", **tree_at(found, name), "complete": False}
+    found["unavailable"] = list(dict.fromkeys(unavailable))
     return found
 
 
-def _by_process(results: t.Iterable[t.Mapping[str, t.Any]], notes: list[str]) -> dict[tuple[str, str], Row]:
+def _by_process(results: t.Iterable[Measurements], notes: list[str]) -> dict[tuple[str, str], Row]:
     """Rows by host and name of a process."""
     rows: dict[tuple[str, str], Row] = {}
     for result in results:
         if result.get("skipped"):
             continue
-        item = result.get("item")
-        host = str(item["host"]) if isinstance(item, dict) and "host" in item else "a host"
+        host = text_at(result, "item.host") or "a host"
         if "rows" not in result:
             reason = " ".join(str(result.get("msg") or "the host did not answer").split()).rstrip(".")
             notes.append(f"The processes on {host} cannot be checked for leaks: {reason}.")
             continue
-        rows |= {(host, row["name"]): row for row in result["rows"]}
-        notes += result.get("unavailable") or []
+        rows |= {(host, text_at(row, "name")): row for row in rows_at(result, "rows")}
+        notes += texts_at(result, "unavailable")
     return rows
 
 
 def _expected(
-    footprints: t.Sequence[t.Sequence[t.Mapping[str, t.Any]]], moments: list[dict[tuple[str, str], Row]]
+    footprints: t.Sequence[t.Sequence[Measurements]], moments: list[dict[tuple[str, str], Row]]
 ) -> dict[tuple[str, str], str]:
     """The kind of each process that should have been seen, by host and name."""
-    kinds = {key: row["kind"] for moment in moments for key, row in moment.items()}
+    kinds = {key: text_at(row, "kind") for moment in moments for key, row in moment.items()}
     for result in chain.from_iterable(footprints):
-        item = result.get("item") or {}
         # A worker that never shows beside a manager is a part of it (Warren's hybrid mode).
-        hybrid = any(row["kind"] == "manager" for row in result.get("rows", []))
-        for process in item.get("processes", []):
+        hybrid = any(row["kind"] == "manager" for row in rows_at(result, "rows"))
+        for process in rows_at(result, "item.processes"):
             if process["kind"] == "manager" or (process["kind"] == "worker" and not hybrid):
-                kinds[item["host"], process["name"]] = process["kind"]
+                kinds[text_at(result, "item.host"), text_at(process, "name")] = text_at(process, "kind")
     return kinds
 
 
@@ -162,7 +164,7 @@ def _gaps(rows: list[Row], expected: dict[tuple[str, str], str], looks: int, *, 
     """``{coverage, complete}`` where a process is missing from a look; workers count if any of them has the figure."""
     kinds = {row["kind"] for row in rows} | ({"manager"} if of_managers else set())
     wanted = sum(kind in kinds for kind in expected.values())
-    seen = len({(row["host"], row["process"]) for row in rows if len(row["points"]) == looks})
+    seen = len({(row["host"], row["process"]) for row in rows if len(list_at(row, "points")) == looks})
     return (
         {} if seen >= wanted else {"coverage": f"{seen} of {many(wanted, 'process', 'processes')}", "complete": False}
     )
@@ -177,7 +179,7 @@ def _held(processes: t.Mapping[tuple[str, str], list[tuple[int, Row]]]) -> t.Ite
         services = used[-1][0] - used[0][0]
         if thing.name in COUNTED:
             figure = _exact(found[-1][1] - found[0][1], found[-1][0] - found[0][0], thing.unit)
-            course = "grows" if figure["value"] > 0 else ""
+            course = "grows" if require(figure) > 0 else ""
         else:
             rise, low, high = _slope(used)
             figure = dict(number(rise, thing.unit, services, low, high))
@@ -198,7 +200,7 @@ def _held(processes: t.Mapping[tuple[str, str], list[tuple[int, Row]]]) -> t.Ite
 
 
 def _points(seen: list[tuple[int, Row]], thing: Thing) -> Points:
-    return [(total, row[thing.name] / thing.size) for total, row in seen if row.get(thing.name) is not None]
+    return [(total, require(row, thing.name) / thing.size) for total, row in seen if row.get(thing.name) is not None]
 
 
 def _slope(points: Points, confidence: float = 0.95, grain: float = 0.0) -> tuple[float, float | None, float | None]:
@@ -257,23 +259,23 @@ def _worst(rows: list[Row]) -> Row | None:
     ``low`` is above 0 only where a leak is named. None where no process has an interval, as after one round. What fills
     up counts in ``high`` alone: it is no leak, but it can hide one.
     """
-    figures = [row["per_service"] for row in rows]
+    figures = [tree_at(row, "per_service") for row in rows]
     lows = [
         low if row["grew"] else min(low, 0.0)
-        for row, low in ((row, row["per_service"]["low"]) for row in rows)
+        for row, low in ((row, value_at(row, "per_service.low")) for row in rows)
         if low is not None
     ]
     if not lows:
         return None
-    highs = [figure["high"] for figure in figures]
+    highs = [high.value for figure in figures if (high := read(figure, "high"))]
     filling = [row["process"] for row in rows if row["fills"]]
     return {
         **({"coverage": f"{filling[0]} fills up"} if filling else {}),
-        "value": max(0.0 if row["fills"] else row["per_service"]["value"] for row in rows),
+        "value": max(0.0 if row["fills"] else require(row, "per_service") for row in rows),
         "unit": figures[0]["unit"],
         "low": max(lows),
-        "high": None if None in highs else max(highs),
-        "n": min(figure["n"] for figure in figures),
+        "high": max(highs) if len(highs) == len(figures) else None,
+        "n": min(int(require(figure, "n")) for figure in figures),
     }
 
 

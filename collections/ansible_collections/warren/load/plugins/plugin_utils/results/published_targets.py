@@ -5,6 +5,9 @@
 
 from __future__ import annotations
 
+from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
+from .model import Measurements
+
 import math
 import re
 import typing as t
@@ -12,70 +15,68 @@ from collections.abc import Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
-Data = Mapping[str, t.Any]
-Number = dict[str, t.Any]
 
 
-def measured(measurements: Data) -> dict[str, Number]:
+def measured(measurements: Measurements) -> dict[str, Measurements]:
     """``measurements.published``: those of the values that the run has evidence for."""
-    resources = measurements.get("resources") or {}
-    managers = resources.get("managers") or []
+    resources = tree_at(measurements, "resources")
+    managers = rows_at(resources, "managers")
     found = {
-        "busiest_worker": _busiest_worker(measurements.get("await") or {}),
-        "request_rate": _request_rate(measurements.get("throughput") or {}),
-        "manager_cpu": _cpu(managers, resources.get("manager_rss_max")),
-        "worker_cpu": _cpu(resources.get("workers") or [], resources.get("worker_rss_max")),
+        "busiest_worker": _busiest_worker(tree_at(measurements, "await")),
+        "request_rate": _request_rate(tree_at(measurements, "throughput")),
+        "manager_cpu": _cpu(managers, tree_at(resources, "manager_rss_max")),
+        "worker_cpu": _cpu(rows_at(resources, "workers"), tree_at(resources, "worker_rss_max")),
         "raft_apply_p99": _slowest_p99(managers, "warren_raft_apply_duration_seconds", "log entry", "log entries"),
         "reconciliation_p99": _slowest_p99(managers, "warren_reconciliation_duration_seconds", "cycle", "cycles"),
     }
     return {name: value for name, value in found.items() if value}
 
 
-def _busiest_worker(awaited: Data) -> Number | None:
+def _busiest_worker(awaited: Measurements) -> Measurements | None:
     """The share of the run's containers on the worker that has the most."""
-    counts = list((awaited.get("placement") or {}).values())
+    counts = list(counts_at(awaited, "placement").values())
     if not counts:
         return None
-    workers = max(len(counts), awaited.get("nodes_ready") or 0)
+    workers = max(len(counts), count_at(awaited, "nodes_ready") or 0)
     found = {"value": 100 * max(counts) / sum(counts), "unit": "%", "coverage": many(workers, "worker")}
     if workers < 2:
         found["unjudged"] = "the cluster has one worker"
     return found
 
 
-def _request_rate(throughput: Data) -> Number | None:
+def _request_rate(throughput: Measurements) -> Measurements | None:
     """The highest rate of correct answers. It is a lower bound unless the server was the limit."""
-    rate = throughput.get("highest_rate") or {}
+    rate = tree_at(throughput, "highest_rate")
     if rate.get("value") is None:
         return None
-    limit = (throughput.get("limit") or {}).get("of")
+    limit = text_at(throughput, "limit.of")
     if limit in ("server", "streams"):
         return dict(rate)
     return {**rate, "at_least": True, "high": None, "coverage": f"limited by the {limit}"}
 
 
-def _cpu(processes: Sequence[Data], watched: Data | None) -> Number | None:
+def _cpu(processes: Sequence[Measurements], watched: Measurements) -> Measurements | None:
     """The mean CPU use of the busiest process. ``watched``: a total that says whether all of them were seen."""
-    shares = [value for row in processes if (value := (row.get("cpu_share") or {}).get("value")) is not None]
+    shares = [value for row in processes if (value := value_at(row, "cpu_share")) is not None]
     if not shares:
         return None
-    complete = len(shares) == len(processes) and (watched or {}).get("complete", True)
+    complete = len(shares) == len(processes) and watched.get("complete", True)
     coverage = "of one core" if complete else "of one core; not every process was sampled"
     return {"value": max(shares), "unit": "%", "coverage": coverage, "complete": complete}
 
 
-def _slowest_p99(managers: Sequence[Data], metric: str, *noun: str) -> Number | None:
+def _slowest_p99(managers: Sequence[Measurements], metric: str, *noun: str) -> Measurements | None:
     """The highest p99 that a manager's own histogram shows for the time of the run."""
-    known = [found for row in managers if (found := _p99(row.get("metrics") or {}, metric, *noun))]
-    return max(known, key=lambda found: found["value"], default=None)
+    known = [found for row in managers if (found := _p99(tree_at(row, "metrics"), metric, *noun))]
+    return max(known, key=require, default=None)
 
 
-def _p99(metrics: Data, metric: str, *noun: str) -> Number | None:
+def _p99(metrics: Measurements, metric: str, *noun: str) -> Measurements | None:
     """Interpolated as Prometheus does. Its interval is the bucket; past the last bucket it is a lower bound."""
     series = {name: values for name, values in metrics.items() if name.startswith(f"{metric}_")}
-    if any(values["end"] < values["max"] for values in series.values()):
+    if any(require(values, "end") < require(values, "max") for values in series.values()):
         return None  # the process restarted, and its counters with it
-    gained = {name: values["end"] - values["start"] for name, values in series.items()}
+    gained = {name: require(values, "end") - require(values, "start") for name, values in series.items()}
     pattern = re.compile(rf'{metric}_bucket\{{le="(\+Inf|\d+(?:\.\d*)?(?:e[+-]?\d+)?)"\}}')
     buckets = sorted((float(match[1]), count) for name, count in gained.items() if (match := pattern.fullmatch(name)))
     if not buckets or buckets[-1][0] != math.inf or buckets[-1][1] <= 0:

@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+from .measurement import tree_at
+
 import contextlib
 import functools
 import os
@@ -17,6 +19,10 @@ from ansible.template import Templar
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, Secrets, is_distinct, is_secret
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 
+if t.TYPE_CHECKING:
+    from ansible.executor.task_result import CallbackTaskResult
+    from ansible.playbook.play import Play
+
 __all__ = ["REMOVED", "Gathered", "Secrets", "is_secret", "known_to", "masked_verdict", "values_in"]
 
 DEPTH = 8  # levels of a variable that are searched
@@ -26,7 +32,7 @@ _is_secret = functools.lru_cache(maxsize=16384)(is_secret)
 
 
 def values_in(
-    variables: t.Mapping[str, t.Any], template: t.Callable[[t.Any], t.Any] = lambda value: value
+    variables: t.Mapping[str, object], template: t.Callable[[object], object] = lambda value: value
 ) -> list[str]:
     """The values of all variables and nested keys whose names say that they are secret.
 
@@ -39,7 +45,7 @@ def values_in(
     return found
 
 
-def _named(value: t.Any, depth: int) -> t.Iterator[t.Any]:
+def _named(value: dict[str, object] | t.Sequence[object], depth: int) -> t.Iterator[object]:
     """What a dictionary or list holds under secret names."""
     for name, entry in value.items() if isinstance(value, dict) else enumerate(value):
         if isinstance(name, str) and _is_secret(name):
@@ -48,7 +54,7 @@ def _named(value: t.Any, depth: int) -> t.Iterator[t.Any]:
             yield from _named(entry, depth - 1)
 
 
-def _texts(value: t.Any, found: list[str]) -> None:
+def _texts(value: object, found: list[str]) -> None:
     if isinstance(value, dict):
         for entry in value.values():
             _texts(entry, found)
@@ -59,24 +65,29 @@ def _texts(value: t.Any, found: list[str]) -> None:
         found.append(str(value))
 
 
-def known_to(task_vars: t.Mapping[str, t.Any], template: t.Callable[[t.Any], t.Any]) -> Secrets:
+def known_to(task_vars: t.Mapping[str, object], template: t.Callable[[object], object]) -> Secrets:
     """What a task knows to be secret: its own variables, those of every host, and the controller's environment."""
     return Secrets({*values_in(task_vars, template), *_everywhere(task_vars)}, _names(task_vars))
 
 
-def _everywhere(task_vars: t.Mapping[str, t.Any]) -> t.Iterator[str]:
+def _everywhere(task_vars: t.Mapping[str, object]) -> t.Iterator[str]:
     yield from values_in(os.environ)
-    hosts = task_vars.get("hostvars") or {}
+    hosts = _hostvars(task_vars)
     for host in hosts:
         yield from values_in(*ansible_compat.raw_host_vars(hosts, host))
 
 
-def _names(task_vars: t.Mapping[str, t.Any]) -> set[str]:
+def _names(task_vars: t.Mapping[str, object]) -> set[str]:
     """What hosts and groups are called, which no text can do without."""
-    return {str(name) for name in (*(task_vars.get("hostvars") or {}), *(task_vars.get("groups") or {}))}
+    return {str(name) for name in (*_hostvars(task_vars), *tree_at(task_vars, "groups"))}
 
 
-def masked_verdict(result: t.Any) -> str:
+def _hostvars(task_vars: t.Mapping[str, object]) -> t.Mapping[str, t.Mapping[str, object]]:
+    found = task_vars.get("hostvars")
+    return found if isinstance(found, t.Mapping) else {}
+
+
+def masked_verdict(result: CallbackTaskResult) -> str:
     """The verdict line of a task that prints it, if Ansible has masked a part of it. Otherwise empty.
 
     ansible-core 2.22 masks every vaulted value, even "pass" or "load", in results and in Display. Scripts read this
@@ -95,7 +106,7 @@ class Gathered:
         self._tasks: set[str] = set()
         self._secrets = Secrets()
 
-    def learn(self, play: t.Any, result: t.Any) -> None:
+    def learn(self, play: Play | None, result: CallbackTaskResult) -> None:
         """Before what a task said is shown: the variables of its host and, once a task, of all others."""
         if play is None:
             return

@@ -5,21 +5,23 @@
 
 from __future__ import annotations
 
+from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
+from .model import Measurements, Record
+
 import typing as t
 from collections.abc import Iterable, Iterator, Mapping
 
 MAX_EXAMPLES = 5
 
-Data = Mapping[str, t.Any]
 
 
-def measured(records: Iterable[Data]) -> dict[str, t.Any]:
+def measured(records: Iterable[Record]) -> Measurements:
     """The totals over the results of all steps and rounds; empty if none of them checks replies."""
     parts = [part for record in records for part in _summaries(record.get("measurements"))]
     if not parts:
         return {}
-    answered, checked, wrong = (sum(part.get(key) or 0 for part in parts) for key in ("answered", "checked", "wrong"))
-    examples = list(dict.fromkeys(text for part in parts for text in part.get("examples") or []))[:MAX_EXAMPLES]
+    answered, checked, wrong = (sum(count_at(part, key) or 0 for part in parts) for key in ("answered", "checked", "wrong"))
+    examples = list(dict.fromkeys(text for part in parts for text in texts_at(part, "examples")))[:MAX_EXAMPLES]
     coverage = f"{checked} checked" if checked == answered else f"{checked} of {answered} checked"
     count = {"value": wrong, "unit": "calls", "low": None, "high": None, "n": checked, "coverage": coverage}
     return {
@@ -30,10 +32,10 @@ def measured(records: Iterable[Data]) -> dict[str, t.Any]:
     }
 
 
-def _summaries(measurements: t.Any) -> Iterator[Data]:
+def _summaries(measurements: object) -> Iterator[Measurements]:
     """Every ReplyChecks.summary() within the measurements of one step."""
     for key, value in measurements.items() if isinstance(measurements, Mapping) else ():
-        if key == "replies" and isinstance(value, Mapping):
+        if key == "replies" and isinstance(value, dict):
             yield value
         else:
             yield from _summaries(value)

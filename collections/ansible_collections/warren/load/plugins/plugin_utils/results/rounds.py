@@ -9,6 +9,9 @@ Counts are added up, spreads are those of the worst round, and details are those
 
 from __future__ import annotations
 
+from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
+from .model import Measurements, Record
+
 from .model import Record
 
 import typing as t
@@ -16,7 +19,7 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 
-Row = dict[str, t.Any]
+Row = Measurements
 
 ADDED = (
     *("services", "created", "found", "failed", "ambiguous", "left_out", "attempts", "retries", "duration", "stalled"),
@@ -48,7 +51,7 @@ def over_rounds(results: t.Sequence[Record]) -> Record:
     }
 
 
-def in_rounds(measurements: t.Any) -> bool:
+def in_rounds(measurements: object) -> bool:
     """Whether the creates and containers of these measurements are those of several rounds."""
     found = measurements if isinstance(measurements, dict) else {}
     return "settle" in found or (isinstance(found.get("create"), dict) and "round_times" in found["create"])
@@ -64,64 +67,63 @@ def _measurements(rounds: list[Row]) -> Row:
     found = dict(rounds[-1])
     if moments := [name for name in MOMENTS if name in found]:
         found["round_times"] = [{name: one[name] for name in moments} for one in rounds]
-    if reads := [one["reads"] for one in rounds if one.get("reads")]:
+    if reads := _subtrees(rounds, "reads"):
         found["reads"] = _reads(reads)
-    if deletes := [one["delete_time"] for one in rounds if one.get("delete_time")]:
+    if deletes := _subtrees(rounds, "delete_time"):
         found["delete_time"] = _worst(deletes)
-    if "orphans" in found:  # phase settle counts what is left of all rounds
-        return found | {name: sum(one[name] for one in rounds) for name in ("deleted", "duration")}
+    if "orphans" in found:  # the settle phase counts the leftovers of all rounds
+        return found | {name: _total(rounds, name) for name in ("deleted", "duration")}
     for name in found:
-        values = [one[name] for one in rounds if one.get(name) is not None]
         if name in ADDED:
-            found[name] = sum(values) if values else None
+            found[name] = _total(rounds, name)
         elif name in COUNTS:
-            found[name] = dict(sum(map(Counter, values), Counter()).most_common())
-        elif name in SPREADS and values:
-            found[name] = _worst(values)
-        elif name in RESOLUTIONS and values:
-            found[name] = max(values, key=lambda one: one["value"] or 0.0)
+            found[name] = _counted(rounds, name)
+        elif name in SPREADS and (spreads := _subtrees(rounds, name)):
+            found[name] = _worst(spreads)
+        elif name in RESOLUTIONS and (resolutions := _subtrees(rounds, name)):
+            found[name] = max(resolutions, key=rank)
     if "settled" in found:
         found["settled"] = all(one["settled"] for one in rounds)
-        found["missing"] = _told([one["missing"] for one in rounds])
-        found["last_running"] = None  # rounds lie between the first create and this
-        found["poll_share"] = 100 * found["poll_time"] / found["duration"] if found["duration"] else None
+        found["missing"] = _told([texts_at(one, "missing") for one in rounds])
+        found["last_running"] = None  # the time since the first create would span several rounds
+        duration = value_at(found, "duration")
+        found["poll_share"] = 100 * require(found, "poll_time") / duration if duration else None
     if "first_sent" in found:
-        found["first_sent"] = min((one["first_sent"] for one in rounds if one["first_sent"] is not None), default=None)
+        found["first_sent"] = min((sent.value for one in rounds if (sent := read(one, "first_sent"))), default=None)
         found |= _rates(rounds)
     return found
 
 
 def _rates(rounds: list[Row]) -> Row:
-    """``rate`` and ``server_rate`` of the rounds that were not held back by a cap, or else of all."""
-    free = [one for one in rounds if not (one.get("rate") or {}).get("capped")]
-    there, spent, unstalled = 0, 0.0, 0.0
-    for one in free or rounds:
-        created = one["created"] + one["found"]
-        planned = (created + one.get("failed", 0)) / one["rate_planned"] if one.get("rate_planned") else 0.0
-        there += created
-        spent += max(one["duration"] or 0.0, planned)
-        unstalled += max((one["duration"] or 0.0) - (one.get("stalled") or 0.0), planned)
-    rate = number(there / spent if spent else None, "1/s", there)
-    if not free:
-        rate["capped"] = rounds[-1]["rate"]["capped"]
-    return {"rate": rate, "server_rate": number(there / max(unstalled, 1e-6) if spent else None, "1/s", there)}
+    """Return ``rate`` and ``server_rate`` over the rounds that were not capped, or over all if all were capped."""
+    uncapped = [one for one in rounds if not lookup(one, "rate.capped")]
+    total, spent, unstalled = 0, 0.0, 0.0
+    for one in uncapped or rounds:
+        created = int(require(one, "created") + require(one, "found"))
+        pace, duration = value_at(one, "rate_planned"), value_at(one, "duration") or 0.0
+        planned = (created + (count_at(one, "failed") or 0)) / pace if pace else 0.0
+        total += created
+        spent += max(duration, planned)
+        unstalled += max(duration - (value_at(one, "stalled") or 0.0), planned)
+    rate = number(total / spent if spent else None, "1/s", total)
+    if not uncapped:
+        rate["capped"] = text_at(rounds[-1], "rate.capped")
+    return {"rate": rate, "server_rate": number(total / max(unstalled, 1e-6) if spent else None, "1/s", total)}
 
 
 def _reads(rounds: list[Row]) -> Row:
-    """The reads beside the writes: each statistic is that of the round in which it was worst."""
-    found = dict(max(rounds, key=lambda one: _slowest(one["response_time"])))
+    """Merge the reads that ran during the writes, taking each statistic from the round in which it was worst."""
+    found = dict(max(rounds, key=lambda one: _slowest(tree_at(one, "response_time"))))
     for spread in ("response_time", "server_time"):
-        found[spread] = {
-            name: max((one[spread][name] for one in rounds), key=lambda one: one["value"]) for name in found[spread]
-        }
-    found["errors"] = dict(sum((Counter(one["errors"]) for one in rounds), Counter()).most_common())
-    return found | {name: sum(one[name] for one in rounds) for name in ("calls", "ok", "error_count")}
+        found[spread] = {name: max(_subtrees(rounds, f"{spread}.{name}"), key=rank) for name in tree_at(found, spread)}
+    found["errors"] = _counted(rounds, "errors")
+    return found | {name: _total(rounds, name) for name in ("calls", "ok", "error_count")}
 
 
 def _worst(spreads: list[Row]) -> Row:
-    """The slowest spread. It is incomplete if that of any round is, and a lower bound if that of any round is."""
+    """Return the slowest spread, with the caveats of all rounds. See with_gaps()."""
     worst = max(spreads, key=_slowest)
-    return {name: with_gaps(one, (spread.get(name, {}) for spread in spreads)) for name, one in worst.items()}
+    return {name: with_gaps(tree_at(one), _subtrees(spreads, name)) for name, one in worst.items()}
 
 
 def with_gaps(figure: Row, others: t.Iterable[Row]) -> Row:
@@ -136,6 +138,25 @@ def with_gaps(figure: Row, others: t.Iterable[Row]) -> Row:
 
 
 def _slowest(spread: Row) -> list[float]:
-    """By its 99th percentile, then by its maximum, as of few there is only that."""
-    values = [spread[name]["value"] for name in ("p99", "max")]
-    return [-1.0 if value is None else value for value in values]
+    """Return a sort key: the p99, then the maximum, which is all that a small sample has."""
+    return [rank(spread[name]) for name in ("p99", "max")]
+
+
+def rank(figure: object) -> float:
+    """Return a sort key for a duration. A missing duration sorts first."""
+    value = value_at(figure)
+    return -1.0 if value is None else value
+
+
+def _subtrees(rounds: list[Row], path: str) -> list[Row]:
+    return [found for one in rounds if (found := tree_at(one, path))]
+
+
+def _total(rounds: list[Row], name: str) -> float | None:
+    """Return the sum over the rounds, or None if no round has a value. A sum of counts stays an integer."""
+    values = [value for one in rounds if isinstance(value := one.get(name), (int, float))]
+    return sum(values) if values else None
+
+
+def _counted(rounds: list[Row], name: str) -> dict[str, int]:
+    return dict(sum((Counter(counts_at(one, name)) for one in rounds), Counter()).most_common())

@@ -6,14 +6,23 @@
 
 from __future__ import annotations
 
+from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
+from .model import Host, Measurements
+
 import typing as t
 
-Answer = t.Mapping[str, t.Any]
+Answer = t.Mapping[str, object]
 
 INTERNAL = ("machine", "disk_path")  # of no use to whoever reads the results
 
 
-def tested_hosts(answers: t.Mapping[str, Answer]) -> dict[str, t.Any]:
+class TestedHosts(t.TypedDict):
+    reports: list[Measurements]
+    hosts: list[Measurements]
+    program: Measurements
+
+
+def tested_hosts(answers: t.Mapping[str, Answer]) -> TestedHosts:
     """``{reports, hosts, program}`` from what module ``host_info`` returned on each host, by its name.
 
     ``reports``: the answers of those that were asked. ``hosts``: ``environment.hosts`` of the results, with the names
@@ -28,17 +37,17 @@ def tested_hosts(answers: t.Mapping[str, Answer]) -> dict[str, t.Any]:
     }
 
 
-def _host(report: Answer, known: list[dict[str, t.Any]]) -> dict[str, t.Any]:
-    own = report["host"]
-    mates = [mate for mate in known if mate["host"]["machine"] == own["machine"]]
-    names = [mate["host"]["name"] for mate in mates]
-    names += [process["name"] for mate in mates for process in mate.get("processes", [])]
+def _host(report: Answer, known: list[Measurements]) -> Measurements:
+    own = tree_at(report, "host")
+    mates = [mate for mate in known if lookup(mate, "host.machine") == own["machine"]]
+    names = [lookup(mate, "host.name") for mate in mates]
+    names += [process["name"] for mate in mates for process in rows_at(mate, "processes")]
     return {
         **{name: value for name, value in own.items() if name not in INTERNAL},
         "shared_with": [name for name in dict.fromkeys(names) if name != own["name"]],
     }
 
 
-def _programs(report: Answer) -> list[dict[str, t.Any]]:
-    processes = report.get("processes", [])
-    return [process["program"] for process in processes if process["kind"] == "manager" and process["program"]]
+def _programs(report: Answer) -> list[Measurements]:
+    processes = rows_at(report, "processes")
+    return [tree_at(process, "program") for process in processes if process["kind"] == "manager" and process["program"]]

@@ -10,71 +10,68 @@ interval (``environment.hosts[].clock_offset``); its middle is taken off, and ha
 
 from __future__ import annotations
 
+from .fault_records import Fault, NodeChange, Outage, Period, Probe, Recovery
+
+from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
+from .model import Interval, Measurements, Timeline
+
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import NODE_DOWN_WITHIN
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, SILENCING
 from ansible_collections.warren.load.plugins.module_utils.stats.outages import elected
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, number
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-    Row = Mapping[str, t.Any]
+    Row = Mapping[str, object]
 
 BEFORE = 0.5  # seconds by which an outage may seem to end before its fault, where the host's clock was not compared
 SOON = 2.0  # seconds: an outage that begins later than this after the loss of a manager is not that loss's
 
 
 def offsets(hosts: Iterable[Row], generator: str) -> dict[str, tuple[float, float]]:
-    """``{host: (s ahead of the generator's clock, within so many s)}`` from ``environment.hosts``."""
-    known = {
-        str(host.get("name")): host["clock_offset"]
-        for host in hosts
-        if isinstance(host.get("clock_offset"), dict) and host["clock_offset"].get("value") is not None
-    }
-    base = known.get(generator, {"value": 0.0, "low": 0.0, "high": 0.0})
-    return {name: (offset["value"] - base["value"], _half(offset) + _half(base)) for name, offset in known.items()}
+    """Return each host's clock offset from the generator and its uncertainty, in seconds. See ``environment.hosts``."""
+    known = {str(host.get("name")): offset for host in hosts if (offset := read(host, "clock_offset"))}
+    base = known.get(generator, Value(0.0))
+    return {name: (offset.value - base.value, _half(offset) + _half(base)) for name, offset in known.items()}
 
 
-def on_one_clock(faults: Sequence[Row], ahead: Mapping[str, tuple[float, float]]) -> list[dict[str, t.Any]]:
-    """The faults as the task `fault` returned them, each with ``host``, in Unix s of the generator, in order.
-
-    ``uncertainty`` is in s; None where the host's clock was not compared.
-    """
-    rows = []
+def on_one_clock(faults: Sequence[Row], ahead: Mapping[str, tuple[float, float]]) -> list[Fault]:
+    """Convert the results of the ``fault`` task, each with its ``host``, to the generator's clock, and sort them."""
+    rows: list[Fault] = []
     for fault in faults:
-        if fault.get("began") is None:
+        began = value_at(fault, "began")
+        if began is None:
             continue
-        # Hosts of the generator's own machine have its clock.
-        shift, within = (
-            (0.0, 0.0) if fault.get("own_clock") is False else ahead.get(str(fault.get("host")), (0.0, None))
-        )
-        over = None if fault.get("kind") in FATAL else fault.get("ended")  # to be dead is not undone
-        rows.append(
-            {
-                **{key: fault.get(key) for key in ("kind", "target", "host", "undone_by", "outcome")},
-                "start": round(fault["began"] - shift, 4),
-                "end": None if over is None else round(over - shift, 4),
-                "uncertainty": None if within is None else round(within, 4),
-            }
-        )
+        host = text_at(fault, "host")
+        # Hosts on the generator's machine share its clock.
+        shift, within = (0.0, 0.0) if fault.get("own_clock") is False else ahead.get(host, (0.0, None))
+        over = None if fault.get("kind") in FATAL else value_at(fault, "ended")  # a kill is never undone
+        described = {key: fault.get(key) for key in ("kind", "target", "host", "undone_by", "outcome")}
+        times = {
+            "start": round(began - shift, 4),
+            "end": None if over is None else round(over - shift, 4),
+            "uncertainty": None if within is None else round(within, 4),
+        }
+        rows.append(t.cast("Fault", described | times))
     return sorted(rows, key=lambda row: row["start"])
 
 
-def timeline(zero: float, faults: Sequence[Row], measured: Row) -> dict[str, t.Any]:
+def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
     """``timeline`` of the results: ``{zero, intervals}``, see docs/results.schema.json.
 
     ``zero`` is the run's begin in Unix s; ``faults`` are on_one_clock()'s; ``measured`` are the measurements of the
     run, of which what was not measured is left out.
     """
-    intervals = [_interval(zero, "fault", fault["kind"], fault["target"], fault) for fault in faults]
+    intervals = [_interval(zero, "fault", text_at(fault, "kind"), text_at(fault, "target"), fault) for fault in faults]
     for phase, (start, end) in _BOUNDS.items():
-        told = measured.get(phase) or {}
+        told = tree_at(measured, phase)
         if told.get(start) is not None:
             row = {"start": told[start], "end": told.get(end)}
             intervals.append(_interval(zero, "phase", phase, None, row))
-    if probe := measured.get("probe"):
+    if probe := t.cast("Probe | None", measured.get("probe")):
         intervals += [_interval(zero, "outage", "writes", None, one) for one in probe["writes"]["outages"]]
         intervals += [
             _interval(zero, "outage", "reads", manager["name"], one)
@@ -82,10 +79,10 @@ def timeline(zero: float, faults: Sequence[Row], measured: Row) -> dict[str, t.A
             for one in manager["outages"]
         ]
         intervals += [_interval(zero, "leader", "acknowledges writes", one["leader"], one) for one in probe["terms"]]
-    if recovery := measured.get("recovery"):
+    if recovery := t.cast("Recovery | None", measured.get("recovery")):
         intervals += [_interval(zero, "node", "down", name, row) for name, row in _down(recovery["changes"])]
         if faults and recovery["touched"]:
-            row = {"start": min(fault["start"] for fault in faults), "end": recovery["restored_at"]}
+            row = {"start": min(require(fault, "start") for fault in faults), "end": recovery["restored_at"]}
             intervals.append(_interval(zero, "replicas", "not all run", None, row))
     return {"zero": round(zero, 4), "intervals": sorted(intervals, key=lambda one: (one["start"], one["kind"]))}
 
@@ -99,7 +96,7 @@ _BOUNDS = {
 }
 
 
-def _down(changes: Sequence[Row]) -> Iterator[tuple[str, Row]]:
+def _down(changes: Sequence[NodeChange]) -> Iterator[tuple[str, Period]]:
     """Each time that a node was down, in the order in which it ended; ``end`` None where it stayed so."""
     since: dict[str, float] = {}
     for change in changes:
@@ -112,7 +109,7 @@ def _down(changes: Sequence[Row]) -> Iterator[tuple[str, Row]]:
         yield name, {"start": start, "end": None}
 
 
-def failover(fault: Row, probe: Row, role: str = "") -> dict[str, t.Any]:
+def failover(fault: Fault, probe: Probe, role: str = "") -> Measurements:
     """What the loss of a manager cost, as ``measurements.failover``: ``fault`` is one of on_one_clock()'s rows.
 
     ``election`` is the time until another manager named a new leader, ``first_write`` the time until that one
@@ -141,7 +138,7 @@ def failover(fault: Row, probe: Row, role: str = "") -> dict[str, t.Any]:
         "later_outage": number(max((one["seconds"] for one in later), default=None), "s", len(later)),
         "recovered": all(one["end"] is not None for one in probe["writes"]["outages"]),
         "read_outage": number(
-            max((one["longest_outage"]["value"] for one in others), default=None),
+            max((require(one, "longest_outage") for one in others), default=None),
             "s",
             sum(one["outage_count"] for one in others),
         ),
@@ -152,7 +149,7 @@ def failover(fault: Row, probe: Row, role: str = "") -> dict[str, t.Any]:
     }
 
 
-def _caused(fault: Row, outages: Sequence[Row], finest: float) -> tuple[list[Row], list[Row]]:
+def _caused(fault: Fault, outages: Sequence[Outage], finest: float) -> tuple[list[Outage], list[Outage]]:
     """Outages that the fault caused, and those that came later: who is silent is missed at once, or not at all."""
     since, within = float(fault["start"]), fault.get("uncertainty")
     begin = since - (BEFORE if within is None else within + finest)
@@ -161,7 +158,7 @@ def _caused(fault: Row, outages: Sequence[Row], finest: float) -> tuple[list[Row
     return [one for one in after if one["start"] <= last], [one for one in after if one["start"] > last]
 
 
-def _led(probe: Row, moment: float) -> str:
+def _led(probe: Probe, moment: float) -> str:
     """Who led at that moment, by the last word on it: a write's acknowledgement, or what a manager said; or empty."""
     claims = [
         *((min(term["end"], moment), term["leader"]) for term in probe["terms"] if term["start"] <= moment),
@@ -177,22 +174,22 @@ def measured(
     generator: str = "",
     recovery: Row | None = None,
     role: str = "",
-) -> dict[str, t.Any]:
-    """``faults``, where a manager was hit and probed ``failover``, with ``recovery`` ``loss``; see failover.yml."""
+) -> Measurements:
+    """Return ``faults``, plus ``failover`` if a probed manager was hit, plus ``loss`` if ``recovery`` is given."""
     rows = on_one_clock(faults, offsets(hosts, generator))
-    found: dict[str, t.Any] = {"faults": {"count": len(rows), "faults": rows}}
-    probed = [manager["name"] for manager in probe["managers"]] if probe else []
-    hit = next((row for row in rows if row["target"] in probed), None)
-    if hit and probe:
-        hit.update(_seen(hit, probe))
-    if hit and probe:
-        found["failover"] = failover(hit, probe, role)
+    found: Measurements = {"faults": {"count": len(rows), "faults": rows}}
+    probed = [text_at(manager, "name") for manager in rows_at(probe, "managers")]
+    if hit := next((row for row in rows if row["target"] in probed), None):
+        polls = t.cast("Probe", probe)
+        if refined := _seen(hit, polls):
+            hit["start"], hit["uncertainty"] = refined
+        found["failover"] = failover(hit, polls, role)
     if rows and recovery:
-        found["loss"] = loss(rows, recovery, probed)
+        found["loss"] = loss(rows, t.cast("Recovery", recovery), probed)
     return found
 
 
-def loss(faults: Sequence[Row], recovery: Row, managers: Sequence[str] = ()) -> dict[str, t.Any]:
+def loss(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str] = ()) -> Measurements:
     """What faults cost workers and containers, as ``measurements.loss``: ``faults`` are on_one_clock()'s rows.
 
     ``undetected`` counts those that are none of ``managers``, were silent for NODE_DOWN_WITHIN and yet were never taken
@@ -218,7 +215,7 @@ def loss(faults: Sequence[Row], recovery: Row, managers: Sequence[str] = ()) -> 
         and (fault["end"] is None or fault["end"] - fault["start"] >= NODE_DOWN_WITHIN)
     ]
 
-    def since(moment: float | None, n: int) -> t.Any:
+    def since(moment: float | None, n: int) -> Number:
         if moment is None or n == 0:
             return number(None, "s", 0)
         seconds = moment - began
@@ -242,47 +239,48 @@ def loss(faults: Sequence[Row], recovery: Row, managers: Sequence[str] = ()) -> 
     }
 
 
-def _seen(fault: Row, probe: Row) -> dict[str, t.Any]:
+def _seen(fault: Fault, probe: Probe) -> tuple[float, float] | None:
     """``start`` and ``uncertainty`` of a fault that silences a manager, as its last answer tells them, where finer.
 
     Whoever answers is not killed yet, and the next probe was not answered.
     """
     within = fault["uncertainty"]
     if fault["kind"] not in SILENCING or within == 0.0:
-        return {}
+        return None
     manager = next(one for one in probe["managers"] if one["name"] == fault["target"])
     found = sorted(manager["outages"], key=lambda one: abs(one["start"] - fault["start"]))
     if within is None and fault["kind"] in FATAL:
         found = [one for one in found if one["end"] is None]  # who is killed does not answer again
     for one in found[:1]:
-        finest = float(one.get("within") or probe["resolution"]["value"] / 1e3)
+        finest = float(one.get("within") or require(probe, "resolution") / 1e3)
         if within is None:
-            return {"start": one["start"], "uncertainty": round(finest, 4)}
+            return one["start"], round(finest, 4)
         low, high = fault["start"] - within, fault["start"] + within
         if low - finest <= one["start"] <= high and finest < within:
-            return {"start": round(max(low, one["start"]), 4), "uncertainty": round(finest, 4)}
-    return {}
+            return round(max(low, one["start"]), 4), round(finest, 4)
+    return None
 
 
-def _interval(zero: float, kind: str, what: str, target: str | None, row: Row) -> dict[str, t.Any]:
-    end = row.get("end")
-    return {
+def _interval(zero: float, kind: str, what: str, target: str | None, row: Row) -> Interval:
+    start, end = require(row, "start"), value_at(row, "end")
+    found: Interval = {
         "kind": kind,
         "what": what,
         "target": target,
-        "start": round(row["start"] - zero, 4),
+        "start": round(start - zero, 4),
         "end": None if end is None else round(end - zero, 4),
-        **({"uncertainty": row["uncertainty"]} if "uncertainty" in row else {}),
     }
+    if "uncertainty" in row:
+        found["uncertainty"] = value_at(row, "uncertainty")
+    return found
 
 
-def _measured(seconds: float | None, finest: float, uncertainty: float | None) -> t.Any:
+def _measured(seconds: float | None, finest: float, uncertainty: float | None) -> Number:
     if seconds is None:
         return number(None, "s", 0)
     within = uncertainty or 0.0
     return number(seconds, "s", 1, max(0.0, seconds - finest - within), seconds + within)
 
 
-def _half(offset: Row) -> float:
-    low, high = offset.get("low"), offset.get("high")
-    return 0.0 if low is None or high is None else float(high - low) / 2
+def _half(offset: Value) -> float:
+    return 0.0 if offset.low is None or offset.high is None else (offset.high - offset.low) / 2

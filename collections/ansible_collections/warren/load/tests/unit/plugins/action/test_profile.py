@@ -18,7 +18,7 @@ from ansible.template import Templar, trust_as_template
 
 from ansible_collections.warren.load.plugins.action import profile, profile_report
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.record import HERE
-from ansible_collections.warren.load.tests.unit.plugins.plugin_utils.test_profiles import row
+from ansible_collections.warren.load.tests.unit.plugins.plugin_utils.profiles.test_summary import row
 
 from .conftest import Host
 

@@ -24,7 +24,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.reports import 
 from ansible_collections.warren.load.tests.unit.fixtures.pprof import made
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.record import HERE
 
-SCHEMA = Path(__file__).parents[4] / "docs/results.schema.json"
+SCHEMA = Path(__file__).parents[5] / "docs/results.schema.json"
 FILES = {"cpu": "cpu", "heap": "heap-after", "allocs": "allocs", "goroutine": "goroutine", "mutex": "mutex"}
 STORE = "github.com/cuemby/warren/pkg/storage.(*BoltStore).ListTasks"
 SCHEDULER = "github.com/cuemby/warren/pkg/scheduler.(*Scheduler).scheduleService"

@@ -9,6 +9,9 @@ left unfinished invalid: nobody knows whether Warren would have finished with CP
 
 from __future__ import annotations
 
+from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
+from .model import Measurements
+
 import typing as t
 from collections.abc import Mapping
 
@@ -17,25 +20,24 @@ from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from . import cpu_waits
 
-Data = Mapping[str, t.Any]
 STARVED = 0.5  # seconds of waiting for a CPU in each second, summed over the threads of a process
 
 
-def marked(measurements: Data, resources: Data, clocks: Mapping[str, tuple[float, float]]) -> dict[str, t.Any]:
+def marked(measurements: Measurements, resources: Measurements, clocks: Mapping[str, tuple[float, float]]) -> Measurements:
     """A copy with the marks, also in ``steps``. ``clocks``: see timeline.offsets()."""
-    waits = cpu_waits.of_rows([*(resources.get("managers") or []), *(resources.get("others") or [])], clocks)
+    waits = cpu_waits.of_rows([*rows_at(resources, "managers"), *rows_at(resources, "others")], clocks)
 
-    def mark(phase: t.Any) -> t.Any:
-        shortage = _shortage(phase, waits) if isinstance(phase, Mapping) else ""
-        return {**phase, "cpu_shortage": shortage} if shortage else phase
+    def mark(phase: object) -> object:
+        shortage = _shortage(tree_at(phase), waits)
+        return {**tree_at(phase), "cpu_shortage": shortage} if shortage else phase
 
     found = {name: mark(phase) for name, phase in measurements.items()}
     if "steps" in found:
-        found["steps"] = {key: mark(step) for key, step in found["steps"].items()}
+        found["steps"] = {key: mark(step) for key, step in tree_at(found, "steps").items()}
     return found
 
 
-def by_phase(measurements: Data) -> dict[str, str]:
+def by_phase(measurements: Measurements) -> dict[str, str]:
     """The marks, by the name of the phase or step."""
     steps = measurements.get("steps")
     phases = {**measurements, **(steps if isinstance(steps, Mapping) else {})}
@@ -46,7 +48,7 @@ def by_phase(measurements: Data) -> dict[str, str]:
     }
 
 
-def _unfinished(phase: Data) -> cpu_waits.Span | None:
+def _unfinished(phase: Measurements) -> cpu_waits.Span | None:
     """When an await, a rollout or a cleanup ran, if it ended with work left."""
     start, end, duration = phase.get("started", phase.get("first_delete")), phase.get("ended"), phase.get("duration")
     left = phase.get("settled") is False or any(map(phase.get, ("unconverged", "services_left", "containers_left")))
@@ -57,7 +59,7 @@ def _unfinished(phase: Data) -> cpu_waits.Span | None:
     return (start, start + duration) if isinstance(start, (int, float)) else None
 
 
-def _shortage(phase: Data, waits: Mapping[str, cpu_waits.Waits]) -> str:
+def _shortage(phase: Measurements, waits: Mapping[str, cpu_waits.Waits]) -> str:
     window = _unfinished(phase)
     if window is None:
         return ""

@@ -33,7 +33,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.leaks import l
 from .test_container_lives import AWAITED, host, living, run
 from .test_leaks import moment, process, rounds
 
-SHIPPED = load_rows(yaml.safe_load((Path(__file__).parents[4] / "roles/load/files/objectives.yml").read_text()))
+SHIPPED = load_rows(yaml.safe_load((Path(__file__).parents[5] / "roles/load/files/objectives.yml").read_text()))
 PAGE = "# TYPE go_goroutines gauge\ngo_goroutines 57\nwarren_nodes_total 2\nwarren_rate NaN\n\n"
 GAP = {"source": "ctr events", "process": "", "count": 2, "example": "what is this"}
 linux = pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")

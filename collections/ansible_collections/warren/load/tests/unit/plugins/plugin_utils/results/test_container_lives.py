@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.rows import
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from ansible_collections.warren.load.plugins.plugin_utils.results.container_lives import measured
 
-SHIPPED = load_rows(yaml.safe_load((Path(__file__).parents[4] / "roles/load/files/objectives.yml").read_text()))
+SHIPPED = load_rows(yaml.safe_load((Path(__file__).parents[5] / "roles/load/files/objectives.yml").read_text()))
 AWAITED = {"await": {"expected": 3, "running": 3, "last_running": 20.0}}
 
 

@@ -12,7 +12,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.probe_results i
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
-from ansible_collections.warren.load.plugins.plugin_utils.results.probed import with_probes
+from ansible_collections.warren.load.plugins.plugin_utils.results.overall_figures import with_probes
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps
 
 

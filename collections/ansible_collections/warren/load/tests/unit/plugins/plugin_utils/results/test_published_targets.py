@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.rows import
 from ansible_collections.warren.load.plugins.plugin_utils.results.published_targets import measured
 from warren_simulator.metrics import Histogram
 
-ROWS = yaml.safe_load((Path(__file__).parents[4] / "roles/load/files/objectives.yml").read_text(encoding="utf-8"))
+ROWS = yaml.safe_load((Path(__file__).parents[5] / "roles/load/files/objectives.yml").read_text(encoding="utf-8"))
 RAFT, RECONCILE = "warren_raft_apply_duration_seconds", "warren_reconciliation_duration_seconds"
 
 

@@ -31,7 +31,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
     write,
 )
 
-SCHEMA = json.loads((Path(__file__).parents[4] / "docs/results.schema.json").read_text())
+SCHEMA = json.loads((Path(__file__).parents[5] / "docs/results.schema.json").read_text())
 VALIDATOR = jsonschema.Draft202012Validator(SCHEMA)
 
 

@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.banner import r
 from ansible_collections.warren.load.tests.unit.fixtures.pprof import made
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.record import HERE
 
-PLAYBOOKS = Path(__file__).parents[4] / "playbooks"
+PLAYBOOKS = Path(__file__).parents[5] / "playbooks"
 
 HEAP, BEFORE, CPU = (str(HERE / f"{name}.pb.gz") for name in ("heap-after", "heap-before", "cpu"))
 

@@ -9,7 +9,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.plugin_utils._run import assembly
-from ansible_collections.warren.load.plugins.plugin_utils.results import shortages
+from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_shortage as shortages
 from ansible_collections.warren.load.tests.confusion.worlds import rows
 
 STUCK = {"expected": 10_000, "running": 0, "settled": False, "nodes_ready": 100, "ended": 200, "duration": 100}

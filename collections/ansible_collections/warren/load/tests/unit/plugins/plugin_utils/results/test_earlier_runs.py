@@ -24,7 +24,8 @@ def results(tmp_path):
         folder = tmp_path / f"20261123-1201{number:02}-4f1a"
         folder.mkdir()
         run = {"cluster": cluster, "scenario": "load"}
-        (folder / "results.json").write_text(json.dumps({"run": run, "measurements": measured | more}))
+        document = {"schema": 1, "environment": {}, "findings": [], "judgement": {"objectives": []}}
+        (folder / "results.json").write_text(json.dumps(document | {"run": run, "measurements": measured | more}))
 
     return add
 

@@ -1,0 +1,88 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Combine the objectives' verdicts into the verdict on the run. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.units import (
+    quantity,
+    some,
+)
+
+from . import causes
+from .limits import deciding_limit_text
+from .model import Conclusion, Judgement
+from .validity import audit_reasons
+
+VERDICTS = ("pass", "fail", "inconclusive", "invalid", "not judged")
+"""The verdicts of a row. A run can also get ``error``: no objective failed, but a phase did."""
+
+RUN_VERDICTS = (*VERDICTS, "error")
+
+
+def conclude(
+    judgements: t.Sequence[Judgement],
+    audit: object = None,
+    *,
+    broken: t.Mapping[str, str] | None = None,
+    unjudged: str = "",
+) -> Conclusion:
+    """Combine the judgements into the run's verdict, and return ``{verdict, green, counts, summary}``.
+
+    ``broken`` maps each failed phase to its error message. ``unjudged`` explains why there are no judgements.
+
+    The order of precedence is ``fail``, ``error``, ``invalid``, ``inconclusive``, ``pass``. ``green`` decides the exit
+    code. It is true if no phase or row failed, no row is invalid, at least one row passed, and the measured value of
+    every inconclusive row is within its limit.
+    """
+    counts = {verdict: sum(entry["verdict"] == verdict for entry in judgements) for verdict in VERDICTS}
+    verdict = next((entry for entry in ("fail", "invalid", "inconclusive", "pass") if counts[entry]), "not judged")
+    summary = _summary(verdict, judgements, counts) if judgements else f"not judged: {unjudged or 'no objectives'}"
+    open_rows = [entry for entry in judgements if entry.get("required") and entry["verdict"] == "not judged"]
+    if open_rows and verdict in ("pass", "inconclusive"):
+        verdict = "not judged"
+        reasons = "; ".join(f"{entry['label']} ({entry['note']})" for entry in open_rows[:3])
+        summary = f"not judged: no evidence for {reasons}"
+    green = (
+        not broken
+        and verdict in ("pass", "inconclusive")
+        and counts["pass"] > 0
+        and not any(entry.get("failing") for entry in judgements if entry["verdict"] == "inconclusive")
+    )
+    if verdict == "pass" and audit_reasons(audit):
+        summary = summary.replace("pass:", "pass, but the generator was not fit to measure:", 1)
+    if broken:
+        # The earlier measurements remain valid, but the rest of the run might have been worse.
+        failed = f"the phase{'s' if len(broken) > 1 else ''} {' and '.join(broken)} failed"
+        so_far = summary.partition(": ")[2]  # drop the verdict prefix
+        summary = f"{summary}; and {failed}" if verdict == "fail" else f"error: {failed}; {so_far}"
+        verdict = "fail" if verdict == "fail" else "error"
+    return {"verdict": verdict, "green": green, "counts": counts, "summary": summary}
+
+
+def _summary(verdict: str, judgements: t.Sequence[Judgement], counts: dict[str, int]) -> str:
+    total = len(judgements)
+    worst = [entry for entry in judgements if entry["verdict"] == verdict]
+    if verdict == "pass":
+        left = counts["not judged"]
+        rest = f", {left} {'was' if left == 1 else 'were'} not judged" if left else ""
+        return f"pass: {counts['pass']} of {total} objectives passed{rest}"
+    if verdict == "not judged":
+        return f"not judged: none of {total} objectives could be judged, so the run proves nothing"
+    worst.sort(key=lambda entry: not causes.is_root(entry))
+    shown = some([_format_failure(entry) for entry in worst], 3, "; ")
+    if verdict == "invalid":
+        return f"invalid: something other than Warren may have affected the result: {shown}"
+    if verdict == "inconclusive" and all(causes.family(entry) == "capacity" for entry in worst):
+        return f"inconclusive: the search did not find Warren's limit closely enough: {shown}"
+    if verdict == "inconclusive":
+        return f"inconclusive: more samples are needed: {shown}"
+    return f"{verdict}: {shown}"
+
+
+def _format_failure(entry: Judgement) -> str:
+    value = "unknown" if entry["value"] is None else quantity(entry["value"], entry["unit"])
+    return f"{entry['label']} is {'at least ' if entry['at_least'] else ''}{value} (limit {deciding_limit_text(entry)})"

@@ -1,0 +1,101 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compare values with an objective's limits. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import math
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.units import (
+    quantity,
+)
+
+from .measured import Measured, is_sampled
+from .model import Judgement
+from .rows import Row
+
+LEVELS = ("target", "acceptable", "missed", "critical")
+"""The levels of a value, from best to worst."""
+
+FAIL_AT = ("acceptable", "missed", "critical")
+
+DECIDING_LIMIT = {"acceptable": "target", "missed": "acceptable", "critical": "critical"}
+
+
+def level_of(value: float, limits: t.Mapping[str, float], direction: str, *, inclusive: bool = False) -> str:
+    """Return the level of a value. ``limits`` has ``target``, ``acceptable`` and optionally ``critical``.
+
+    A worse value never gets a better level.
+    """
+    if direction == "equal":
+        return "target" if value == limits["target"] else "missed"
+    sign = 1.0 if direction == "below" else -1.0
+
+    def good(limit: float) -> bool:
+        return sign * value < sign * limit or (inclusive and value == limit)
+
+    if good(limits["target"]):
+        return "target"
+    if good(limits["acceptable"]):
+        return "acceptable"
+    if "critical" in limits and sign * value > sign * limits["critical"]:
+        return "critical"
+    return "missed"
+
+
+def limit_text(limit: float, unit: str, direction: str, *, inclusive: bool = False) -> str:
+    """Format a limit for display: ``< 512 MB``, ``> 0.5/s``, ``>= 50 nodes``, ``= 0``."""
+    sign = {"below": "<", "above": ">", "equal": "="}[direction]
+    if inclusive and direction != "equal":
+        sign += "="
+    return f"{sign} {quantity(limit, unit)}"
+
+
+def failing_level(limits: t.Mapping[str, float], fail_at: str) -> str:
+    """Return the mildest level that fails. Without a critical limit, ``critical`` falls back to ``missed``."""
+    return "missed" if fail_at == "critical" and "critical" not in limits else fail_at
+
+
+class LimitCheck:
+    """Compares values with a row's deciding limit."""
+
+    def __init__(self, row: Row, limits: dict[str, float], fail_at: str) -> None:
+        self._row = row
+        self._limits = limits
+        self._worst = LEVELS.index("missed" if row.direction == "equal" else failing_level(limits, fail_at))
+
+    def fails(self, value: float | None) -> bool:
+        """Return whether a value fails the limit. An unknown value (None) always fails."""
+        if value is None:
+            return True
+        level = level_of(value, self._limits, self._row.direction, inclusive=self._row.inclusive)
+        return LEVELS.index(level) >= self._worst
+
+    def verdict(self, measured: Measured) -> tuple[str, str]:
+        """Return the verdict (pass, fail or inconclusive) and its basis (``point`` or ``interval``)."""
+        row = self._row
+        best: float | None = measured.value
+        worst: float | None = measured.value
+        by = "point"
+        if is_sampled(row, measured):
+            best, worst = (measured.low, measured.high) if row.direction == "below" else (measured.high, measured.low)
+            by = "point" if best is None and self.fails(measured.value) else "interval"
+            best = measured.value if best is None else best
+        if measured.at_least and row.direction == "below":
+            worst = None
+        if measured.at_least and row.direction == "above":
+            best = math.inf
+        if not self.fails(worst):
+            return "pass", by
+        if worst is None and row.direction == "below" and not measured.at_least and not self.fails(measured.largest):
+            return "pass", "point"
+        return ("fail" if self.fails(best) else "inconclusive"), by
+
+
+def deciding_limit_text(judgement: Judgement) -> str:
+    """Format the limit that decides a judgement."""
+    if judgement["limit"] is None:
+        return "?"
+    return limit_text(judgement["limit"], judgement["unit"], judgement["direction"], inclusive=judgement["inclusive"])

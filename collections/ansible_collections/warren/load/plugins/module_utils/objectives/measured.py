@@ -1,0 +1,135 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Parse a measurement for an objective, and format it. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import math
+
+from ansible_collections.warren.load.plugins.module_utils.units import (
+    convert,
+    dimension,
+    many,
+    number,
+    quantity,
+    singular,
+)
+
+from .rows import Row
+
+_SIGNED = ("trend", "slope")  # statistics that can be negative
+
+
+@dataclasses.dataclass(frozen=True)
+class Measured:
+    """A measured value in its row's unit, with its confidence interval and caveats."""
+
+    value: float
+    low: float | None = None
+    high: float | None = None
+    n: int | None = None
+    effective: int | None = None
+    """The effective sample size: the number of independent samples that the ``n`` samples are equivalent to."""
+    largest: float | None = None
+    """The largest sample. Set only if ``n`` samples are enough to bound the value but ``effective`` are too few."""
+    at_least: bool = False
+    coverage: str = ""
+    complete: bool = True
+    capped: str = ""
+    """The name of the setting that capped this rate, if any."""
+    example: str = ""
+    """An example of the items that the value counts."""
+    timers: float = 0.0
+    """The part of a duration that was spent waiting for a timer. A busy host does not lengthen this part."""
+    starved: float | None = None
+    """The fraction of the value that can be explained by a manager waiting for a CPU during the measurement."""
+
+
+def parse_measurement(found: object, row: Row) -> Measured | str:
+    """Convert a measurement to the row's unit, or return a message that says why it cannot be judged."""
+    given = found if isinstance(found, dict) else {"value": found}
+    value = given.get("value")
+    if value is None:
+        return "was not measured"
+    if given.get("unjudged"):
+        return str(given["unjudged"])
+    # An expression such as "a == b && c" yields false if its condition does not hold. Reject booleans, so that false
+    # cannot pass as 0.
+    if isinstance(value, bool) or not isinstance(value, (int, float)) or not math.isfinite(value):
+        return "is not a number"
+    factor = convert(1.0, str(given.get("unit") or row.measured_in or row.unit), row.unit)
+    if factor is None:
+        return f"was measured in {given.get('unit')}, not in {row.unit}"
+    if value < 0 and row.statistic not in _SIGNED and dimension(row.unit) != "growth":
+        what = (
+            "a clock was adjusted, or two clocks differ"
+            if dimension(row.unit) == "time"
+            else "the measurement is faulty"
+        )
+        return f"{quantity(float(value) * factor, row.unit)} is impossible: {what}"
+
+    def scaled(name: str) -> float | None:
+        end = given.get(name)
+        if isinstance(end, bool) or not isinstance(end, (int, float)) or not math.isfinite(end):
+            return None
+        return float(end) * factor
+
+    def count(name: str) -> int | None:
+        entry = given.get(name)
+        return entry if isinstance(entry, int) and not isinstance(entry, bool) else None
+
+    return Measured(
+        value=float(value) * factor,
+        low=scaled("low"),
+        high=scaled("high"),
+        n=count("n"),
+        effective=count("effective"),
+        largest=scaled("largest"),
+        at_least=given.get("at_least") is True,
+        coverage=str(given.get("coverage") or ""),
+        complete=given.get("complete") is not False,
+        capped=str(given.get("capped") or ""),
+        timers=scaled("timers") or 0.0,
+        starved=float(starved) if isinstance(starved := given.get("starved"), (int, float)) else None,
+        example=str(given.get("example") or ""),
+    )
+
+
+def is_sampled(row: Row, measured: Measured) -> bool:
+    """Return whether the value is a sample estimate, and must therefore be judged by its confidence interval."""
+    if row.exact or row.direction == "equal":
+        return False
+    bounded = (measured.low, measured.high) != (None, None)
+    return bounded or (quantile_of(row.statistic) is not None and measured.n is not None)
+
+
+def format_value(row: Row, measured: Measured) -> str:
+    """Format a value with its interval and sample size for all reports: ``164 ms (96 to –, worth 102 calls)``."""
+    text = number(measured.value) if dimension(row.unit) == "count" else quantity(measured.value, row.unit)
+    text = f"≥ {text}" if measured.at_least else text
+    parts = []
+    if is_sampled(row, measured):
+        ends = [number(end) if end is not None else "–" for end in (measured.low, measured.high)]
+        parts.append(f"{ends[0]} to {ends[1]}")
+        sample_size = measured.n if measured.effective is None else measured.effective
+        parts += [f"worth {_format_sample_count(sample_size, row)}"] if sample_size is not None else []
+    elif row.exact and measured.n:
+        parts.append(f"of {_format_sample_count(measured.n, row)}")
+    parts += [measured.coverage] if measured.coverage else []
+    return f"{text} ({', '.join(parts)})" if parts else text
+
+
+def _format_sample_count(count: int, row: Row) -> str:
+    """Format a sample count: ``1 call``, ``102 calls``, ``300 seconds of steady load``."""
+    thing, space, more = row.samples.partition(" ")
+    return many(count, singular(thing), thing) + space + more
+
+
+def quantile_of(statistic: str) -> float | None:
+    """Return 0.99 for p99, 0.999 for p999, and None if the statistic is not a percentile."""
+    digits = statistic[1:]
+    if not statistic.startswith("p") or not digits.isdigit() or not digits.strip("0"):
+        return None
+    return float("0." + digits) if len(digits) > 1 else None

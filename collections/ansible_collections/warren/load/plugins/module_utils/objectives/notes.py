@@ -1,0 +1,91 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Explain a verdict, and estimate how many more samples would decide an inconclusive one. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import math
+
+from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import samples_to_bound
+from ansible_collections.warren.load.plugins.module_utils.units import (
+    quantity,
+)
+
+from .measured import Measured, is_sampled, quantile_of
+from .model import Judgement
+from .rows import Row
+
+_LOG_SCALE = ("mean", "rate")  # statistics whose confidence interval is computed on a log scale
+
+
+def samples_needed(statistic: str, direction: str = "below") -> int:
+    """Return how many samples a percentile needs for its 95 % confidence interval to have the deciding bound.
+
+    For ``below``, the upper bound decides, and p50, p95 and p99 need 6, 72 and 368 samples. For ``above``, the lower
+    bound decides.
+    """
+    quantile = quantile_of(statistic)
+    if quantile is None:
+        return 1
+    return samples_to_bound(1 - quantile if direction == "above" else quantile)
+
+
+def explain(row: Row, judgement: Judgement, measured: Measured, verdict: str) -> str:
+    """Return a note that explains the verdict, or "" if none is needed."""
+    if verdict == "inconclusive" and judgement["limit"] is not None:
+        return _inconclusive_note(row, judgement, measured, judgement["limit"])
+    if verdict == "fail" and measured.example:
+        return f"for example, {measured.example}"
+    if verdict == "pass" and measured.largest is not None and measured.high is None and is_sampled(row, measured):
+        worth = f"{measured.n} {row.samples}, equivalent to {measured.effective} independent samples"
+        return (
+            f"{worth}, are too few to bound {row.statistic}, but the largest is {quantity(measured.largest, row.unit)}"
+        )
+    return ""
+
+
+def _inconclusive_note(row: Row, judgement: Judgement, measured: Measured, limit: float) -> str:
+    """Explain an inconclusive verdict, and estimate how many more samples would decide it.
+
+    The interval's width shrinks with the square root of the sample count (on a log scale for means and rates).
+    """
+    count = measured.n or 0
+    shown = quantity(limit, row.unit)
+    if measured.at_least and row.direction == "above" and judgement["failing"]:
+        return f"the value is only known to be at least {quantity(measured.value, row.unit)}"
+    if measured.at_least and row.direction == "below":
+        return (
+            f"the value is only known to be at least {quantity(measured.value, row.unit)}, because the run stopped "
+            "waiting"
+        )
+    if (measured.high if row.direction == "below" else measured.low) is None:
+        needed = samples_needed(row.statistic, row.direction)
+        worth = ""
+        if measured.effective is not None and 0 < measured.effective < count:
+            needed = _round_up(math.ceil(needed * count / measured.effective))
+            worth = f", equivalent to {measured.effective} independent samples,"
+        missing = needed - count
+        reason = f"{count} {row.samples}{worth} are too few to bound {row.statistic} against the limit of {shown}"
+        return f"{reason}; needs about {missing} more {row.samples}" if missing > 0 else reason
+    ends = [quantity(end, row.unit) if end is not None else "?" for end in (measured.low, measured.high)]
+    reason = f"the interval {ends[0]} to {ends[1]} spans the limit of {shown}"
+    towards = measured.high if limit > measured.value else measured.low
+    known = (measured.value, limit, measured.value if towards is None else towards)
+    if row.statistic in _LOG_SCALE and min(known) > 0:
+        known = (math.log(known[0]), math.log(known[1]), math.log(known[2]))
+    value, threshold, end = known
+    distance, width = abs(threshold - value), abs(end - value)
+    if not count or not width or distance * 30 < width:
+        return (
+            f"{reason}; the value is too close to the limit, so more {row.samples} will not help" if count else reason
+        )
+    wanted = math.ceil(count * (width / distance) ** 2 * 1.1)
+    more = _round_up(max(wanted - count, 1))
+    return f"{reason}; needs about {more} more {row.samples}"
+
+
+def _round_up(count: int) -> int:
+    """Round an estimated count up to two significant digits."""
+    step = 10 ** max(0, len(str(count)) - 2)
+    return -(-count // step) * step

@@ -1,0 +1,134 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide whether the generator or a busy host, and not Warren, may have caused a verdict. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+
+from ansible_collections.warren.load.plugins.module_utils.units import (
+    dimension,
+)
+
+from .limits import LimitCheck
+from .measured import Measured, format_value, parse_measurement
+from .rows import Row, search
+from .trees import Tree, as_tree
+
+_TIMEOUT_EXCUSE_SHARE = 0.5  # a timeout is excused if a manager waited for a CPU for at least this fraction of it
+
+# Maps a substring of a row's path to the phase whose ``cpu_shortage`` can explain a bad value.
+_CPU_SHORTAGE_PHASES = {
+    "await.": "await",
+    "resources.manager_rss_max": "await",  # calls pile up in a manager that cannot keep up
+    "scale.unconverged": "scale",
+    "rolling_update.unconverged": "rolling_update",
+    "cleanup.containers_left": "cleanup",
+}
+
+
+def audit_reasons(audit: object) -> list[str]:
+    """Return why the generator was unfit to measure: the ``reasons`` of each audit section with ``valid: false``."""
+    return _collect_reasons(audit, "valid", "reasons", "the audit gives no reason")
+
+
+def shortfalls(audit: object) -> list[str]:
+    """Return why less load was sent than planned: the ``shortfall`` of each audit section with ``offered: false``."""
+    return _collect_reasons(audit, "offered", "shortfall", "the generator sent less load than planned")
+
+
+def _collect_reasons(audit: object, flag: str, reasons: str, default: str) -> list[str]:
+    """Recursively collect the unique reasons of every audit section whose ``flag`` is false."""
+    found: list[str] = []
+    if isinstance(audit, dict):
+        if audit.get(flag) is False:
+            given = audit.get(reasons) or default
+            found += [str(reason) for reason in (given if isinstance(given, list) else [given])]
+        for part in audit.values():
+            found += _collect_reasons(part, flag, reasons, default)
+    elif isinstance(audit, list):
+        for part in audit:
+            found += _collect_reasons(part, flag, reasons, default)
+    return list(dict.fromkeys(found))
+
+
+def why_invalid(
+    row: Row, measurements: Tree, audit: object, check: LimitCheck, measured: Measured, verdict: str
+) -> str:
+    """Return why the verdict is invalid, or "" if neither the generator nor other programs could have changed it."""
+    if check.fails(measured.value) and (excuse := _busy_host_reason(row, measurements, audit, check, measured)):
+        return excuse
+    if not (row.timed or row.best):
+        return ""
+    best = parse_measurement(search(row.best, measurements), row) if row.best else ""
+    if row.best.startswith("create.") or ".reads." in row.best:
+        audit = {}  # the audit covers only the calls of the latency phase
+    if verdict == "pass":
+        missing_load = shortfalls(audit) if row.best else []
+        return f"less load was sent than planned: {'; '.join(missing_load)}" if missing_load else ""
+    if isinstance(best, str):  # the generator's contribution to the value is unknown
+        reasons = audit_reasons(audit) if check.fails(measured.value) else []
+        return "the generator was not fit to measure: " + "; ".join(reasons) if reasons else ""
+    best_verdict = check.verdict(best)[0]
+    if verdict == "fail" and best_verdict == "fail":
+        return ""
+    if verdict == "inconclusive" and (best_verdict != "pass" or not check.fails(measured.value)):
+        return ""
+    reason = f"without the generator's possible delay, the value is {format_value(row, best)}"
+    return "; ".join([reason, *audit_reasons(audit), *shortfalls(audit)])
+
+
+def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitCheck, measured: Measured) -> str:
+    """Return a message if waiting for a CPU explains why the value misses its limit, or "" otherwise."""
+    for phase in (phase for part, phase in _CPU_SHORTAGE_PHASES.items() if part in row.path):
+        if shortage := search(f"{phase}.cpu_shortage", measurements):
+            return str(shortage)
+    managers = as_tree(as_tree(audit).get("managers"))
+    counts_answers = row.path == "latency.ok"
+    starved = search("latency.response_time.max.starved", measurements) if counts_answers else measured.starved
+    waited = managers.get("disturbed") if starved is None else starved
+    if not waited or not isinstance(waited, (int, float)):
+        return ""
+    if counts_answers:
+        explained = _only_timeouts(search("latency.errors", measurements)) and (
+            starved is None or waited >= _TIMEOUT_EXCUSE_SHARE
+        )
+    else:
+        # Failed calls count as the timeout, which makes the value a lower bound.
+        errors = search(re.sub(r"response_time\.\w+", "errors", row.path), measurements)
+        refused = measured.at_least and "response_time" in row.path and (errors is None or not _only_timeouts(errors))
+        explained = (
+            _is_cpu_sensitive(row)
+            and not refused
+            and check.verdict(_without_cpu_wait(row, measured, waited))[0] != "fail"
+        )
+    if not explained:
+        return ""
+    if starved is None:
+        return str(managers["disturbance"])
+    return f"for {waited:.0%} of that time, a manager waited for a CPU that other programs or the hypervisor took"
+
+
+def _only_timeouts(errors: object) -> bool:
+    """Return whether all failed calls timed out or were cut off, as opposed to being refused or answered wrongly."""
+    texts = errors if isinstance(errors, dict) else ()
+    return all("DEADLINE_EXCEEDED" in text or text.startswith("cut off") for text in texts)
+
+
+def _is_cpu_sensitive(row: Row) -> bool:
+    """Return whether CPU starvation of a manager worsens this row's value: true for durations and throughputs."""
+    kind = dimension(row.unit)
+    return kind == "time" or (kind == "rate" and row.direction == "above")
+
+
+def _without_cpu_wait(row: Row, measured: Measured, waited: float) -> Measured:
+    """Estimate a duration or rate as if the managers had not spent the fraction ``waited`` waiting for a CPU."""
+    left = max(1e-6, 1 - waited)
+    factor = left if row.direction == "below" else 1 / left
+    names = ("value", "low", "high", "largest")
+    known = {name: value for name in names if (value := getattr(measured, name)) is not None}
+    timers = max(row.timers, measured.timers)
+    scaled = {name: min(value, timers) + max(0.0, value - timers) * factor for name, value in known.items()}
+    return dataclasses.replace(measured, **scaled)

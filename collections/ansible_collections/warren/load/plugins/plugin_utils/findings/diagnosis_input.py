@@ -1,0 +1,79 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The types of what the ``evidence`` and ``cluster_info`` modules report. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+
+
+class Sign(t.TypedDict):
+    """The lines of a log that match a known symptom."""
+
+    count: int
+    last: str
+    age: t.NotRequired[float | None]  # of the last line, in seconds
+
+
+class Process(t.TypedDict, total=False):
+    """A Warren process that was looked for on a host."""
+
+    name: str
+    kind: str
+    pid: int | None
+    why: str  # the reason why it was not found
+    rss: int | None
+    cpu_share: float | None
+    page: str  # the error of a request for its metrics or profiles
+    log_file: str | None
+    last_words: list[str]  # the last lines of its log
+    signs: dict[str, Sign]
+
+
+class Containers(t.TypedDict, total=False):
+    """What containerd reports on a host, or why it reports nothing."""
+
+    running: int
+    stopped: int
+    silent: str
+    unreadable: str
+
+
+class HostEvidence(t.TypedDict, total=False):
+    """The state of a host. It has only ``error`` if the host could not be reached."""
+
+    error: str
+    processes: list[Process]
+    disk_free: int | None
+    disk_used: float
+    ports: dict[str, str]
+    containerd: bool
+    containers: Containers
+
+
+class Node(t.TypedDict):
+    name: str
+    status: str
+    heartbeat_age: float | None
+    containers: dict[str, int]  # counts by state
+    held: object
+
+
+class Manager(t.TypedDict):
+    name: str
+    reachable: bool
+
+
+class ClusterInfo(t.TypedDict, total=False):
+    """The state of the cluster. It has only ``msg`` if the cluster did not answer."""
+
+    msg: str
+    leader: str | None
+    managers: list[Manager]
+    voters: list[object]
+    node_list: list[Node]
+    workers_ready: list[str]
+    services: int
+    orphans: int
+    ended: dict[str, float]  # the age in seconds of each container that has ended, by id

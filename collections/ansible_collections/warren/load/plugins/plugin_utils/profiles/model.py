@@ -1,0 +1,66 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The types of captured profiles and of their index, ``measurements.profiles``. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import MeasuredValue, Measurements
+
+
+class Top(t.TypedDict):
+    """The function with the largest share of a profile."""
+
+    function: str
+    share: float  # percent
+    total: str  # of the whole profile, formatted
+
+
+class ClusterLoad(t.TypedDict, total=False):
+    services: float | None
+    containers: float | None
+
+
+class Capture(t.TypedDict, total=False):
+    """One profile of one process, as the ``profile`` module describes it."""
+
+    process: str
+    kind: str  # manager or worker
+    host: str
+    pid: int | None
+    moment: str  # baseline, load, during, settled, after or now
+    profile: str  # heap, allocs, goroutine, cpu, mutex or block
+    file: str
+    began: float  # Unix time
+    at: float | None  # seconds since the first create
+    seconds: float
+    bytes: int
+    rss_before: int | None
+    rss_after: int | None
+    cpu: float | None  # CPU seconds that the process used during the capture
+    cost: float | None  # CPU seconds that the capture cost the process
+    load: ClusterLoad
+    top: Top | None
+
+
+class Overhead(t.TypedDict):
+    """What profiling cost one process."""
+
+    process: str
+    captures: int
+    cpu: MeasuredValue
+    longest: MeasuredValue | None
+    cpu_profiled: float
+
+
+class Index(t.TypedDict):
+    """The content of a profile folder's index.json."""
+
+    captures: list[Capture]
+    overhead: list[Overhead]
+    findings: list[dict[str, str]]
+    growth: list[Measurements]
+    pages: list[str]
+    unavailable: list[str]

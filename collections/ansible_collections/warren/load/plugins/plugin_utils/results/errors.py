@@ -1,0 +1,38 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The error that is raised if results cannot be read or written. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import contextlib
+import copy
+import datetime
+import gzip
+import json
+import math
+import os
+import re
+import typing as t
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.files import write_whole
+from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING_KNOWN, REMOVED, Secrets, is_secret
+from ansible_collections.warren.load.plugins.module_utils.node import state_folder
+from ansible_collections.warren.load.plugins.module_utils.units import some
+
+
+class ResultsError(Exception):
+    """Results that cannot be written; str() is one sentence with the remedy."""
+
+@contextlib.contextmanager
+def whole(*paths: Path) -> t.Iterator[None]:
+    """Turns what a damaged results document does to those who read it into one sentence."""
+    try:
+        yield
+    except (KeyError, TypeError, ValueError, AttributeError, IndexError, ArithmeticError) as error:
+        names = " or ".join(str(path) for path in paths)
+        raise ResultsError(f"{names} is damaged ({type(error).__name__}: {error}): name another run.") from error
+

@@ -1,0 +1,94 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The types of what the fault, probe and recovery steps measure. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .model import MeasuredValue
+
+
+class Period(t.TypedDict):
+    """A period in Unix seconds of the generator's clock. ``end`` is None if it never ended."""
+
+    start: float
+    end: float | None
+
+
+class Fault(Period):
+    """An injected fault."""
+
+    kind: str
+    target: str
+    host: str
+    undone_by: object
+    outcome: object
+    uncertainty: float | None  # of the times, in seconds; None if the host's clock was not compared
+
+
+class Outage(Period):
+    seconds: float
+    within: t.NotRequired[float]  # the resolution of the times
+
+
+class Term(t.TypedDict):
+    """A period in which one manager acknowledged the writes."""
+
+    leader: str
+    start: float
+    end: float
+
+
+class LeaderView(t.TypedDict):
+    """The leader that a manager named from ``time`` on."""
+
+    time: float
+    manager: str
+    leader: str
+
+
+class ProbedManager(t.TypedDict):
+    name: str
+    outages: list[Outage]
+    outage_count: int
+    longest_outage: MeasuredValue
+
+
+class ProbedWrites(t.TypedDict):
+    outages: list[Outage]
+
+
+class Probe(t.TypedDict):
+    """The measurements of the probe step."""
+
+    resolution: MeasuredValue  # ms
+    writes: ProbedWrites
+    managers: list[ProbedManager]
+    terms: list[Term]
+    views: list[LeaderView]
+
+
+class NodeChange(t.TypedDict):
+    time: float
+    node: str
+    status: str
+
+
+class Recovery(t.TypedDict):
+    """The measurements of the recovery step."""
+
+    resolution: float  # seconds
+    changes: list[NodeChange]
+    ready_most: int
+    ready_end: int
+    expected: int
+    running: int
+    touched: int
+    replaced: int
+    placed_on_lost: int
+    last_replaced: float | None
+    restored_at: float | None
+    why: str
+

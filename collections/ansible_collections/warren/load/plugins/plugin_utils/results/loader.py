@@ -1,0 +1,88 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Load the results.json of any release. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import contextlib
+import copy
+import datetime
+import gzip
+import json
+import math
+import os
+import re
+import typing as t
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.files import write_whole
+from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING_KNOWN, REMOVED, Secrets, is_secret
+from ansible_collections.warren.load.plugins.module_utils.node import state_folder
+from ansible_collections.warren.load.plugins.module_utils.units import some
+from .errors import ResultsError
+from .masking import plain
+from .model import Results
+
+SCHEMA = 1
+
+def load(path: Path, *, masked: bool = True) -> Results:
+    """A results document from a file. Raises ResultsError for what is none that this version reads.
+
+    An older version, or a person, may have left secrets in it. Masking them takes most of the time; a caller that turns
+    it off has to mask and clean every text that it shows.
+    """
+    try:
+        document = untrusted.load_json(untrusted.read_file(path), str(path))
+        if masked:
+            document = plain(untrusted.clean(document, untrusted.lines))
+    except OSError as error:
+        raise ResultsError(f"{path} cannot be read ({error.strerror}): name another run.") from error
+    except untrusted.TooLarge as error:
+        raise ResultsError(str(error)) from error
+    except ValueError as error:
+        raise ResultsError(f"{path} is not JSON ({error}): name another run.") from error
+    if not isinstance(document, dict) or not isinstance(document.get("schema"), int):
+        raise ResultsError(f"{path} is not a results document: name a run's results.json, or its folder.")
+    if document["schema"] != SCHEMA:
+        raise ResultsError(
+            f"{path} has schema {document['schema']}, and this version of warren.load reads schema {SCHEMA}: use the "
+            "version that wrote it."
+        )
+    kinds = {"run": dict, "environment": dict, "measurements": dict, "findings": list, "judgement": dict}
+    missing = [name for name, kind in kinds.items() if not isinstance(document.get(name), kind)]
+    if missing or not isinstance(document["judgement"].get("objectives"), list):
+        raise ResultsError(f"{path} lacks {', '.join(missing or ['objectives'])}: name a complete results.json.")
+    return _completed(t.cast("Results", document))
+
+
+def _completed(stored: Results) -> Results:
+    """Fill in the required keys that a document lacks. What only some releases or runs have is optional in Results."""
+    stored.setdefault("plan", {})
+    stored.setdefault("audit", {})
+    stored.setdefault("cleanup", None)
+    stored.setdefault("files", [])
+    stored["run"].setdefault("started", None)
+    stored["run"].setdefault("finished", None)
+    stored["run"].setdefault("duration", None)
+    stored["run"].setdefault("marks", [])
+    stored["run"].setdefault("phases", [])
+    stored["environment"].setdefault("program", None)
+    stored["environment"].setdefault("hosts", [])
+    return stored
+
+def moment(value: object) -> datetime.datetime | None:
+    """A time from ISO 8601 text or seconds since 1970; None for what is neither."""
+    try:
+        if isinstance(value, (int, float)) and not isinstance(value, bool):
+            return datetime.datetime.fromtimestamp(float(value), datetime.UTC)
+        text = str(value)
+        if re.fullmatch(r"\d+(\.\d+)?", text):
+            return datetime.datetime.fromtimestamp(float(text), datetime.UTC)
+        found = datetime.datetime.fromisoformat(text)
+    except (ValueError, OverflowError, OSError):
+        return None
+    return found if found.tzinfo else found.replace(tzinfo=datetime.UTC)
+

@@ -1,0 +1,101 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Turn results and samples into plain data without secrets. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import contextlib
+import copy
+import datetime
+import gzip
+import json
+import math
+import os
+import re
+import typing as t
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.files import write_whole
+from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING_KNOWN, REMOVED, Secrets, is_secret
+from ansible_collections.warren.load.plugins.module_utils.node import state_folder
+from ansible_collections.warren.load.plugins.module_utils.units import some
+
+
+_LONG_TEXT = 2000  # characters of one text in it
+
+SAMPLES = 256 * untrusted.MEGABYTE  # bytes of one file of samples, unpacked: a million calls take 40 MB
+
+# The fields of the document that hold a digest, which somebody compares.
+_DIGESTS = ("sha256", "pin", "binary_sha256", "services_file", "scenario_file", "objectives_file")
+
+_DIGEST = re.compile(r"[0-9a-f]{64}")
+
+_NAMES = ("id", "name", "host", "node", "process", "phase", "run_id", "scale", "scenario", "kind")
+
+_NAME = re.compile(r"[a-z0-9][a-z0-9_.-]{0,39}")
+
+@t.overload
+def plain(value: str, key: str = "", secrets: Secrets = NOTHING_KNOWN) -> str: ...
+@t.overload
+def plain(value: Mapping[str, object], key: str = "", secrets: Secrets = NOTHING_KNOWN) -> dict[str, object]: ...
+@t.overload
+def plain(value: object, key: str = "", secrets: Secrets = NOTHING_KNOWN) -> object: ...
+def plain(value: object, key: str = "", secrets: Secrets = NOTHING_KNOWN) -> object:
+    """A copy that is JSON and holds no secret: tagged types become plain, NaN becomes null, long texts are cut.
+
+    Texts are masked, those that are counted by a mapping too; fields, names and ids are not, nor are digests.
+    """
+    if is_secret(key) and not isinstance(value, (dict, list, bool)):
+        return None if value is None else REMOVED
+    if isinstance(value, dict):
+        return {_field(str(name), secrets): plain(entry, str(name), secrets) for name, entry in value.items()}
+    if isinstance(value, (list, tuple, set)):
+        return [plain(entry, key, secrets) for entry in value]
+    if value is None or isinstance(value, bool):
+        return value
+    if isinstance(value, int):
+        return int(value)
+    if isinstance(value, float):
+        return float(value) if math.isfinite(value) else None
+    text = str(value)
+    if (key.partition("@")[0] in _DIGESTS and _DIGEST.fullmatch(text)) or (key in _NAMES and _NAME.fullmatch(text)):
+        return text
+    text = secrets.out_of(text)
+    return text if len(text) <= _LONG_TEXT else text[: _LONG_TEXT - 1] + "…"
+
+def _field(name: str, secrets: Secrets) -> str:
+    return name if _NAME.fullmatch(name) else secrets.out_of(name)
+
+def cleared(name: str, content: bytes, secrets: Secrets) -> bytes:
+    """The content of a file of samples, or of the journal, without secrets; the very same where there are none.
+
+    Raises untrusted.TooLarge, zlib.error or EOFError for what cannot be read.
+    """
+    packed = name.endswith(".gz")
+    text = (untrusted.unpack(content, name, SAMPLES) if packed else content).decode("utf-8", "replace")
+    secrets = secrets.found_in(text)
+    without = secrets.out_of(text)
+    if without == text:
+        return content
+    if ".jsonl" in name:
+        without = "\n".join(_event(line, secrets) for line in text.split("\n"))
+    found = without.encode("utf-8", "replace")
+    return gzip.compress(found, mtime=0) if packed else found
+
+def _event(line: str, secrets: Secrets) -> str:
+    """A line of the journal, which stays JSON."""
+    without = secrets.out_of(line)
+    if without == line:
+        return line
+    try:
+        return json.dumps(plain(untrusted.load_json(line), secrets=secrets))
+    except ValueError:
+        return without
+
+def encode(document: Mapping[str, object]) -> bytes:
+    """The bytes of a JSON document: stable, readable, strict."""
+    return (json.dumps(document, indent=1, ensure_ascii=False, allow_nan=False) + "\n").encode("utf-8", "replace")
+

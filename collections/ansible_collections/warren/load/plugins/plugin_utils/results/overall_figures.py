@@ -1,0 +1,76 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Combine the load's own creates with the probe services into the figures that are judged. PRIVATE to the collection.
+
+The worse figure counts. Pooling the samples would let thousands of containers of one tick outvote the probes.
+"""
+
+from __future__ import annotations
+
+from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
+from .model import Measurements
+
+import copy
+import typing as t
+from collections.abc import Iterable, Mapping
+
+from ansible_collections.warren.load.plugins.module_utils.phases.await_report import by_ticks
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, number
+
+from .rounds import rank, with_gaps
+
+
+
+def with_probes(measurements: Measurements, steps: Iterable[Measurements]) -> Measurements:
+    """``create`` and ``await`` of the measurements with their ``overall_*`` keys; nothing if no step had probes.
+
+    ``steps``: the measurements of every step that may create probe services.
+    """
+    probed = [found for step in steps if (found := tree_at(step.get("planned") or step, "probes"))]
+    probed = [one for one in probed if one["sent"]]
+    merge = {"create": _create, "await": _await}
+    return {name: merge[name](tree_at(measurements, name), probed) for name in merge if probed and name in measurements}
+
+
+def _create(create: Measurements, probed: list[Measurements]) -> Measurements:
+    if "rate" not in create:  # the run was killed during the creates
+        return create
+    # Probes are sent one at a time, so each of the load's concurrent senders could reach the probes' rate.
+    senders = min(count_at(create, "concurrency") or 1, count_at(create, "services") or 1)
+    slowest = min(probed, key=lambda one: rank(one["create_rate"]))
+    rate, server_rate = (_times(tree_at(slowest, key), senders) for key in ("create_rate", "server_create_rate"))
+    rate["coverage"] = "probe services"
+    own = read(create, "rate")
+    if not own or own.value <= require(rate):
+        rate, server_rate = tree_at(create, "rate"), tree_at(create, "server_rate") or tree_at(create, "rate")
+    failed = sum(int(require(one, "failed")) for one in probed)
+    return create | {"overall_rate": rate, "overall_server_rate": server_rate, "probes_failed": failed}
+
+
+def _times(rate: Measurements, factor: int) -> Measurements:
+    value, low, high = (end.value * factor if (end := read(rate, key)) else None for key in ("value", "low", "high"))
+    return dict(number(value, text_at(rate, "unit"), int(require(rate, "n")), low, high))
+
+
+def _await(waited: Measurements, probed: list[Measurements]) -> Measurements:
+    own = t.cast("dict[str, Number]", copy.deepcopy(waited["scheduling_latency"]))
+    period = max(filter(None, (value_at(one, "scheduler_period") for one in probed)), default=None)
+    # A probe's longest wait is about one period, so it sets the interval's width if the period is unknown.
+    longest = max(value_at(one, "scheduling_latency.max") or 0.0 for one in probed)
+    for figure in own.values():
+        coverage = figure.get("coverage")
+        by_ticks({"": figure}, figure.get("effective", 1), period or longest)
+        if coverage is not None and (not period or figure.get("complete") is False):
+            figure["coverage"] = coverage
+    overall = {
+        name: _worst([dict(own[name]), *(tree_at(one, f"scheduling_latency.{name}") for one in probed)]) for name in own
+    }
+    if period:  # placements that follow a timer were waiting for that timer, not for a CPU
+        overall = {name: figure | {"timers": period} for name, figure in overall.items()}
+    return waited | {"scheduling_latency": own, "overall_scheduling_latency": overall}
+
+
+def _worst(figures: list[Measurements]) -> Measurements:
+    """Return the largest figure, with the caveats of all of them. See with_gaps()."""
+    return with_gaps(max(figures, key=rank), figures)

@@ -1,0 +1,97 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Keep results.json below its size limit. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import contextlib
+import copy
+import datetime
+import gzip
+import json
+import math
+import os
+import re
+import typing as t
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.files import write_whole
+from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING_KNOWN, REMOVED, Secrets, is_secret
+from ansible_collections.warren.load.plugins.module_utils.node import state_folder
+from ansible_collections.warren.load.plugins.module_utils.units import some
+from .errors import ResultsError
+from .masking import encode
+from .model import FindingRow, Results, Truncation
+
+LIMIT = 1_000_000  # bytes of results.json
+
+_CUT_LEAST = 40  # entries: a shorter list or mapping of measurements is not cut, nor a shorter mapping of anything
+_Container = dict[str, object] | list[object]
+
+
+def bounded(document: Results, limit: int = LIMIT) -> Results:
+    """The document, with its longest lists and mappings cut until it fits, and with a finding that says what was cut.
+
+    Measurements are cut first; the rest only if that is not enough. ``truncated`` holds for each cut
+    ``{path, kept, of}``.
+    """
+    if len(encode(document)) <= limit:
+        return document
+    document = copy.deepcopy(document)
+    cuts: dict[str, Truncation] = {}
+    measured = ("measurements", "audit", "cleanup", "plan")
+    for parts, least in ((measured, _CUT_LEAST), (tuple(document), 4)):
+        while len(encode(_with_cuts(document, cuts))) > limit:
+            found = [
+                entry
+                for part in parts
+                for entry in _containers(document.get(part), part)
+                if len(entry[1]) > (least if isinstance(entry[1], list) else _CUT_LEAST)
+            ]
+            longest = max((len(entry) for _path, entry in found), default=0)
+            if not longest:
+                break
+            for path, entry in found:
+                if len(entry) > longest // 2:
+                    kept = max(longest // 2, least)
+                    cuts.setdefault(path, {"path": path, "of": len(entry), "kept": kept})["kept"] = kept
+                    _cut(entry, kept)
+    document = _with_cuts(document, cuts)
+    if len(encode(document)) > limit:
+        raise ResultsError(
+            f"The results do not fit into {limit} bytes: report this as a bug, and attach the work folder of the run."
+        )
+    return document
+
+def _with_cuts(document: Results, cuts: dict[str, Truncation]) -> Results:
+    """The document with what was cut of it, in ``truncated`` and in a finding."""
+    if not cuts:
+        return document
+    told = [f"{cut['path']} ({cut['kept']} of {cut['of']} entries kept)" for cut in cuts.values()]
+    finding: FindingRow = {
+        "id": "truncated",
+        "severity": "warning",
+        "sentence": f"The results were too large for one document, and were truncated: {some(told)}.",
+        "because": "results.json is limited to 1 MB, and its key `truncated` lists what was cut. The complete "
+        "series are in samples/.",
+    }
+    return {**document, "findings": [finding, *document["findings"]], "truncated": list(cuts.values())[:50]}
+
+def _containers(value: object, path: str) -> Iterator[tuple[str, _Container]]:
+    """Every list and mapping with its path."""
+    if isinstance(value, (dict, list)):
+        yield path, value
+        for name, entry in value.items() if isinstance(value, dict) else enumerate(value):
+            yield from _containers(entry, f"{path}.{name}")
+
+def _cut(value: _Container, kept: int) -> None:
+    """Keep the first entries of a list or mapping."""
+    if isinstance(value, list):
+        del value[kept:]
+    else:
+        for name in list(value)[kept:]:
+            del value[name]
+

@@ -1,0 +1,51 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One loader reads the results of every release."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils.results import model
+from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
+
+COLLECTION = Path(__file__).parents[5]
+STORED = sorted(COLLECTION.glob("tests/unit/compat/released/*/results/results.json"))
+SCHEMA = json.loads((COLLECTION / "docs/results.schema.json").read_text(encoding="utf-8"))
+PARTS = SCHEMA["properties"]
+
+
+@pytest.mark.parametrize("path", STORED, ids=lambda path: path.parents[1].name)
+def test_a_complete_document_of_any_release_is_loaded_unchanged(path):
+    assert load(path, masked=False) == json.loads(path.read_text(encoding="utf-8"))
+
+
+def test_required_keys_are_filled_in(tmp_path):
+    stored = {"schema": 1, "run": {"id": "a"}, "environment": {}, "measurements": {}, "findings": []}
+    (tmp_path / "results.json").write_text(json.dumps(stored | {"judgement": {"objectives": []}}), encoding="utf-8")
+    loaded = load(tmp_path / "results.json")
+    assert set(loaded) == set(SCHEMA["required"])
+    assert loaded["run"] == {"id": "a", "started": None, "finished": None, "duration": None, "marks": [], "phases": []}
+
+
+@pytest.mark.parametrize(
+    ("typed", "described"),
+    [
+        (model.Results, SCHEMA),
+        (model.RunInfo, PARTS["run"]),
+        (model.PhaseRow, PARTS["run"]["properties"]["phases"]["items"]),
+        (model.Environment, PARTS["environment"]),
+        (model.Host, PARTS["environment"]["properties"]["hosts"]["items"]),
+        (model.FindingRow, PARTS["findings"]["items"]),
+        (model.RunJudgement, PARTS["judgement"]),
+        (model.Judgement, SCHEMA["$defs"]["judgement"]),
+        (model.MeasuredValue, SCHEMA["$defs"]["number"]),
+    ],
+)
+def test_the_types_have_the_keys_of_the_schema(typed, described):
+    assert set(typed.__annotations__) == set(described["properties"])
+
