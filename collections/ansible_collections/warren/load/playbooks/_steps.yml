@@ -5,24 +5,21 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [load]
-  vars:
-    load_bring_up_trouble: "{{ load_restore_trouble }}"
   tasks:
     - name: Check the cluster and plan the run
       ansible.builtin.import_role:
         name: warren.load.load
-        tasks_from: prepare
+        tasks_from: run/prepare
         rolespec_validate: false
-      vars: {load_watched_apart: true}
 
-    - name: Add hosts for the steps that run beside others
+    - name: Add the hosts that work beside the generator
       ansible.builtin.import_role:
         name: warren.load.load
-        tasks_from: companions
+        tasks_from: run/add_hosts
         rolespec_validate: false
 
-# Each step beside another has an inventory host that stands for the generator. The free strategy lets none of them wait for the others,
-# nor for the other generators.
+# A step that runs beside another gets a companion, which is a second inventory name of the generator. With the free strategy, neither the
+# companions nor the other generators wait for each other.
 - name: Run the steps
   hosts: >-
     {{ (groups['generators'] | default([]))[:1] + groups['warren_load_companions'] | default([]) + groups['warren_load_sharers'] | default([])
@@ -34,27 +31,23 @@
     - name: Run the steps of this host
       ansible.builtin.import_role:
         name: warren.load.load
-        tasks_from: phases
+        tasks_from: run/lane
         rolespec_validate: false
       when: "'warren_load_bystanders' not in group_names and 'warren_load_sharers' not in group_names"
 
     - name: Send the shares of the other generators
-      ansible.builtin.include_role:
+      ansible.builtin.import_role:
         name: warren.load.load
-        tasks_from: shares
+        tasks_from: run/share
         rolespec_validate: false
-        apply: {tags: [load]}
-      when: "'warren_load_sharers' in group_names and inventory_hostname in load_run.load_sharers"
+      when: "'warren_load_sharers' in group_names"
 
-    # Ansible drops a host whose task could not reach another one. Only a host in the same play can bring it back.
-    - name: Wait until the other hosts have run their steps
-      warren.load._step:
-        state: awaited
-      when: "'warren_load_bystanders' in group_names and ('warren_load_companions' in groups or 'warren_load_sharers' in groups)"
-
-    - name: Remember which hosts were dropped
-      ansible.builtin.set_fact:
-        load_dropped: {run_id: "{{ load_run.load_run_id }}", hosts: "{{ ansible_play_hosts_all | difference(ansible_play_hosts) }}"}
+    # Ansible drops a host if one of the user's tasks cannot reach another one. Only a host in the same play, the bystander, can bring it back.
+    - name: Wait for the other hosts, and record which were dropped
+      ansible.builtin.import_role:
+        name: warren.load.load
+        tasks_from: run/stand_by
+        rolespec_validate: false
       when: "'warren_load_bystanders' in group_names"
 
     - name: Bring back the hosts that were dropped
@@ -67,14 +60,8 @@
   gather_facts: false
   tags: [load]
   tasks:
-    - name: Collect the errors of the steps
-      ansible.builtin.import_role:
-        name: warren.load.load
-        tasks_from: audited
-        rolespec_validate: false
-
     - name: Clean up after the load
       ansible.builtin.import_role:
         name: warren.load.load
-        tasks_from: cleaned
+        tasks_from: run/cleanup
         rolespec_validate: false

@@ -1,6 +1,6 @@
 ---
 # Starts what is not running of a cluster that is ours to start: the sandbox's, or one with warren_load_binary. Others are left alone.
-# In a load test (bring_up_run) trouble is kept for the verdict, so that what was started is stopped again.
+# In a load test (bring_up_run) an error is kept for the verdict, so that what was started is stopped again.
 - name: Prepare the generator
   hosts: generators[0]
   strategy: ansible.builtin.linear
@@ -8,7 +8,7 @@
   tags: [always]
   vars:
     bring_up_cluster: "{{ lookup('warren.load.cluster') }}"
-    bring_up_wanted: "{{ not bring_up_restore | default(false) or hostvars[bring_up_cluster.generator].load_restores | default(false) }}"
+    bring_up_wanted: "{{ not bring_up_restore | default(false) or lookup('warren.load._run', 'restores') }}"
   tasks:
     - name: Install the libraries of the generator
       ansible.builtin.import_role:
@@ -40,7 +40,7 @@
   tags: [bring_up]
   vars:
     bring_up_cluster: "{{ lookup('warren.load.cluster') }}"
-    bring_up_wanted: "{{ not bring_up_restore | default(false) or hostvars[bring_up_cluster.generator].load_restores | default(false) }}"
+    bring_up_wanted: "{{ not bring_up_restore | default(false) or lookup('warren.load._run', 'restores') }}"
   tasks:
     - name: Skip managers that need no start
       ansible.builtin.meta: end_host
@@ -87,7 +87,7 @@
               '; its log is in ' ~ cluster_seen.fetched if (cluster_seen | default({})).fetched is defined else '' }}.
           when: not (bring_up_run | default(false) or bring_up_restore | default(false))
 
-# A play a kind: a task that does not concern a host still costs as much as a short one.
+# One play for each kind of worker, because a skipped task costs as much as a short one.
 - name: Start hollow workers on their hosts
   hosts: "{{ groups['workers'] | default([]) }}"
   strategy: ansible.builtin.linear
@@ -95,7 +95,7 @@
   tags: [bring_up]
   vars:
     bring_up_cluster: "{{ lookup('warren.load.cluster') }}"
-    bring_up_wanted: "{{ not bring_up_restore | default(false) or hostvars[bring_up_cluster.generator].load_restores | default(false) }}"
+    bring_up_wanted: "{{ not bring_up_restore | default(false) or lookup('warren.load._run', 'restores') }}"
   tasks:
     - name: Skip hollow workers that need no start
       ansible.builtin.meta: end_host
@@ -159,7 +159,7 @@
   tags: [bring_up]
   vars:
     bring_up_cluster: "{{ lookup('warren.load.cluster') }}"
-    bring_up_wanted: "{{ not bring_up_restore | default(false) or hostvars[bring_up_cluster.generator].load_restores | default(false) }}"
+    bring_up_wanted: "{{ not bring_up_restore | default(false) or lookup('warren.load._run', 'restores') }}"
   tasks:
     - name: Skip real workers that need no start
       ansible.builtin.meta: end_host
@@ -190,7 +190,7 @@
   tags: [bring_up]
   vars:
     bring_up_cluster: "{{ lookup('warren.load.cluster') }}"
-    bring_up_wanted: "{{ not bring_up_restore | default(false) or hostvars[bring_up_cluster.generator].load_restores | default(false) }}"
+    bring_up_wanted: "{{ not bring_up_restore | default(false) or lookup('warren.load._run', 'restores') }}"
     # One that a run started for itself ends with it.
     bring_up_fleet_leaves: >-
       {{ ([hollow_workers_start | default({})] + (hollow_workers_start | default({})).results | default([])) | selectattr('labels', 'defined')

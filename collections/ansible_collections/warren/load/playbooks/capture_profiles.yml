@@ -22,7 +22,7 @@
     - name: Take profiles
       ansible.builtin.import_role:
         name: warren.load.load
-        tasks_from: capture
+        tasks_from: profiles/capture
         rolespec_validate: false
       vars:
         load_capture_dir: "{{ hostvars[groups['generators'][0]].load_capture_dir }}"
@@ -36,5 +36,5 @@
     - name: Evaluate the profiles
       ansible.builtin.import_role:
         name: warren.load.load
-        tasks_from: captured
+        tasks_from: profiles/report
         rolespec_validate: false

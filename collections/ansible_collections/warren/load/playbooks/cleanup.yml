@@ -18,7 +18,7 @@
     - name: Remove the lock of an ended run
       ansible.builtin.import_role:
         name: warren.load.load
-        tasks_from: ended
+        tasks_from: cleanup/check_no_run
         rolespec_validate: false
 
 - name: Stop faults, samplers and profilers
@@ -42,13 +42,13 @@
     - name: Undo the faults of earlier runs
       ansible.builtin.import_role:
         name: warren.load.load
-        tasks_from: undone
+        tasks_from: cleanup/undo_faults
         rolespec_validate: false
 
     - name: Stop the samplers and profilers of earlier runs
       ansible.builtin.import_role:
         name: warren.load.load
-        tasks_from: unwatched
+        tasks_from: cleanup/stop_samplers
         rolespec_validate: false
 
 - name: Clean the other generators
@@ -67,7 +67,7 @@
         - name: Stop the engines of earlier runs, and remove their files
           ansible.builtin.import_role:
             name: warren.load.load
-            tasks_from: shares_removed
+            tasks_from: cleanup/remove_shares
             rolespec_validate: false
       rescue:
         - name: Report that the generator was not cleaned
@@ -88,7 +88,7 @@
     - name: Read which containers earlier runs had
       ansible.builtin.import_role:
         name: warren.load.load
-        tasks_from: journaled
+        tasks_from: cleanup/read_journals
         rolespec_validate: false
 
     # A cluster that does not answer must not keep its hosts from being cleaned.
@@ -97,7 +97,7 @@
         - name: Remove what earlier runs left
           ansible.builtin.import_role:
             name: warren.load.load
-            tasks_from: leftovers
+            tasks_from: cleanup/remove_services
             rolespec_validate: false
       rescue:
         - name: Remember the error
@@ -114,7 +114,7 @@
     - name: Remove the containers of earlier runs
       ansible.builtin.import_role:
         name: warren.load.load
-        tasks_from: swept
+        tasks_from: cleanup/remove_containers
         rolespec_validate: false
 
 - name: Check which containers are orphans
@@ -126,7 +126,7 @@
     - name: Look for the owners of unknown containers
       ansible.builtin.import_role:
         name: warren.load.load
-        tasks_from: owners
+        tasks_from: cleanup/find_owners
         rolespec_validate: false
 
 - name: Finish cleaning the workers' hosts
@@ -138,7 +138,7 @@
     - name: Report or remove orphans
       ansible.builtin.import_role:
         name: warren.load.load
-        tasks_from: orphans
+        tasks_from: cleanup/remove_orphans
         rolespec_validate: false
 
 - name: Report the state of the cluster

@@ -1,21 +1,9 @@
 ---
-# A load test whose scenario may inject faults: it first asks the hosts whether they can be hit, and afterwards restores lost nodes.
+# load.yml for a scenario that may inject faults: it also restores the nodes that they hit.
 - name: Begin the run
   ansible.builtin.import_playbook: run_begin.yml
 
-- name: Ask all hosts about the fault
-  hosts: "{{ (groups['managers'] | default([]) + groups['workers'] | default([]) + (groups['generators'] | default([]))[:1]) | unique }}"
-  strategy: ansible.builtin.linear
-  gather_facts: false
-  tags: [load]
-  tasks:
-    - name: Check whether the fault can be injected
-      ansible.builtin.import_role:
-        name: warren.load.load
-        tasks_from: fault_asked
-        rolespec_validate: false
-
-- name: Run the scenario
+- name: Run the steps
   ansible.builtin.import_playbook: _steps.yml
 
 - name: Collect resource usage and profiles

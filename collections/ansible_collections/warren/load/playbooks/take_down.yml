@@ -1,21 +1,21 @@
 ---
-# Stops what runs of a cluster that is ours. After a load test (take_down_run) only what that test started, in a cleanup (take_down_left) only what
-# any test started. Trouble is kept for the end: a host that does not answer must not keep others from being stopped.
+# Stops the nodes of a cluster that these playbooks manage. After a load test (take_down_run) it stops only what that test started, and in a cleanup
+# (take_down_left) only what any test started. Errors are reported at the end, so that one unreachable host does not leave the others running.
 - name: Stop the fleets of hollow workers
   hosts: "{{ (groups['hollow_workers'] | default([]) + (groups['generators'] | default([]))[:1]) | unique }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [take_down]
   vars: &stays
-    # What a fault took from a cluster that was there before was brought back, and stays. A load that is to stay (keep) takes its cluster.
-    take_down_stays: "{{ hostvars[groups['generators'][0]].load_restores | default(false) or take_down_keeps }}"
+    # Nodes that were restored after a fault stay, and so does the cluster of a load that is kept (warren_load_keep).
+    take_down_stays: "{{ lookup('warren.load._run', 'restores') or take_down_keeps }}"
     # Another run has claimed the cluster: a cleanup found that, or this run was refused.
     take_down_in_use: >-
       {{ take_down_left | default(false) and hostvars[groups['generators'][0]].cluster_claimed.in_use is defined
-         or take_down_run | default(false) and hostvars[groups['generators'][0]].load_preflight.claims is defined }}
+         or take_down_run | default(false) and lookup('warren.load._run', 'claimed_by_another') }}
     take_down_keeps: >-
       {{ take_down_run | default(false) and lookup('warren.load.cluster').keep
-         and (hostvars[groups['generators'][0]].load_planned | default({})).plan is defined }}
+         and lookup('warren.load._run', 'planned') }}
   tasks:
     - name: Skip hollow workers that are still needed
       ansible.builtin.meta: end_host
@@ -54,7 +54,7 @@
         or take_down_run | default(false) and (not worker_started or take_down_stays)
         or take_down_left | default(false) and (hostvars[worker_cluster.generator].load_lock.note is not defined or not worker_cluster.ours)
 
-    # What kind of worker it was is not asked: their pid files lie in the same place.
+    # Real and hollow workers have their pid files in the same place.
     - name: Stop the worker, and remember errors
       block:
         - name: Stop the worker

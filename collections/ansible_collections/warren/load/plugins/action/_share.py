@@ -6,27 +6,29 @@
 from __future__ import annotations
 
 import contextlib
+import time
 import typing as t
 
 from ansible.errors import AnsibleError
 
 from ansible_collections.warren.load.plugins.plugin_utils._run import relay
 from ansible_collections.warren.load.plugins.plugin_utils._run.lanes import MAIN
-from ansible_collections.warren.load.plugins.plugin_utils._run.run_lanes import lanes_of
-from ansible_collections.warren.load.plugins.plugin_utils._run.run_state import RunState
+from ansible_collections.warren.load.plugins.plugin_utils._run.run import Run
+from ansible_collections.warren.load.plugins.plugin_utils._run.steps import lanes_of
 from ansible_collections.warren.load.plugins.plugin_utils._run.task_host import TaskHost
-from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ProgressAction
+from ansible_collections.warren.load.plugins.plugin_utils._run.variables import Variables
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ProgressAction, playbook_pid
 
 
 class ActionModule(ProgressAction):
     def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """The task succeeds even if this generator is lost: the first generator reports that."""
         key = self.validate_argument_spec({"step": {"type": "str", "required": True}})[1]["step"]
-        run, name = RunState(task_vars, self._templar, self._loader), task_vars["inventory_hostname"]
-        lane = next(step["host"] for step in run.schedule.steps if step["key"] == key) or MAIN
-        self.phase, self._work_dir = name, f"{run.cluster['shares_dir']}/{run.run_id}-{key}"
-        host, place = TaskHost(self, run.var("generator_python")), run.generators.index(name)
-        self._relay = relay.Other(host, lanes_of(run, name), key, self._work_dir, run.samples_dir, place)
+        run, name = Run(Variables(task_vars, self._templar, self._loader)), task_vars["inventory_hostname"]
+        lane = run.schedule.step(key)["host"] or MAIN
+        self.phase, self._work_dir = name, f"{run.settings['shares_dir']}/{run.id}-{key}"
+        host, place = TaskHost(self, run.variables.get("generator_python")), run.generators.index(name)
+        self._relay = relay.Other(host, lanes_of(run, _sleep), key, self._work_dir, run.samples_dir, place)
         if not (plan := self._relay.wait_for_plan(lane)):
             return {"changed": False}
         try:
@@ -44,3 +46,8 @@ class ActionModule(ProgressAction):
 
     def _failure(self, reason: str) -> dict[str, t.Any]:
         return {"failed": True, "msg": reason}
+
+
+def _sleep(seconds: float) -> None:
+    playbook_pid()  # raises if the playbook has been killed
+    time.sleep(seconds)

@@ -74,6 +74,7 @@ from ansible_collections.warren.load.plugins.module_utils.files import write_who
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import results_home
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASE_OF_MODULE
+from ansible_collections.warren.load.plugins.plugin_utils._run.state import PhaseLog, State
 from ansible_collections.warren.load.plugins.plugin_utils.actions.delegation import host_of
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import (
     HOSTS,
@@ -108,6 +109,7 @@ PHASE_OF = {
 }
 """Maps the short name of each of this collection's modules to the phase that it belongs to."""
 
+OF_EVERY_RUN = ("preflight", "plan", "cleanup", "resources", "judge", "report")
 LOAD_ROLE = "warren.load.load"
 _VERDICT_ACTIONS = ("ansible.builtin.fail", "ansible.builtin.assert", "fail", "assert", "_fail")
 _MASKED = "$REDACTED$"  # ansible-core 2.22 substitutes this for vaulted values in a result's strings, keys and numbers
@@ -135,6 +137,7 @@ class CallbackModule(CallbackBase):
         self._play: t.Any = None
         self._load_test = False
         self._secrets = Gathered()
+        self._logged: dict[str, PhaseLog] = {}
         self._default_path_checked = False
 
     # Ansible's hooks. They must not raise: Ansible would only print a warning, and the report would be lost.
@@ -216,8 +219,11 @@ class CallbackModule(CallbackBase):
 
     def _masked_result(self, result: t.Any) -> dict[str, t.Any]:
         """Return the task result with secrets masked. Mask first: truncating or joining lines could hide a secret."""
+        return self._masked(result, result.result)
+
+    def _masked(self, result: t.Any, data: t.Mapping[str, object]) -> dict[str, t.Any]:
         self._secrets.learn(self._play, result)
-        return dict(untrusted.clean(result.result, lambda text: self._secrets.out_of(untrusted.lines(text))))
+        return dict(untrusted.clean(data, lambda text: self._secrets.out_of(untrusted.lines(text))))
 
     def _on_ok(self, result: t.Any) -> None:
         data = result.result
@@ -229,6 +235,8 @@ class CallbackModule(CallbackBase):
             for case in data["cases"]:
                 self._add_case(Case(**case), write=False)
             self._write()
+        if action == "_run":
+            self._record_stage(result)
         if phase is None:
             return
         if action == "judge" and "judgements" not in data:
@@ -238,12 +246,8 @@ class CallbackModule(CallbackBase):
             self._record_phase(result, phase, "error", _message(self._masked_result(result)))
             return
         self._record_phase(result, phase, "passed")
-        if action == "judge" and isinstance(data.get("judgements"), list):
-            self._green = data.get("green")
-            self._properties["verdict"] = str(data.get("verdict"))
-            for judgement in data["judgements"]:
-                if _MASKED not in str(judgement):  # masked judgements are read from results.json later
-                    self._add_case(objective_case(judgement), write=False)
+        if action == "judge":
+            self._record_judgement(data)
         if action in ("plan", "report"):
             self._record_run(action, {**data, **_run_from_arguments(result)})
         self._write()
@@ -252,6 +256,8 @@ class CallbackModule(CallbackBase):
         data = self._masked_result(result)
         message = _message(data)
         action, phase = _action_and_phase(result)
+        if action == "_run" and self._record_stage(result, message):
+            return
         if phase is not None:
             self._record_phase(result, phase, "error", message)
             if action == "report":
@@ -300,15 +306,47 @@ class CallbackModule(CallbackBase):
             self._playbook.state, self._playbook.kind, self._playbook.message = "passed", "", ""
         self._write()
 
-    def _record_phase(self, result: t.Any, phase: str, state: str, message: str = "") -> None:
+    def _record_stage(self, result: t.Any, failure: str = "") -> bool:
+        """Record the phases that a stage of role load has logged. Return whether one of them explains ``failure``."""
+        state, stage, explained = State(), result.task.args.get("stage"), False
+        for phase, log in state.phases.items():
+            if self._logged.get(phase) == log:
+                continue
+            self._logged[phase] = log
+            if log["error"] is None:
+                self._record_phase(result, phase, "passed", seconds=log["seconds"])
+            else:
+                message = failure or _message(self._masked(result, {"msg": log["error"]}))
+                self._record_phase(result, phase, "error", message, log["seconds"])
+                explained = True
+        if stage in ("prepare", "conclude", "finish"):
+            if stage == "conclude":
+                self._record_judgement(state.judgement)
+            self._record_run("report" if state.report else "plan", {**state.report, **(state.identity or {})})
+            for phase in (one for one in OF_EVERY_RUN if stage == "finish" and (PHASES, one) not in self._cases):
+                self._record_phase(result, phase, "skipped", "the phase was skipped", 0.0)
+            self._write()
+        return explained
+
+    def _record_judgement(self, data: t.Mapping[str, t.Any]) -> None:
+        if isinstance(data.get("judgements"), list):
+            self._green = data.get("green")
+            self._properties["verdict"] = str(data.get("verdict"))
+            for judgement in data["judgements"]:
+                if _MASKED not in str(judgement):  # masked judgements are read from results.json later
+                    self._add_case(objective_case(judgement), write=False)
+
+    def _record_phase(
+        self, result: t.Any, phase: str, state: str, message: str = "", seconds: float | None = None
+    ) -> None:
         """Update the phase's test case. A phase has one case for all its tasks and hosts, and the worst state wins."""
-        before = self._cases.get((PHASES, phase))
+        before, seconds = self._cases.get((PHASES, phase)), self._seconds(result) if seconds is None else seconds
         if before is not None:
-            before.seconds = max(before.seconds, self._seconds(result))
+            before.seconds = max(before.seconds, seconds)
             if before.state in RED or (state == "skipped"):
                 return
         text = _details(self._masked_result(result)) if state == "error" else ""
-        case = Case(PHASES, phase, state, self._seconds(result), "phase-failed", message, text)
+        case = Case(PHASES, phase, state, seconds, "phase-failed", message, text)
         if before is not None:
             case.seconds = before.seconds
         self._add_case(case)
@@ -397,7 +435,9 @@ def _has_plan(blocks: t.Iterable[t.Any]) -> bool:
         if hasattr(entry, "block"):
             if _has_plan((*entry.block, *entry.rescue, *entry.always)):
                 return True
-        elif getattr(entry, "action", "") in ("warren.load.plan", "warren.load._series"):
+        elif getattr(entry, "action", "") in ("warren.load.plan", "warren.load._series") or (
+            getattr(entry, "action", "") == "warren.load._run" and entry.args.get("stage") == "prepare"
+        ):
             return True
     return False
 
@@ -409,8 +449,7 @@ def _action_and_phase(result: t.Any) -> tuple[str, str | None]:
     name = action.removeprefix("warren.load.")
     if name == action:
         return action, None
-    step = task.args.get("step") if name == "_phase" else None
-    return name, str(step["id"]) if isinstance(step, dict) else PHASE_OF.get(name)
+    return name, PHASE_OF.get(name)
 
 
 def _run_from_arguments(result: t.Any) -> dict[str, str]:

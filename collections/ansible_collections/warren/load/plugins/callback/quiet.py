@@ -86,12 +86,11 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.redaction impo
 
 SAYING = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 # These actions end with a progress line, so they need no "changed" line.
-STEPS = tuple(f"warren.load.{name}" for name in (*PHASE_OF_MODULE, "_phase", "cleanup"))
-# These actions print progress lines, or run alongside actions that do, so they need no "still running" line.
-TALKING = (
-    *STEPS,
-    *(f"warren.load.{name}" for name in ("_step", "_share", "_series", "lima_vms", "fault", "fault_target")),
-)
+STEPS = tuple(f"warren.load.{name}" for name in (*PHASE_OF_MODULE, "_run", "cleanup"))
+# These actions print progress lines, or run beside some that do, so they need no "still running" line.
+TALKING = (*STEPS, *(f"warren.load.{name}" for name in ("_series", "lima_vms", "fault", "fault_target")))
+# The stages of action _run for which that is not true.
+SILENT_STAGES = ("check", "begin", "prepare_generator", "inspect", "watch", "prepare", "collect", "conclude", "finish")
 COLOURS = re.compile(r"\x1b\[[\d;]*m")
 # Without `interpreter_python = auto_silent`, Ansible prints this once for every host.
 DISCOVERED = re.compile(r"\[WARNING\]: Host \S+ is using the discovered Python interpreter")
@@ -100,7 +99,7 @@ FEW = 3  # maximum hosts to list by name; beyond this, only the count is shown
 # Result keys to hide when a task fails: Ansible's bookkeeping, and data that our tasks pass to each other.
 BESIDE = (
     *("changed", "exception", "failed", "failed_when_result", "invocation", "msg", "warnings", "deprecations"),
-    *("unreached", "holder", "claims", "ansible_facts", "attempts"),
+    *("unreached", "holder", "claims", "ansible_facts", "attempts", "phase", "step"),
 )
 
 
@@ -238,7 +237,7 @@ class CallbackModule(Default):
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
         if self._display.verbosity:
             super().v2_runner_on_start(host, task)
-        elif task.action not in TALKING:
+        elif task.action not in TALKING or task.args.get("stage") in SILENT_STAGES:
             self._running_tasks[host.name, task_id(task)] = (time.monotonic(), task)
             if not 0 < signal.getitimer(signal.ITIMER_REAL)[0] < SIGNS[0]:
                 signal.setitimer(signal.ITIMER_REAL, SIGNS[0])

@@ -5,47 +5,71 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: _run
-short_description: Read the derived state of a load test
+short_description: Read what the playbooks need to know about a load test
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Private to the collection. It can change in any release. Role C(load) uses this lookup to define its variables.
+  - Private to the collection. It can change in any release.
 options:
   _terms:
-    description: The name of a property of C(RunState). Use dots to read nested properties.
+    description: Keys of C(VALUES) in this plugin.
     type: list
     elements: str
     required: true
 """
 
 EXAMPLES = r"""
-- name: Show the marks of the run
+- name: Show whether the run has a plan
   ansible.builtin.debug:
-    msg: "{{ lookup('warren.load._run', 'marks') }}"
+    msg: "{{ lookup('warren.load._run', 'planned') }}"
 """
 
 RETURN = r"""
 _raw:
-  description: The value of each property.
+  description: The value of each key.
   type: list
   elements: raw
 """
 
-import multiprocessing
-import operator
 import typing as t
+from collections.abc import Callable
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.warren.load.plugins.plugin_utils._run.run_state import RunState
+from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup, conclude, faults, steps, watch
+from ansible_collections.warren.load.plugins.plugin_utils._run.run import Run, for_lookup
+from ansible_collections.warren.load.plugins.plugin_utils._run.variables import Variables
+from ansible_collections.warren.load.plugins.plugin_utils.settings import addresses
 
-# Ansible forks a worker for each task and host, so a worker's state cannot go out of date.
-_of_worker: dict[str, RunState] = {}
+
+def _free_port_base(run: Run) -> int:
+    """Return the first port for a sandbox that is about to start."""
+    settings = cluster_lookup.derive(*run.variables.context)
+    return addresses.free_port_base(settings["port_base"], len(settings["managers"]))
+
+
+VALUES: dict[str, Callable[[Run], object]] = {
+    # The hosts of plays and loops
+    "generators_to_prepare": lambda run: run.state.generators_to_prepare,
+    "hosts_to_watch": lambda run: run.state.hosts_to_watch,
+    "profilers_to_signal": watch.profilers_to_signal,
+    "companions": steps.companions,
+    "helpers": steps.helpers,
+    "fault_host": lambda run: faults.current_target(run)["host"],
+    "collectors": lambda run: sorted(set(watch.uncollected(run).values())),
+    "hosts_to_collect": lambda run: [name for name, by in watch.uncollected(run).items() if by == run.host],
+    # Starting and stopping nodes
+    "free_port_base": _free_port_base,
+    "restores": lambda run: run.state.restores,
+    "claimed_by_another": lambda run: "claims" in run.state.preflight,
+    "planned": lambda run: run.state.plan is not None,
+    # The run itself
+    "lane": steps.lane,
+    "verdict": conclude.verdict,
+}
 
 
 class LookupModule(LookupBase):
-    def run(self, terms: list[str], variables: t.Any = None, **kwargs: t.Any) -> list[t.Any]:
-        state = RunState(variables, self._templar, self._loader)
-        if multiprocessing.parent_process() is not None:
-            state = _of_worker.setdefault(variables.get("inventory_hostname", ""), state)
-        return [operator.attrgetter(term)(state) for term in terms]
+    def run(self, terms: list[str], variables: t.Any = None, **kwargs: object) -> list[object]:
+        run = for_lookup(Variables(variables, self._templar, self._loader))
+        return [VALUES[term](run) for term in terms]

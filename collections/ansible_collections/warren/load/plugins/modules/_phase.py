@@ -8,38 +8,33 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _phase
-short_description: Run the module of a step with live progress
+short_description: Run the module of a phase with live progress
 version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
-  - Private to role C(load). It can change in any release.
+  - Private to the collection. It is the action plugin of the modules of the phases, and is not called by name.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller
 attributes:
   check_mode:
-    description: The step is skipped.
+    description: The phase is skipped.
     support: none
-options:
-  step:
-    description: One of the steps that M(warren.load._scenario) returns.
-    type: dict
-    required: true
-  job:
-    description: Keep following this job of M(warren.load.await_containers) instead of starting one.
-    type: str
 """
 
 EXAMPLES = r"""
-- name: Run the step
-  warren.load._phase:
-    step: "{{ load_step }}"
+- name: Audit the writes, which runs through warren.load._phase
+  warren.load.audit_writes:
+    managers:
+      - {name: manager-1, api_address: 10.0.0.1:8080}
+    run_id: 20261123-120102-4f1a
+    work_dir: /var/lib/warren-load/runs/20261123-120102-4f1a
 """
 
 RETURN = r"""
-step:
-  description: The id of the step. The other keys are those of its module.
-  returned: always
-  type: str
-  sample: latency
+measurements:
+  description: What the module of the phase measured.
+  returned: success
+  type: dict
+  sample: {duration: 2.1}
 """

@@ -137,6 +137,8 @@ class Phase:
 
     reported = True
     """Whether it has a row in the results and a JUnit case."""
+    audits_writes = False
+    """Whether it judges lost services, so that the cleanup need not report them."""
     merged = False
     """Whether all its steps are judged together. Otherwise each is judged separately."""
     yields: tuple[str, ...] = ()

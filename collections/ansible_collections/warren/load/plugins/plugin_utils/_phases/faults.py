@@ -113,7 +113,7 @@ class PartOfFault(Phase):
 class Faults(PartOfFault):
     name = host = "faults"
     title = "Inject the faults"
-    tasks = "faults.yml"
+    tasks = "run/faults.yml"
     run_settings = ("fault", "fault_anyway", "fault_together", *(f"fault_{name}" for name in _SETTINGS))
     injects_fault = True
     sections = {"faults": _section}

@@ -80,7 +80,7 @@ def _interval(row: Measurements) -> str:
 class Footprint(Phase):
     name = "footprint"
     title = "Measure the footprint of the processes"
-    tasks = "footprint.yml"
+    tasks = "run/footprint.yml"
     judge_as = "leak-detection"
     beside = "never"
     resume = "never"

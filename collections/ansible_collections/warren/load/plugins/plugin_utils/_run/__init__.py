@@ -1,4 +1,8 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One load test from its checks to its verdict. Start with run.py."""
+"""One load test, from its checks to its verdict.
+
+run.py has the Run, which owns the state and the errors. Each task of role load calls one function of stages.py on it,
+and that function reaches the task's host through host.py.
+"""

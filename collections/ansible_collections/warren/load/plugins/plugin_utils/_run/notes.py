@@ -1,23 +1,26 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Findings about what happened to the run itself. PRIVATE to the collection."""
+"""Findings about what happened to the run itself."""
 
 from __future__ import annotations
 
+from .run import Run
 
-def resumed(finished: list[str], when: str) -> list[str]:
-    """``finished``: the steps that had ended before the run was killed."""
+
+def resumed(run: Run) -> list[str]:
+    """Say after which step a resumed run had been killed."""
+    finished = [step["key"] for step in run.scenario["steps"] if step["key"] in run.state.resumed]
     if not finished:
         return []
     return [
-        f"The run was killed after `{finished[-1]}` had finished, and resumed at {when[:19]} UTC. Resource use was "
-        "sampled only after the run resumed."
+        f"The run was killed after `{finished[-1]}` had finished, and resumed at {run.state.started[:19]} UTC. "
+        "Resource use was sampled only after the run resumed."
     ]
 
 
 def after_fault(killed: list[str], role: str, restored: bool, error: str, ours: bool) -> list[str]:
-    """What became of the processes that a fault killed. ``error``: why restoring them failed."""
+    """Say what became of the processes that a fault killed. ``error``: why restoring them failed."""
     names, one = " and ".join(killed), len(killed) == 1
     if not killed:
         restarted = restored and role != "worker" and not error

@@ -13,6 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.merging imp
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import PERCENTILES
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, TASKS
+from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
 from . import files
@@ -22,10 +23,20 @@ from .files import Scenario
 LATENCY_PLAN = {"latency_calls", "latency_rate", "latency_seconds"}  # two of them give the third
 
 
+class PreparedScenario(t.TypedDict):
+    """A scenario that was checked against the settings of a run."""
+
+    name: str
+    judge_as: str
+    file: str
+    steps: list[Step]
+    objectives: list[dict[str, object]]  # its changes to the built-in ones
+
+
 def prepare(
     scenario: Scenario, settings: Settings, derive: Derive, built_in_objectives: list[t.Any]
-) -> dict[str, t.Any]:
-    """``{name, judge_as, file, steps, objectives}`` as plain data. Raises ScenarioError."""
+) -> PreparedScenario:
+    """Expand the scenario and check its objectives. Raises ScenarioError."""
     steps = expand(scenario, settings, derive)
     faults = next((one for one in scenario.each_step() if not one.tasks and PHASES[one.phase].injects_fault), None)
     if faults and not (settings["fault"] and scenario.judge_as in _fault_objectives(built_in_objectives)):
@@ -41,7 +52,7 @@ def prepare(
         "steps": steps,
         "objectives": _objectives(scenario, built_in_objectives),
     }
-    return json.loads(json.dumps(prepared, default=str))  # Ansible stores only plain types
+    return json.loads(json.dumps(prepared, default=str))  # without Ansible's tagged types
 
 
 def unused(scenario: Scenario, typed: t.Collection[str], *, from_file: bool) -> Iterator[str]:

@@ -1,6 +1,6 @@
 ---
-- name: Collect the errors of all steps
-  ansible.builtin.set_fact:
-    load_trouble: "{{ lookup('warren.load._run', 'errors').trouble }}"
-    load_broken: "{{ lookup('warren.load._run', 'errors').broken }}"
-  when: not ansible_check_mode
+- name: Check that every step has finished
+  warren.load._run: {stage: find_lost_step}
+
+- name: Publish the released variables
+  ansible.builtin.import_tasks: released/variables.yml

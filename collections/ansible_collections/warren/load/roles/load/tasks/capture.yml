@@ -1,14 +1,3 @@
 ---
-# On every host of the cluster, at once: the profiles of all its managers and workers, now.
-- name: Take profiles
-  warren.load.profile:
-    dir: "{{ item.dir }}-now"
-    cpu_seconds: "{{ load_cluster.profile_seconds }}"
-    processes: "{{ item.processes }}"
-    fetch_to: "{{ load_capture_dir }}"
-  register: load_captured
-  loop: "{{ load_cluster.profilers | selectattr('host', 'equalto', inventory_hostname) | list }}"
-  loop_control: {label: "{{ item.host }}"}
-  changed_when: false
-  ignore_unreachable: true
-  failed_when: false
+- name: Take the profiles of this host's managers and workers now
+  ansible.builtin.import_tasks: profiles/capture.yml

@@ -1,6 +1,3 @@
 ---
-- name: Read the journals of earlier runs
-  warren.load.containers:
-    runs_dir: "{{ load_cluster.dir }}/runs"
-  register: load_journaled
-  when: load_cluster.container_hosts | length > 0
+- name: List the containers of earlier runs
+  ansible.builtin.import_tasks: cleanup/read_journals.yml

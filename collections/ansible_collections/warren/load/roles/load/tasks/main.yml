@@ -1,4 +1,5 @@
 ---
+# The files in this folder are the released entry points. The playbooks use those in run/, cleanup/ and profiles/.
 # A run that is refused or killed keeps these stats and this report.
 - name: Publish error as the preliminary verdict
   ansible.builtin.set_stats:
@@ -18,16 +19,16 @@
     rolespec_validate: false
 
 - name: Check the conditions for the run
-  ansible.builtin.import_tasks: beforehand.yml
+  ansible.builtin.import_tasks: run/check.yml
 
 - name: Begin the run
-  ansible.builtin.import_tasks: begin.yml
+  ansible.builtin.import_tasks: run/begin.yml
 
 - name: Gather facts about the host
-  ansible.builtin.import_tasks: hosts.yml
+  ansible.builtin.import_tasks: run/inspect.yml
 
 - name: Run the load test
   ansible.builtin.import_tasks: run.yml
 
 - name: Report the verdict
-  ansible.builtin.import_tasks: verdict.yml
+  ansible.builtin.import_tasks: run/verdict.yml

@@ -1,14 +1,3 @@
 ---
-# Warren has the record of a container before its host has the container. So only an answer given after the hosts were listed proves an orphan.
 - name: Look for the owners of unknown containers
-  when: load_cluster.container_hosts | map('extract', hostvars) | map(attribute='load_swept.orphans', default={}) | select | list | length > 0
-  module_defaults: {group/warren.load.load: "{{ load_cluster.connection }}"}
-  block:
-    - name: Ask the cluster about its containers again
-      warren.load.cluster_info:
-        tell_containers: true
-      register: load_owners
-      check_mode: false
-      failed_when: false
-      vars:
-        ansible_python_interpreter: "{{ load_cluster.python }}"
+  ansible.builtin.import_tasks: cleanup/find_owners.yml

@@ -1,18 +1,3 @@
 ---
-# In a play over the hosts of the test, at once.
-- name: Stop the samplers of earlier runs
-  warren.load.sampler:
-    state: stopped
-    dir: "{{ item.dir }}"
-  loop: "{{ load_cluster.samplers | selectattr('host', 'equalto', inventory_hostname) | list }}"
-  loop_control: {label: "{{ item.host }}"}
-  # It ends by itself on a host that cannot be reached now.
-  ignore_unreachable: true
-
-- name: Stop the profilers of earlier runs
-  warren.load.profile:
-    state: stopped
-    dir: "{{ item.dir }}"
-  loop: "{{ load_cluster.profilers | selectattr('host', 'equalto', inventory_hostname) | list }}"
-  loop_control: {label: "{{ item.host }}"}
-  ignore_unreachable: true
+- name: Stop this host's sampler
+  ansible.builtin.import_tasks: cleanup/stop_samplers.yml

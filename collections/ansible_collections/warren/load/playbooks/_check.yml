@@ -1,0 +1,76 @@
+---
+# Private. Refuses what is wrong before anything is touched, and locks the cluster.
+- name: Start a new run
+  hosts: all:localhost
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tags: [always]
+  tasks:
+    # A run that is refused or killed keeps these stats and this report.
+    - name: Publish error as the preliminary verdict
+      ansible.builtin.set_stats:
+        aggregate: false
+        data:
+          warren_load: {verdict: error, green: false, run_id: "", results: ""}
+      run_once: true
+      when: not ansible_check_mode
+
+    - name: Replace the results of the previous run
+      run_once: true
+      block:
+        - name: Check that no option leaves out the load
+          warren.load.new_run:
+            results_dir: "{{ warren_load_results_dir | default(omit, true) }}"
+        - &begin_junit
+          name: Write a pending JUnit report
+          warren.load._begin_junit:
+            results_dir: "{{ warren_load_results_dir | default(omit, true) }}"
+          register: load_junit
+      rescue:
+        - *begin_junit
+        - &refuse
+          name: Record why the run was refused
+          warren.load._fail:
+
+- name: Check the settings
+  ansible.builtin.import_playbook: settings.yml
+  vars: {settings_playbook: run}
+
+- name: Prepare the run
+  hosts: generators[0]
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tags: [load]
+  tasks:
+    - name: Prepare the run
+      block:
+        - name: Check the conditions for the run
+          ansible.builtin.import_role:
+            name: warren.load.load
+            tasks_from: run/check
+            rolespec_validate: false
+
+        - name: Install the libraries of the generator
+          ansible.builtin.import_role:
+            name: warren.load.generator
+            rolespec_validate: false
+
+        - name: Begin the run
+          ansible.builtin.import_role:
+            name: warren.load.load
+            tasks_from: run/begin
+            rolespec_validate: false
+      rescue:
+        - *refuse
+
+- name: Prepare the other generators
+  hosts: "{{ lookup('warren.load._run', 'generators_to_prepare') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tags: [load]
+  tasks:
+    - name: Prepare the generator
+      ansible.builtin.import_role:
+        name: warren.load.load
+        tasks_from: run/generator
+        rolespec_validate: false

@@ -1,0 +1,16 @@
+---
+# Private. Collects the hosts' data, judges the run and writes its results.
+- name: Collect resource usage and profiles
+  ansible.builtin.import_playbook: run_seen.yml
+
+- name: Conclude the run
+  hosts: generators[0]
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tags: [load]
+  tasks:
+    - name: Judge the run and write the results
+      ansible.builtin.import_role:
+        name: warren.load.load
+        tasks_from: run/conclude
+        rolespec_validate: false

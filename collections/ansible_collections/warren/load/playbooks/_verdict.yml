@@ -1,0 +1,13 @@
+---
+# Private. Unlocks the cluster, and fails unless the run is green.
+- name: Check the verdict
+  hosts: generators[0]
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tags: [load]
+  tasks:
+    - name: Report the verdict
+      ansible.builtin.import_role:
+        name: warren.load.load
+        tasks_from: run/verdict
+        rolespec_validate: false

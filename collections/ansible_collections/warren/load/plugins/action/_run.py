@@ -1,0 +1,119 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run one stage of a load test. Documented in plugins/modules/_run.py."""
+
+from __future__ import annotations
+
+import contextlib
+import shlex
+import time
+from collections.abc import Callable
+from pathlib import PurePosixPath
+
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
+from ansible.plugins.loader import action_loader
+from ansible.utils.display import Display
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._run import stages
+from ansible_collections.warren.load.plugins.plugin_utils._run.host import Arguments, StageError
+from ansible_collections.warren.load.plugins.plugin_utils._run.run import Run
+from ansible_collections.warren.load.plugins.plugin_utils._run.state import Result
+from ansible_collections.warren.load.plugins.plugin_utils._run.task_host import TaskHost
+from ansible_collections.warren.load.plugins.plugin_utils._run.variables import Variables
+from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ProgressAction, playbook_pid
+
+SPEC = documented_spec(__name__)
+# The modules that run in the generator's Python, which has gRPC and JMESPath. So do those of the phases.
+NEED_LIBRARIES = ("_share", "cleanup", "cluster_info", "fault_target", "judge", "preflight", "resume")
+# Ansible handles these keys of a result itself, and their values are not JSON.
+FOR_ANSIBLE = ("ansible_facts", "deprecations", "exception", "invocation", "warnings")
+SLEEP = 1.0  # seconds between two checks that ansible-playbook is still there
+
+
+class ActionModule(ProgressAction):
+    """Implements _run.host.Host."""
+
+    def act(self, task_vars: Result) -> Result:
+        options = self.validate_argument_spec(SPEC)[1]
+        self._task_vars, self._for_ansible = task_vars, Result()
+        self._run = Run(Variables(task_vars, self._templar, self._loader))
+        try:
+            result = stages.perform(options["stage"], self._run, self, options["host"] or "")
+        except StageError as error:
+            result = {**error.result, "failed": True, "msg": str(error), "phase": error.phase}
+            result.pop("unreachable", None)  # which no rescue section would catch
+        return {"changed": False, **result, **self._for_ansible}
+
+    def call(self, module: str, arguments: Arguments, *, check_mode: bool = False) -> Result:
+        task, name = self._task.copy(), f"warren.load.{module}"
+        task.action, task.args, task.check_mode = name, _given(arguments), check_mode or self._task.check_mode
+        action = action_loader.get(
+            name if action_loader.has_plugin(name) else "ansible.builtin.normal",
+            task=task,
+            connection=self._connection,
+            play_context=self._play_context,
+            loader=self._loader,
+            templar=self._templar,
+        )
+        try:
+            return self._own_keys(
+                action.run(task_vars=self._with_python() if module in NEED_LIBRARIES else self._task_vars)
+            )
+        except AnsibleError as error:
+            unreachable = {"unreachable": True} if isinstance(error, AnsibleConnectionFailure) else {}
+            return {"failed": True, "msg": str(error), **unreachable}
+        finally:
+            with contextlib.suppress(AnsibleError):
+                action.cleanup()
+
+    def run_phase(self, module: str, arguments: Arguments, label: str, polled: Callable[[Result], None]) -> Result:
+        self.phase, self._polled = label, polled
+        return self._own_keys(self.follow(f"warren.load.{module}", _given(arguments), self._with_python()))
+
+    def polled(self, status: Result) -> None:
+        self._polled(status)
+
+    def append(self, path: str, text: str) -> None:
+        folder, file, content = (shlex.quote(str(word)) for word in (PurePosixPath(path).parent, path, text))
+        with contextlib.suppress(AnsibleError):
+            self._low_level_execute_command(f"umask 077; mkdir -p {folder} && printf %s {content} >>{file}")
+
+    def files(self) -> TaskHost:
+        return TaskHost(self, self._run.settings["python"])
+
+    def modules_in(self, task_file: str) -> list[str]:
+        return ansible_compat.modules_in(task_file, self._task, self._loader)
+
+    def say(self, text: str) -> None:
+        Display().display(untrusted.line(text))
+
+    def warn(self, text: str) -> None:
+        self._for_ansible.setdefault("warnings", []).append(text)
+
+    def sleep(self, seconds: float) -> None:
+        end = time.monotonic() + seconds
+        while (left := end - time.monotonic()) > 0:
+            playbook_pid()  # raises if the playbook has been killed
+            time.sleep(min(left, SLEEP))
+
+    def _with_python(self) -> Result:
+        python = self._run.variables.get("generator_python") or self._run.settings["python"]
+        return {**self._task_vars, "ansible_python_interpreter": python}
+
+    def _own_keys(self, result: Result) -> Result:
+        """Pass warnings and a discovered interpreter on to Ansible, and return the rest of a module's result."""
+        for key in ("warnings", "deprecations"):
+            if result.get(key):
+                self._for_ansible.setdefault(key, []).extend(result[key])
+        if result.get("ansible_facts") and not self._task.delegate_to:
+            self._for_ansible["ansible_facts"] = result["ansible_facts"]
+        own = {key: value for key, value in result.items() if key not in FOR_ANSIBLE and not key.startswith("_ansible")}
+        return {"failed": False, **own}
+
+
+def _given(arguments: Arguments) -> Result:
+    return {name: value for name, value in arguments.items() if value is not None}

@@ -1,0 +1,52 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Documentation of the action plugin of the same name."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _run
+short_description: Run one stage of a load test
+version_added: 0.3.0
+author: warren.load contributors (@warren-load)
+description:
+  - Private to role C(load). It can change in any release.
+  - The stage reads and updates the state of the run on the controller, and calls modules on the host of the task.
+extends_documentation_fragment:
+  - warren.load.attributes
+  - warren.load.attributes.controller
+attributes:
+  check_mode:
+    description: Only the checks and the plan run.
+    support: partial
+    details: The other stages do nothing.
+options:
+  stage:
+    description: The name of a stage in C(plugins/plugin_utils/_run/stages.py).
+    type: str
+    required: true
+  host:
+    description: The host that the task is delegated to, for the stages that need its name.
+    type: str
+"""
+
+EXAMPLES = r"""
+- name: Check the scenario and the disks
+  warren.load._run:
+    stage: check
+"""
+
+RETURN = r"""
+next:
+  description: The task file of role C(load) that continues the step.
+  returned: with O(stage=start_step), if the step is not over
+  type: str
+  sample: run/task_file.yml
+phase:
+  description: The phase that failed.
+  returned: failure
+  type: str
+  sample: preflight
+"""

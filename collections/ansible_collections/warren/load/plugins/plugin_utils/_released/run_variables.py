@@ -1,0 +1,116 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The released variables of role load, derived from the Run. Their names have the prefix `load_`."""
+
+from __future__ import annotations
+
+import typing as t
+from collections.abc import Callable
+
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
+from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Options
+from ansible_collections.warren.load.plugins.plugin_utils._run import faults, notes
+from ansible_collections.warren.load.plugins.plugin_utils._run.outcome import Outcome
+from ansible_collections.warren.load.plugins.plugin_utils._run.run import Run
+from ansible_collections.warren.load.plugins.plugin_utils._run.state import Result
+
+# Variable: the attribute that has its value.
+OF_RUN = {
+    "scenario_read": "scenario",
+    "containers_real": "real_workers",
+    "hollow": "generator_has_fleet",
+    "resources_here": "generator_inspects_managers",
+    "host_names": "hosts_to_inspect",
+    "kind": "host_kind",
+    "samplers_on": "sampler_hosts",
+    "trouble": "first_error",
+}
+OF_OUTCOME = {
+    "results": "by_phase",
+    "outcome": "folded",
+    "restore_trouble": "restore_error",
+    "reporting": "reporting_hosts",
+    "watched_rows": "started_samplers",
+    "seen_rows": "stopped_samplers",
+    "removed_rows": "removals",
+    "told": "resources",
+    "records": "step_records",
+    **{
+        name: name
+        for name in ("measurements", "findings", "program", "hollow_file", "hollow_stats", "span", "fault_notes")
+    },
+}
+
+
+def _deadline(phase: str) -> Callable[[Run], float]:
+    return lambda run: PHASES[phase].deadline(
+        t.cast("Options", {**run.settings, "step": {"rounds": run.settings["rounds"]}})
+    )
+
+
+def _loop(results: list[Result]) -> Result:
+    """Return what Ansible registers for a loop."""
+    return {"results": results} if results else {}
+
+
+def _started(run: Run, key: t.Literal["pulls", "samplers", "profilers"]) -> Result:
+    return _loop([result for one in run.state.watched.values() if one["by"] == run.host for result in one[key]])
+
+
+def _collected(run: Run, key: t.Literal["removals", "samplers", "profilers"]) -> Result:
+    own = [one for name, one in run.state.collected.items() if run.state.watched[name]["by"] == run.host]
+    return _loop([result for one in own for result in one[key]])
+
+
+def _last_record(run: Run, phase: str) -> Result:
+    keys = [step["key"] for step in run.scenario["steps"] if step["phase"] == phase]
+    return next((run.state.records[key] for key in reversed(keys) if key in run.state.records), {})
+
+
+def _planned(run: Run) -> Result:
+    return {"plan": run.state.plan, **(run.state.identity or {})} if run.state.plan else {}
+
+
+DERIVED: dict[str, Callable[[Run], object]] = {
+    "run_id": lambda run: run.id,
+    "begun": lambda run: run.state.started,
+    "checked": lambda run: run.state.checked or {},
+    "resumed": lambda run: {"phases": run.state.resumed},
+    "preflight": lambda run: run.state.preflight,
+    "planned": _planned,
+    "cleanup": lambda run: run.state.cleanup,
+    "released": lambda run: run.state.release,
+    "profiles": lambda run: run.state.profiles,
+    "judged": lambda run: run.state.judgement,
+    "report": lambda run: run.state.report,
+    "restores": lambda run: run.state.restores,
+    "sharers": lambda run: run.generators[1:],
+    "host": lambda run: run.state.inspected.get(run.host, {}),
+    "pulled": lambda run: _started(run, "pulls"),
+    "watched": lambda run: _started(run, "samplers"),
+    "profiling": lambda run: _started(run, "profilers"),
+    "removed_containers": lambda run: _collected(run, "removals"),
+    "seen": lambda run: _collected(run, "samplers"),
+    "profiled": lambda run: _collected(run, "profilers"),
+    "was_dropped": lambda run: run.host in run.state.dropped,
+    "fault": lambda run: run.fault or {},
+    "fault_rows": faults.rows,
+    "fault_done": faults.was_attempted,
+    "fault_refusals": faults.refusals,
+    "killed": faults.killed,
+    "resumed_notes": notes.resumed,
+    "fault_deadline": _deadline("faults"),
+    **{f"{phase}_deadline": _deadline(phase) for phase in ("latency", "throughput", "hold", "settle")},
+}
+
+
+def value(run: Run, name: str) -> object:
+    """Return the value of the variable load_NAME."""
+    if name in DERIVED:
+        return DERIVED[name](run)
+    if name in PHASES:
+        return _last_record(run, name)
+    if name in OF_OUTCOME:
+        return getattr(Outcome(run), OF_OUTCOME[name])
+    return getattr(run, OF_RUN.get(name, name))

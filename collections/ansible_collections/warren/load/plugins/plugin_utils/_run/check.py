@@ -1,0 +1,142 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The stages before the cluster is touched: check the request, and begin the run."""
+
+from __future__ import annotations
+
+import contextlib
+import datetime
+import secrets
+
+from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError
+from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS
+from ansible_collections.warren.load.plugins.plugin_utils.scenario import selection
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import Scenario, ScenarioError
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.selection import PreparedScenario
+from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file, services_file
+
+from . import cluster_lookup, recorded
+from .host import Host, StageError, required
+from .run import Run
+from .state import Lifetime
+
+ONE_HOST_AT_A_TIME = ("pause", "add_host")  # Ansible's free strategy refuses them
+
+
+def check(run: Run, host: Host) -> None:
+    """Refuse what the controller alone can tell is wrong: the scenario, the objectives file and the disks."""
+    run.state.reset(Lifetime.CHECK, Lifetime.RUN, Lifetime.LOAD)
+    context = run.variables.context
+    with run.phase("preflight"):
+        try:
+            scenario, prepared = cluster_lookup.scenario(*context), run.read_scenario()
+            _check_forks(run, prepared)
+            _check_task_files(scenario, host, side_by_side=any(step["beside"] for step in prepared["steps"]))
+        except ScenarioError as error:
+            raise StageError(str(error)) from error
+        found = recorded.of_run(*context, run.settings)
+        run.state.checked = {"scenario": prepared, "settings": found["settings"], "digests": found["digests"]}
+        for warning in _unused(run, scenario):
+            host.warn(warning)
+        required(host.call("beforehand", _disk_arguments(run)))
+
+
+def _check_forks(run: Run, scenario: PreparedScenario) -> None:
+    lanes, forks = len({step["host"] for step in scenario["steps"]}), int(run.variables.get("ansible_forks"))
+    bystander = lanes > 1 and any(step["phase"] == TASKS for step in scenario["steps"])
+    if lanes + bystander > forks:
+        raise ScenarioError(
+            f"Scenario {scenario['name']} runs {lanes} steps at the same time, but Ansible has only {forks} forks: "
+            f"run it with --forks {lanes + 1} or more."
+        )
+
+
+def _check_task_files(scenario: Scenario, host: Host, *, side_by_side: bool) -> None:
+    """A task file that Ansible cannot load would end the playbook in the middle of the run, without a cleanup."""
+    for step in (one for one in scenario.each_step() if one.tasks):
+        try:
+            modules = host.modules_in(step.tasks)
+        except ValueError as error:
+            raise scenario.error(step.source, "tasks", f"Ansible cannot load {error}") from error
+        if not modules:
+            raise scenario.error(step.source, "tasks", f"{step.tasks} has no tasks: add some, or remove the step.")
+        if side_by_side and (names := [one for one in modules if one.rpartition(".")[2] in ONE_HOST_AT_A_TIME]):
+            problem = f"{step.tasks} uses {names[0]}, which Ansible refuses in a scenario with `beside`"
+            raise scenario.error(step.source, "tasks", f"{problem}: to pause, use wait_for with a timeout.")
+
+
+def _unused(run: Run, scenario: Scenario) -> list[str]:
+    """Return a warning for each typed setting, and each part of the user's files, that has no effect."""
+    typed = cluster_lookup.typed(*run.variables.context)
+    warnings = list(selection.unused(scenario, typed, from_file=not run.variables.get("load_scenario")))
+    with contextlib.suppress(ObjectiveError):  # reported later, together with other problems
+        changes = run.objective_changes or []
+        rows = run.state.objectives = merge(run.objectives, changes)
+        changes = [*run.scenario["objectives"], *changes]
+        warnings += objectives_file.unused(changes, rows, run.settings["scale"], run.scenario["judge_as"])
+        if path := run.settings["services_file"]:
+            text = services_file.read(path, run.variables.loader.get_text_file_contents)
+            warnings += services_file.unused(text, path, run.sizes["services"], typed)
+    return warnings
+
+
+def _disk_arguments(run: Run) -> dict[str, object]:
+    settings = run.settings
+    return {
+        "results_dir": settings["results_dir"],
+        "state_dir": settings["state_dir"] if settings["local"] else None,
+        "objectives_file": run.objectives_file,
+        "services": run.sizes["services"],
+        "replicas": settings["replicas"],
+        "containers": run.most_containers,
+        "calls": run.sizes["calls"],
+        "hold": run.hold_seconds,
+        "churn": settings["churn"],
+        "churn_interval": settings["churn_interval"],
+        "processes": 1 + sum(len(one["processes"]) for one in settings["samplers"]),
+        "profiled": sum(len(one["processes"]) for one in settings["profilers"]) if settings["profile"] else 0,
+        "managers_here": len(settings["managers"]) if settings["sandbox"] and not settings["simulated"] else 0,
+    }
+
+
+def begin(run: Run, host: Host) -> None:
+    """Give the run its id, and refuse what the generator can tell is wrong. The lock follows."""
+    state, settings = run.state, run.settings
+    state.reset(Lifetime.RUN, Lifetime.LOAD)
+    state.id = settings["resume"] or f"{datetime.datetime.now(datetime.UTC):%Y%m%d-%H%M%S}-{secrets.token_hex(2)}"
+    state.all_ids[state.id] = True
+    with run.phase("preflight"):
+        # --check installs no libraries, so the generator may have none.
+        if (settings["objectives_file"] or run.scenario["objectives"]) and run.has_libraries:
+            required(host.call("judge", run.judge_arguments), phase="judge")
+        if settings["resume"]:
+            state.resumed = required(host.call("resume", _resume_arguments(run))).get("phases") or {}
+        if not (run.check_mode or settings["sandbox"]):  # all runs of a sandbox share its lock file
+            _check_claims(run, host)
+    state.generators_to_prepare = settings["generators"][1:] if run.shared_steps else []
+    state.hosts_to_watch = [] if run.check_mode else list(dict.fromkeys(run.hosts_to_inspect + run.sampler_hosts))
+
+
+def _resume_arguments(run: Run) -> dict[str, object]:
+    settings = run.settings
+    return {
+        "run_id": settings["resume"],
+        "runs_dir": f"{settings['dir']}/runs",
+        "lock_file": settings["lock_file"],
+        "steps": run.schedule.resumable,
+        "services": settings["services"],
+        "replicas": settings["replicas"],
+        "image": settings["images"][0],
+        "kinds": settings["kinds"],
+    }
+
+
+def _check_claims(run: Run, host: Host) -> None:
+    """A run from another controller is known only by its claim. A cluster that does not answer shows none."""
+    connection = run.settings["connection"]
+    # The CA of our own cluster may not have been fetched yet. Nothing is pinned before the plan has shown it.
+    trust = {"ca_file": None if run.settings["ours"] else connection["ca_file"], "pin_file": ""}
+    if in_use := host.call("cluster_info", {**connection, **trust, "watch_claims": True}).get("in_use"):
+        raise StageError(in_use)

@@ -1,0 +1,41 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The stage after the steps: remove what the run created, and release its claim on the cluster."""
+
+from __future__ import annotations
+
+from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
+
+from .host import Host, required
+from .run import Run
+from .state import Result
+
+RELEASE_DEADLINE = 30.0  # seconds
+
+
+def clean_up(run: Run, host: Host) -> Result:
+    state, settings = run.state, run.settings
+    if run.check_mode:
+        return {}
+    audits = (step["key"] for step in run.scenario["steps"] if phase_of(step).audits_writes)
+    arguments = {
+        **settings["connection"],
+        "run_id": run.id,
+        "work_dir": run.work_dir,
+        "losses_judged": any("measurements" in state.records.get(key, {}) for key in audits),
+        "tell_containers": run.real_workers,
+    }
+    try:
+        # ab.yml and repeat.yml set load_discards_cluster for a sandbox that ends with the run.
+        if state.plan and not (settings["keep"] or run.variables.get("load_discards_cluster")):
+            with run.phase("cleanup"):
+                own = {"hollow_workers": run.hollow_pid_file, "deadline": run.cleanup_deadline}
+                state.cleanup = host.call("cleanup", {**arguments, **own})
+                required(state.cleanup)
+    finally:
+        # A cleanup releases the claim itself, and a cluster that was started for the run ends with it.
+        stays = settings["keep"] or not settings["ours"]
+        if stays and "leader" in state.preflight and "measurements" not in state.cleanup:
+            state.release = host.call("cleanup", {**arguments, "claim_only": True, "deadline": RELEASE_DEADLINE})
+    return state.cleanup

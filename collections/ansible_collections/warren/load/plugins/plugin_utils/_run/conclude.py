@@ -1,0 +1,156 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The last stages: judge the run, write its results, and give the verdict."""
+
+from __future__ import annotations
+
+import contextlib
+import datetime
+import typing as t
+
+from ansible_collections.warren.load.plugins.plugin_utils._phases.create import Create
+from ansible_collections.warren.load.plugins.plugin_utils._phases.hold import Hold
+
+from .host import Host, StageError, required
+from .outcome import Outcome
+from .prepare import identity_of
+from .run import Run
+
+LATE = ("take-down", "lock")  # the phases after the results are written
+
+
+class Verdict(t.TypedDict):
+    stats: dict[str, object]  # for ansible-runner and AWX
+    fails: bool
+    reason: str
+
+
+def conclude(run: Run, host: Host) -> None:
+    """Judge the run and write its results. A run that preflight refused has no results but junit.xml."""
+    state = run.state
+    if run.check_mode or not (state.plan or (run.errors and "preflight" not in run.broken)):
+        return
+    if run.settings["profile"]:
+        state.profiles = host.call("profile_report", _profile_arguments(run))
+    outcome = Outcome(run)
+    if state.plan:
+        arguments = {
+            **run.judge_arguments,
+            "measurements": outcome.measurements,
+            "audit": outcome.folded["audit"],
+            "scale": run.settings["scale"],
+            "fail_at": run.settings["fail_at"],
+            "marks": run.marks,
+        }
+        with contextlib.suppress(StageError), run.phase("judge"):  # the results say why there is no judgement
+            state.judgement = host.call("judge", arguments)
+            required(state.judgement)
+    _report(run, host, outcome)
+
+
+def _profile_arguments(run: Run) -> dict[str, object]:
+    outcome, state = Outcome(run), run.state
+    created, held = outcome.of_phase(Create.name), outcome.of_phase(Hold.name)
+    replaced = (held.get("churn") or {}).get("created", 0)
+    # The cluster is as it was only if all services were removed again.
+    removed = 0 if run.settings["keep"] else created.get("created", 0) + replaced
+    unstarted = [result for one in state.watched.values() for result in one["profilers"] if "pid" not in result]
+    return {
+        "results": unstarted + [result for one in state.collected.values() for result in one["profilers"]],
+        "folder": run.profiles_dir,
+        "services": outcome.measurements.get("leaks", {}).get("churned", removed),
+        "held_from": held.get("started"),
+        "held_to": held.get("ended"),
+        "held_replaced": replaced,
+        "first_create": created.get("first_sent"),
+        "note": run.settings["profile_note"],
+    }
+
+
+def _report(run: Run, host: Host, outcome: Outcome) -> None:
+    state, settings, preflight = run.state, run.settings, run.state.preflight
+    checked = state.checked
+    arguments = {
+        "results_dir": settings["results_dir"],
+        "work_dir": run.work_dir if state.plan else None,
+        "run": {
+            "id": run.id,
+            "cluster": settings["name"],
+            "scenario": run.scenario["name"],
+            "scale": settings["scale"],
+            "services": run.sizes["services"],
+            "replicas": settings["replicas"],
+            "containers": run.sizes["containers"],
+            "image": settings["image"],
+            "dialect": preflight.get("dialect", settings["dialect"]),
+            "started": state.started,
+            "finished": datetime.datetime.now(datetime.UTC).isoformat(),
+            "fail_at": settings["fail_at"],
+            "seed": outcome.measurements.get("latency", {}).get("seed", settings["seed"]),
+            "keep": settings["keep"],
+            "profiling": settings["profile"],
+            **({"settings": checked["settings"], "digests": checked["digests"]} if checked else {}),
+        },
+        "environment": {
+            "program": outcome.program,
+            "hosts": run.tested["hosts"],
+            "managers": preflight.get("managers", []),
+            "security": preflight.get("security", ""),
+            "workers_ready": len(preflight.get("workers_ready", [])),
+            "hollow_workers": settings["hollow_workers"] + len(settings["hollow_hosts"]),
+            "generator": run.host,
+            **({"generators": run.generators} if len(run.generators) > 1 else {}),
+            "costs": run.costs,
+            "clock_factor": settings["clock_factor"],
+        },
+        "measurements": outcome.measurements,
+        "audit": outcome.folded["audit"],
+        "phases": outcome.folded["phases"],
+        "judgement": state.judgement,
+        "marks": run.marks,
+        "plan": state.plan or {},
+        "records": outcome.step_records,
+        "findings": outcome.findings,
+    }
+    with run.phase("report"):
+        state.report = host.call("report", arguments)
+        if "results_path" in state.report:
+            state.identity = identity_of(run)
+        required(state.report)
+
+
+def finish(run: Run, host: Host) -> None:
+    """Unlock the cluster. If that or stopping the nodes failed, write the results again with the error."""
+    if run.check_mode:
+        return
+    if error := run.variables.get("load_take_down_trouble") or run.variables.first_set("take_down_trouble"):
+        run.fail("take-down", error)
+    if "note" in run.variables.get("load_lock", {}):
+        try:
+            with run.phase("lock"):
+                required(
+                    host.call("run_lock", {"path": run.settings["lock_file"], "run_id": run.id, "state": "absent"})
+                )
+        except StageError as problem:
+            run.fail(problem.phase, str(problem))
+    if "results_path" in run.state.report and any(name in run.broken for name in LATE):
+        _report(run, host, Outcome(run))
+
+
+def verdict(run: Run) -> Verdict:
+    report, judgement = run.state.report, run.state.judgement
+    green = bool(report.get("green"))
+    return {
+        "stats": {
+            "verdict": report.get("verdict", "error"),
+            "green": green,
+            "run_id": run.id,
+            "results": report.get("results_path", ""),
+        },
+        "fails": bool(run.errors) if run.check_mode else not green,
+        "reason": run.first_error
+        or report.get("summary")
+        or judgement.get("msg")
+        or "The run ended without a verdict.",
+    }

@@ -1,0 +1,36 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The stages of the generators after the first, which share the calls of a step."""
+
+from __future__ import annotations
+
+from .host import Host, required
+from .run import Run
+
+
+def prepare_generator(run: Run, host: Host) -> None:
+    """Remove the files of earlier runs. An engine that still runs there loses its lease with them, and stops."""
+    required(host.call("state_folder", {"path": run.settings["shares_dir"], "state": "absent"}))
+    required(host.call("state_folder", {"path": run.settings["dir"]}))
+    run.state.generators[run.host] = ""
+
+
+def share(run: Run, host: Host) -> None:
+    """Send this generator's share of each shared step. If it is lost, the first generator reports that."""
+    if run.host in run.generators:
+        for key in run.shared_steps:
+            host.call("_share", {"step": key})
+        host.call("state_folder", {"path": run.settings["shares_dir"], "state": "absent"})
+
+
+def refusal(run: Run) -> str:
+    """Return why the generators cannot share the calls, or ""."""
+    for name in run.generators[1:]:
+        if error := run.state.generators[name]:
+            why = error.removeprefix(f"{name}: ").partition(". Run cleanup.yml")[0].rstrip(".")
+            return f"Generator {name} is not ready: {why}. Repair it, or leave it out with --limit '!{name}'."
+    lanes = len(run.generators) + len(run.schedule.companions) + run.has_user_tasks
+    if len(run.generators) > 1 and lanes > (forks := run.variables.get("ansible_forks")):
+        return f"{len(run.generators)} generators need {lanes} Ansible forks, not {forks}: add --forks {lanes}."
+    return ""

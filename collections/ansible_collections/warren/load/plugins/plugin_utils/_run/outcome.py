@@ -1,0 +1,155 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a run has measured, put together from its state."""
+
+from __future__ import annotations
+
+import functools
+import json
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
+from ansible_collections.warren.load.plugins.plugin_utils._phases.create import Create
+from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
+from ansible_collections.warren.load.plugins.plugin_utils.results import fleets, sampled
+
+from . import faults, fold, notes
+from .run import Run
+from .state import Result
+from .variables import overridable
+
+cached = functools.cached_property
+
+
+class Outcome:
+    """A snapshot: create a new one after the state has changed."""
+
+    def __init__(self, run: Run) -> None:
+        self._run, self._state, self.variables = run, run.state, run.variables
+
+    @cached
+    def reporting_hosts(self) -> list[str]:
+        """The hosts whose samples count: none if the run was refused before its plan."""
+        return self._run.sampler_hosts if self._state.plan else []
+
+    @cached
+    def started_samplers(self) -> list[Result]:
+        watched = filter(None, map(self._state.watched.get, self.reporting_hosts))
+        return [result for one in watched for result in one["samplers"]]
+
+    @cached
+    def stopped_samplers(self) -> list[Result]:
+        collected = filter(None, map(self._state.collected.get, self.reporting_hosts))
+        return [result for one in collected for result in one["samplers"]]
+
+    @cached
+    def removals(self) -> list[Result]:
+        collected = filter(None, map(self._state.collected.get, self.reporting_hosts))
+        return [result for one in collected for result in one["removals"]]
+
+    @overridable("load_hollow_file")
+    def hollow_file(self) -> str:
+        return f"{self._run.hollow_dir}/stats.json"
+
+    @cached
+    def hollow_stats(self) -> Result:
+        """What the samplers collected, or else the generator's file. Before they start, it is that of another run."""
+        if collected := [stats for result in self.stopped_samplers for stats in result.get("hollow") or []]:
+            return fleets.merged(collected)
+        path = Path(self.hollow_file)
+        ours = (
+            self._run.generator_has_fleet and self._run.settings["local"] and self.started_samplers and path.is_file()
+        )
+        return json.loads(path.read_text(encoding="utf-8")) if ours else {}
+
+    @cached
+    def step_records(self) -> dict[str, Result]:
+        """The record of each step that was reached, in order."""
+        keys = (step["key"] for step in self._run.scenario["steps"])
+        return {key: self._state.records[key] for key in keys if key in self._state.records}
+
+    @cached
+    def records(self) -> dict[str, Result]:
+        release = self._state.release  # a load that is kept is checked once more when the claim is released
+        cleanup = release if release.get("stopped") else self._state.cleanup
+        return {"preflight": self._state.preflight, **self.step_records, "cleanup": cleanup}
+
+    @overridable("load_results")
+    def by_phase(self) -> dict[str, Result]:
+        return {name: {} for name in PHASES} | fold.by_phase(self._run.scenario["steps"], self.records)
+
+    def of_phase(self, name: str) -> Result:
+        """Return the measurements of a phase."""
+        return self.by_phase[name].get("measurements", {})
+
+    @cached
+    def span(self) -> list[float | None]:
+        """The Unix times of the first create and the first delete, where they are known."""
+        return [self.of_phase(Create.name).get("first_sent"), self.of_phase("cleanup").get("first_delete")]
+
+    @cached
+    def resources(self) -> Result:
+        results = [result for result in self.started_samplers if "pid" not in result]
+        results += [{**result, "started": True} for result in self.stopped_samplers]
+        return sampled.merged(results, len(self._run.settings["managers"]), self.span)
+
+    @overridable("load_outcome")
+    def folded(self) -> Result:
+        """The measurements, the audit, a row for each phase, and the problems that modules reported."""
+        run, state = self._run, self._state
+        seen = Observations(
+            resources=self.resources,
+            hollow=self.hollow_stats,
+            profiles=state.profiles,
+            samplers=self.stopped_samplers,
+            removed=self.removals,
+            containers=state.cleanup.get("containers") or state.release.get("containers", {}),
+            hosts=run.tested["hosts"],
+            generator=run.settings["generator"],
+            workers=run.settings["container_hosts"],
+            has_hollow_workers="hollow" in run.marks,
+            fault_target=run.fault["role"] if run.fault else "",
+            managers=len(run.settings["managers"]),
+        )
+        return fold.fold(run.scenario["steps"], self.records, run.broken, seen)
+
+    @overridable("load_measurements")
+    def measurements(self) -> Result:
+        return self.folded["measurements"]
+
+    @overridable("load_program")
+    def program(self) -> Result:
+        simulated = "simulator" in self._run.marks
+        unknown = {"simulator": simulated, "path": None, "sha256": None, "version": None}
+        return {
+            "name": "simulator" if simulated else self._run.settings["program"],
+            **unknown,
+            **self._run.tested["program"],
+        }
+
+    @overridable("load_restore_trouble")
+    def restore_error(self) -> str:
+        return self.variables.first_set("bring_up_trouble")
+
+    @cached
+    def fault_notes(self) -> list[str]:
+        run = self._run
+        if not run.fault:
+            return []
+        restored = self._state.restores
+        return notes.after_fault(
+            faults.killed(run), run.fault["role"], restored, self.restore_error, run.settings["ours"]
+        )
+
+    @overridable("load_findings")
+    def findings(self) -> list[str]:
+        found = [
+            *notes.resumed(self._run),
+            *self._state.preflight.get("findings", []),
+            self.variables.get("load_lock", {}).get("note"),
+            *self.folded["problems"],
+            self._state.profiles.get("msg"),
+            *self.fault_notes,
+        ]
+        return [note for note in found if note]

@@ -1,0 +1,76 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Print the plan of a run, and store it until the run has results."""
+
+from __future__ import annotations
+
+import dataclasses
+import datetime
+import time
+from collections.abc import Mapping
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line
+from ansible_collections.warren.load.plugins.plugin_utils.hosts import expiry
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import plan_lines
+from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show, verbose
+from ansible_collections.warren.load.plugins.plugin_utils.results.earlier_runs import with_containers
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import known_to
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import plain
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import Plan, PlanData
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.schedule import Schedule
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.short_plan import overflow, short_plan
+
+from . import unfinished
+from .host import StageError
+from .state import Identity
+from .variables import Variables
+
+
+def with_earlier_runs(plan: Plan) -> Plan:
+    """Base the estimates for real workers on the earlier runs of the cluster."""
+    steps, run = plan.schedule.steps, plan.schedule.run.copy()
+    run["earlier"] = []
+    if run["real_workers"] and all(step["rounds"] == 1 for step in steps):
+        run["earlier"] = with_containers(run["results_dir"], run["name"], at_hand=run["image_at_hand"])
+    return dataclasses.replace(plan, schedule=Schedule(steps, run))
+
+
+def announce(plan: Plan, identity: Identity, variables: Variables, *, check_mode: bool) -> tuple[PlanData, list[Line]]:
+    """Print the plan. Return it as data, and all its lines. Raises StageError if the hosts would expire first."""
+    data = plan.data()
+    now = datetime.datetime.now(datetime.UTC)
+    if too_long := expiry.refusal(variables.context[0], data["seconds"]["total"][1], now):
+        if not check_mode:
+            raise StageError(too_long)
+        data["notes"].append(f"A run would be refused now: {too_long}")
+    facts, title = plan.facts(data), f"Plan of run {identity['run_id']}, scale {identity['scale']}"
+    data["facts"] = [{"label": label, "text": text} for label, text in facts]
+    lines = plan_lines(facts, data["notes"], plan.schedule.run["marks"], title)
+    show(lines if check_mode or verbose() else short_plan(facts, plan.warnings, title) + overflow(plan.warnings))
+    return data, lines
+
+
+def store(plan: Plan, data: PlanData, identity: Identity, recorded: Mapping[str, object], variables: Variables) -> None:
+    """Write what the report of a killed run needs. ``recorded``: its `settings` and `digests`. Raises ResultsError."""
+    options = plan.schedule.run
+    run = {
+        "id": identity["run_id"],
+        "started": time.time(),
+        "cluster": options["name"],
+        "scenario": identity["scenario"],
+        "scale": identity["scale"],
+        "services": data["services"],
+        "replicas": options["replicas"],
+        "containers": data["containers"],
+        "image": options["image"],
+        "dialect": options["dialect"],
+        "keep": options["keep"],
+        **{key: recorded[key] for key in ("settings", "digests") if recorded.get(key) is not None},
+    }
+    raw, templar, _loader = variables.context
+    begun = plain({"run": run, "marks": options["marks"], "plan": data}, secrets=known_to(raw, templar.template))
+    # Masking must change neither a path nor the keys of the steps.
+    begun |= {"work_dir": options["run_dir"], "steps": unfinished.outline(plan.schedule.steps)}
+    unfinished.begin(Path(identity["results_path"]), begun)

@@ -1,0 +1,150 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The stage before the load: check the running cluster, and plan the run."""
+
+from __future__ import annotations
+
+import collections
+import datetime
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError
+from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
+from ansible_collections.warren.load.plugins.plugin_utils._phases.step import RunOptions
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, plain, run_folder
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import Plan, Profiling
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.schedule import Schedule
+
+from . import faults, generators, notes, planning
+from .host import Host, StageError, required
+from .run import Run
+from .state import Identity, Lifetime
+
+
+def prepare(run: Run, host: Host) -> None:
+    state = run.state
+    state.reset(Lifetime.LOAD)
+    state.started = datetime.datetime.now(datetime.UTC).isoformat()
+    state.records.update(state.resumed)
+    if error := run.variables.get("load_bring_up_trouble") or run.variables.first_set("bring_up_trouble"):
+        run.fail("bring-up", error)
+        return
+    with run.phase("preflight"):
+        if refusal := faults.refusal(run) or generators.refusal(run):
+            raise StageError(refusal)
+        # In check mode, only a cluster that the run would not start is as the run would find it.
+        if not run.check_mode or (run.has_libraries and not run.settings["ours"]):
+            state.preflight = host.call("preflight", _preflight_arguments(run))
+        if not run.check_mode:  # there the plan shows the refusal
+            required(state.preflight)
+        _check_resumed_services(run)
+        _check_pulls(run)
+    with run.phase("plan"):
+        try:
+            _plan(run)
+        except (ObjectiveError, ResultsError) as problem:
+            raise StageError(str(problem)) from problem
+
+
+def _preflight_arguments(run: Run) -> dict[str, object]:
+    settings = run.settings
+    return {
+        **settings["connection"],
+        **({"pin_file": ""} if run.check_mode else {}),
+        "run_id": run.id,
+        "lasts": run.lock_expiry,
+        "workers": max(1, len(settings["worker_hosts"]) + settings["hollow_workers"]),
+        "worker_names": settings["worker_hosts"],
+        "to_spare": settings["workers_to_spare"],
+        "hollow_prefix": settings["hollow_prefix"] if settings["hollow_workers"] else "",
+        "methods": run.schedule.methods,
+        "listed": not settings["endpoint"],
+        "image": settings["images"][0],
+        "containers": 0 if settings["resume"] else run.most_containers,  # those of a resumed run exist already
+        "hold": run.hold_seconds,
+        "container_memory": settings["container_memory"],
+        "hosts": run.tested["reports"],
+        "allow_foreign": settings["allow_foreign"],
+    }
+
+
+def _check_resumed_services(run: Run) -> None:
+    if not run.settings["resume"] or "leftovers" not in run.state.preflight:
+        return
+    creating = (step["key"] for step in run.scenario["steps"] if phase_of(step).creates_services)
+    counts = [run.state.resumed.get(key, {}).get("measurements", {}) for key in creating]
+    created = sum(one.get("created", 0) + one.get("found", 0) for one in counts)
+    left = run.state.preflight["leftovers"].get(run.id, {}).get("services", 0)
+    if left < created:
+        raise StageError(
+            f"Run {run.id} cannot be resumed, because only {left} of its {created} services are left: start a new run."
+        )
+
+
+def _check_pulls(run: Run) -> None:
+    hosts = collections.defaultdict(list)
+    for name, watched in run.state.watched.items():
+        for pull in (one for one in watched["pulls"] if "msg" in one and not one.get("unreachable")):
+            hosts[pull["msg"]].append(name)
+    if hosts:
+        reasons = "".join(f"{', '.join(names)}: {reason} " for reason, names in sorted(hosts.items()))
+        remedy = "Fix that, or let Warren pull the images (warren_load_image_pull=by-warren)."
+        raise StageError(f"{reasons}Nothing was created. {remedy}")
+
+
+def identity_of(run: Run) -> Identity:
+    folder = run_folder(run.settings["results_dir"], run.id)
+    return Identity(run_id=run.id, scale=run.settings["scale"], scenario=run.scenario["name"], results_path=str(folder))
+
+
+def _plan(run: Run) -> None:
+    settings, preflight, identity = run.settings, run.state.preflight, identity_of(run)
+    samplers = (one for watched in run.state.watched.values() for one in watched["samplers"])
+    pulled = [one["image_at_hand"] for one in samplers if one.get("image_at_hand") is not None]
+    known = {
+        "objectives": merge(run.objectives, run.objective_changes),
+        "memory": preflight.get("memory") or {},
+        "dialect": preflight.get("dialect", settings["dialect"]),
+        "costs": run.costs,
+        "fault": run.fault or {},
+        "image_at_hand": all(pulled) if pulled else None,
+        "kinds_shown": plain(settings["kinds_shown"]),
+    }
+    plan = Plan(
+        Schedule(run.scenario["steps"], t.cast("RunOptions", {**run.schedule.run, **known})),
+        judge_as=run.scenario["judge_as"],
+        managers=len(preflight.get("voters", settings["managers"])),
+        workers=len(preflight["workers_ready"]) if "workers_ready" in preflight else settings["hollow_workers"],
+        results_path=identity["results_path"],
+        profiling=_profiling(run),
+        given_notes=plain(_notes(run)),
+    )
+    plan = planning.with_earlier_runs(plan)
+    data, _lines = planning.announce(plan, identity, run.variables, check_mode=run.check_mode)
+    if not run.check_mode:
+        planning.store(plan, data, identity, run.state.checked or {}, run.variables)
+    run.state.plan, run.state.identity = data, identity
+
+
+def _profiling(run: Run) -> Profiling:
+    kinds = [process["kind"] for one in run.settings["profilers"] for process in one["processes"]]
+    if not run.settings["profile"]:
+        return {}
+    return {
+        "managers": kinds.count("manager"),
+        "workers": kinds.count("worker"),
+        "seconds": run.settings["profile_seconds"],
+        "interval": float(run.profile_interval),
+    }
+
+
+def _notes(run: Run) -> list[str]:
+    settings, preflight = run.settings, run.state.preflight
+    found = [*settings.get("_notes", []), *notes.resumed(run), *preflight.get("findings", [])]
+    if settings["profile"] and settings["profile_note"]:
+        found.append(settings["profile_note"])
+    if "msg" in preflight:
+        found.append(f"A run would be refused now: {preflight['msg']}")
+    return found

@@ -1,0 +1,349 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The Run: what a load test is asked to do, what it has done, and what went wrong."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import math
+import multiprocessing
+import time
+import typing as t
+from collections.abc import Iterator
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
+from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS, phase_of
+from ansible_collections.warren.load.plugins.plugin_utils._phases.step import RunOptions, Step
+from ansible_collections.warren.load.plugins.plugin_utils.results.tested_hosts import tested_hosts
+from ansible_collections.warren.load.plugins.plugin_utils.scenario import selection
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.schedule import Schedule
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.selection import PreparedScenario
+from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import FaultPlan, Settings
+
+from . import cluster_lookup
+from .host import StageError
+from .state import Error, Result, State
+from .variables import Variables, overridable
+
+MARGIN = 600.0  # seconds that a lock allows for everything besides the steps
+SHARING = 300.0  # seconds that a shared step may spend on waiting for the other generators
+MOST_SAMPLES = 7200  # of a process while a load is held
+COMPANIONS, SHARERS, BYSTANDERS = "warren_load_companions", "warren_load_sharers", "warren_load_bystanders"
+
+cached = functools.cached_property
+
+
+class Sizes(t.TypedDict):
+    """The peaks of a run. Demand explains the keys."""
+
+    services: int
+    containers: int
+    records: int
+    calls: int
+    hold: float
+    rounds: int
+    outstanding: int
+
+
+class Run:
+    """The run as one task sees it. What is cached cannot change during a task; everything else is in ``state``."""
+
+    def __init__(self, variables: Variables, state: State | None = None) -> None:
+        self.variables, self.state = variables, state or State()
+        self.host, self.check_mode = variables.host, variables.check_mode
+
+    @cached
+    def settings(self) -> Settings:
+        """The settings as this host sees them."""
+        return t.cast("Settings", dict(self.variables.get("load_cluster")))
+
+    @property
+    def id(self) -> str:
+        """The run's id. load_run_id replaces it, unless that variable is left from an earlier run."""
+        given = self.variables.get("load_run_id")
+        return str(given) if given and given not in self.state.all_ids else self.state.id
+
+    @property
+    def has_libraries(self) -> bool:
+        """Whether the generator can run the modules that need gRPC or JMESPath."""
+        return not self.check_mode or "generator_python" in self.variables
+
+    # Errors
+
+    def fail(self, phase: str, message: str) -> None:
+        """Record an error. The run goes on to its cleanup, and its verdict is `error`."""
+        error = Error(phase=phase, message=message, host=self.host)
+        self.state.errors.append(error)
+        self.state.all_errors.append(error)
+
+    @property
+    def errors(self) -> list[Error]:
+        """All errors in the order of their importance: the generator's own, then those of its companions."""
+        companions = self.variables.group(COMPANIONS)
+        errors = sorted(self.state.errors.values(), key=lambda error: error["host"] in companions)
+        # A playbook can add its own through two released variables.
+        given = {**self.variables.get("load_broken", {})}
+        if (trouble := self.variables.get("load_trouble")) and trouble not in given.values():
+            given[""] = trouble
+        ours = {error["message"] for error in self.state.all_errors.values()} if given else set()
+        return errors + [
+            Error(phase=name, message=text, host=self.host) for name, text in given.items() if text not in ours
+        ]
+
+    @property
+    def first_error(self) -> str:
+        return next((error["message"] for error in self.errors), "")
+
+    @property
+    def broken(self) -> dict[str, str]:
+        """The last error of each phase that has one."""
+        return {error["phase"]: error["message"] for error in self.errors if error["phase"]}
+
+    @contextlib.contextmanager
+    def phase(self, name: str) -> Iterator[None]:
+        """Time a phase for JUnit, and attribute a StageError to it."""
+        began = time.monotonic()
+        try:
+            yield
+        except StageError as error:
+            error.phase = error.phase or name
+            self.state.phases[error.phase] = {"seconds": time.monotonic() - began, "error": str(error)}
+            raise
+        self.state.phases[name] = {"seconds": time.monotonic() - began, "error": None}
+
+    # Scenario and objectives
+
+    def read_scenario(self) -> PreparedScenario:
+        """Read the scenario's file. Raises ScenarioError."""
+        context = self.variables.context
+        derive = functools.partial(cluster_lookup.derive, *context)
+        return selection.prepare(cluster_lookup.scenario(*context), self.settings, derive, self._built_in_objectives)
+
+    @overridable("load_scenario_read")
+    def scenario(self) -> PreparedScenario:
+        """The scenario as it was when the run began."""
+        return checked["scenario"] if (checked := self.state.checked) else self.read_scenario()
+
+    @cached
+    def _built_in_objectives(self) -> list[Result]:
+        return list(self.variables.loader.load_from_file(self.variables.get("load_built_in_objectives")))
+
+    @overridable("load_objectives")
+    def objectives(self) -> list[Result]:
+        """The built-in objectives with the scenario's changes."""
+        rows = self._built_in_objectives
+        if self.settings["all_targets"]:
+            rows = [{key: value for key, value in row.items() if key != "advisory"} for row in rows]
+        return merge(rows, self.scenario["objectives"])
+
+    @overridable("load_objectives_file")
+    def objectives_file(self) -> str:
+        return self.settings["objectives_file"] or self.variables.get("load_built_in_objectives")
+
+    @overridable("load_objective_changes")
+    def objective_changes(self) -> list[Result] | None:
+        """The rows of warren_load_objectives_file. Raises ObjectiveError."""
+        path = self.settings["objectives_file"]
+        return objectives_file.load(path, self.variables.loader.get_text_file_contents) if path else None
+
+    @property
+    def judge_arguments(self) -> dict[str, object]:
+        """The arguments of module judge that say which objectives apply."""
+        return {
+            "objectives": self.objectives,
+            "changes": self.objective_changes,
+            "scenario": self.scenario["judge_as"],
+            "steps": self.schedule.judged_apart,
+            "absent": self.schedule.absent,
+        }
+
+    # Steps
+
+    @cached
+    def schedule(self) -> Schedule:
+        more = {
+            "run_dir": self.work_dir,
+            "generators": self.generators,
+            "marks": self.marks,
+            "ask_after": self.variables.get("load_ask_after"),
+            "real_workers": self.real_workers,
+            "shares_host_with": self.shares_host_with(self.settings["generator"]),
+            "hollow_pid_file": self.hollow_pid_file,
+            "memory": self.state.preflight.get("memory") or {},
+            "objectives": self.state.objectives or [],
+            "image_at_hand": None,
+            "earlier": [],
+        }
+        return Schedule(self.scenario["steps"], t.cast("RunOptions", {**self.settings, **more}))
+
+    @overridable("load_fault")
+    def fault(self) -> FaultPlan | None:
+        """The fault, if a step injects one. warren_load_fault_target alone only shapes the sandbox."""
+        injects = any(phase_of(step).injects_fault for step in self.scenario["steps"])
+        return self.settings["fault"] if injects else None
+
+    @property
+    def has_user_tasks(self) -> bool:
+        return TASKS in self.schedule.phases
+
+    def deadline(self, step: Step) -> float:
+        """Return the seconds after which the step's module stops."""
+        seconds, variable = self.schedule.deadline(step), f"load_{step['phase']}_deadline"
+        if not step["settings"] and step["rounds"] == 1 and self.variables.is_overridden(variable):
+            seconds = float(self.variables.get(variable))
+        return seconds + (SHARING if self.is_shared(step) else 0.0)
+
+    def is_shared(self, step: Step) -> bool:
+        return len(self.generators) > 1 and step["key"] in self.schedule.shared
+
+    @property
+    def shared_steps(self) -> list[str]:
+        """The keys of the steps that several generators can share, unless they finished before a resume."""
+        return [key for key in self.schedule.shared if key not in self.state.resumed]
+
+    # Sizes and times
+
+    @overridable("load_sizes")
+    def sizes(self) -> Sizes:
+        demand = self.schedule.demand
+        return {
+            "services": demand.services,
+            "containers": demand.containers,
+            "records": demand.records,
+            "calls": demand.calls,
+            "hold": demand.hold,
+            "rounds": max(step["rounds"] for step in self.schedule.steps),
+            "outstanding": demand.concurrent_creates,
+        }
+
+    @overridable("load_most_containers")
+    def most_containers(self) -> int:
+        return self.sizes["records"]
+
+    @overridable("load_hold_seconds")
+    def hold_seconds(self) -> float:
+        return self.sizes["hold"]
+
+    @overridable("load_cleanup_deadline")
+    def cleanup_deadline(self) -> float:
+        return self.settings["cleanup_deadline"] + max(0, self.sizes["records"] - self.settings["containers"]) / 5
+
+    @cached
+    def pull_seconds(self) -> float:
+        """The longest time for pulling the images: one after another, on as many hosts at once as Ansible has forks."""
+        batches = math.ceil(len(self.settings["container_hosts"]) / self.variables.get("ansible_forks"))
+        pulls = batches * len(self.settings["images"]) if self.settings["pull_before"] else 0
+        return float(self.variables.get("load_pull_patience")) * pulls
+
+    @overridable("load_lock_silence")
+    def lock_silence(self) -> float:
+        """For how long a live run may not renew its lease. Only modules renew it."""
+        silent = max((step["timeout"] for step in self.schedule.steps if step["phase"] == TASKS), default=0)
+        return MARGIN + self.pull_seconds + silent
+
+    @overridable("load_lock_expiry")
+    def lock_expiry(self) -> float:
+        return self.schedule.longest + float(self.cleanup_deadline) + self.pull_seconds + MARGIN
+
+    @overridable("load_sample_interval")
+    def sample_interval(self) -> float:
+        return max(1, round(self.sizes["hold"] / MOST_SAMPLES, 1))
+
+    @overridable("load_profile_interval")
+    def profile_interval(self) -> float:
+        return float(self.schedule.demand.profile_interval or self.settings["profile_interval"])
+
+    # Hosts
+
+    @cached
+    def generators(self) -> list[str]:
+        """The hosts that share the calls, the first generator first. --limit may leave some out."""
+        others = self.settings["generators"][1:]
+        return [self.settings["generator"], *(host for host in others if host in self.state.generators)]
+
+    def shares_host_with(self, generator: str) -> list[str]:
+        return ["the managers"] if generator in self.settings["generators_beside_managers"] else []
+
+    @overridable("load_marks")
+    def marks(self) -> list[str]:
+        """The caveats of the run. The report shows them at the top, and in each row that they affect."""
+        hollow = self.settings["hollow_workers"] or self.settings["hollow_hosts"]
+        shared_host = any(map(self.shares_host_with, self.generators))
+        marks = {"simulator": self.settings["simulated"], "hollow": hollow, "shared-host": shared_host}
+        return [name for name, applies in marks.items() if applies]
+
+    @overridable("load_containers_real")
+    def real_workers(self) -> bool:
+        """Whether workers run containers. That is assumed of a cluster that is only an address."""
+        return bool(self.settings["container_hosts"]) or "hollow" not in self.marks
+
+    @property
+    def costs(self) -> str:
+        """The cost model of simulated managers, or "real"."""
+        return self.settings["costs"] if "simulator" in self.marks else "real"
+
+    @overridable("load_resources_here")
+    def generator_inspects_managers(self) -> bool:
+        return self.settings["sandbox"] or bool(self.settings["endpoint"])
+
+    @overridable("load_host_names")
+    def hosts_to_inspect(self) -> list[str]:
+        nodes = (
+            [] if self.generator_inspects_managers else self.settings["manager_hosts"] + self.settings["worker_hosts"]
+        )
+        return list(dict.fromkeys([self.settings["generator"], *nodes]))
+
+    @overridable("load_samplers_on")
+    def sampler_hosts(self) -> list[str]:
+        return list(dict.fromkeys([*(one["host"] for one in self.settings["samplers"]), self.settings["generator"]]))
+
+    @overridable("load_kind")
+    def host_kind(self) -> str:
+        if self.host == self.settings["generator"]:
+            return "generator"
+        return "worker" if self.host in self.settings["worker_hosts"] else "manager"
+
+    @overridable("load_tested")
+    def tested(self) -> Result:
+        """What the hosts reported about themselves and their programs."""
+        return dict(tested_hosts({host: self.state.inspected.get(host, {}) for host in self.hosts_to_inspect}))
+
+    # Folders
+
+    @overridable("load_work_dir")
+    def work_dir(self) -> str:
+        """The run's folder on the generator."""
+        return f"{self.settings['dir']}/runs/{self.id}"
+
+    @property
+    def samples_dir(self) -> Path:
+        return Path(self.settings["results_dir"], self.id, "samples")
+
+    @overridable("load_profiles_dir")
+    def profiles_dir(self) -> str:
+        return f"{self.settings['results_dir']}/{self.id}/profiles"
+
+    @overridable("load_hollow")
+    def generator_has_fleet(self) -> bool:
+        return self.settings["generator"] in self.settings["fleets"]
+
+    @overridable("load_hollow_dir")
+    def hollow_dir(self) -> str:
+        return f"{self.settings['dir']}/hollow-workers"
+
+    @property
+    def hollow_pid_file(self) -> str | None:
+        return f"{self.hollow_dir}/pid.json" if self.generator_has_fleet else None
+
+
+_of_worker: dict[str, Run] = {}
+
+
+def for_lookup(variables: Variables) -> Run:
+    """Return the run for a lookup. Ansible forks a worker for each task and host, so a worker can keep it."""
+    run = Run(variables)
+    return run if multiprocessing.parent_process() is None else _of_worker.setdefault(variables.host, run)

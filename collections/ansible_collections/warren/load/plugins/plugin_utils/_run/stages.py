@@ -1,0 +1,87 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The stages of a run by name, in the order in which role load calls them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS
+from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
+
+from . import check, cleanup, conclude, faults, generators, prepare, steps, watch
+from .host import Host
+from .run import Run
+from .state import Result
+
+
+def record_error(run: Run, _host: Host) -> None:
+    """Record the failure that a rescue section caught."""
+    result, task = run.variables.raw("ansible_failed_result"), run.variables.raw("ansible_failed_task")
+    message, name = str(result.get("msg") or "unknown"), task["name"] or task["action"]
+    step: Step | None = run.variables.get("load_step")
+    if step:
+        if step["tasks"] and task["no_log"]:
+            message = "no_log hides why"
+        run.fail(
+            step["id"], f'Step {step["id"]} failed in task "{name}": {message}' if step["phase"] == TASKS else message
+        )
+        run.state.records.setdefault(step["key"], {})
+    elif run.host in run.state.generators_to_prepare:
+        run.state.generators[run.host] = message
+    else:
+        run.fail(result.get("phase") or run.variables.get("load_phase") or name, message)
+
+
+def end_steps(run: Run, host: Host) -> Result:
+    steps.find_lost_step(run, host)
+    return cleanup.clean_up(run, host)
+
+
+OF_RUN: dict[str, Callable[[Run, Host], Result | None]] = {
+    "check": check.check,
+    "begin": check.begin,
+    "prepare_generator": generators.prepare_generator,
+    "inspect": watch.inspect,
+    "ask_about_fault": faults.ask,
+    "prepare": prepare.prepare,
+    "share": generators.share,
+    "inject_fault": faults.inject,
+    "announce_fault": faults.announce,
+    "keep_fault": faults.keep,
+    "close_lane": steps.close_lane,
+    "wait_for_lanes": steps.wait_for_lanes,
+    "record_dropped_hosts": steps.record_dropped_hosts,
+    "find_lost_step": steps.find_lost_step,
+    "clean_up": cleanup.clean_up,
+    "end_steps": end_steps,
+    "decide_on_restore": faults.decide_on_restore,
+    "conclude": conclude.conclude,
+    "finish": conclude.finish,
+    "record_error": record_error,
+}
+# These get the variable load_step.
+OF_STEP: dict[str, Callable[[Run, Host, Step], Result | None]] = {
+    "start_step": steps.start,
+    "choose_fault_target": faults.choose_target,
+    "finish_faults": faults.finish,
+    "finish_task_file": steps.finish_task_file,
+    "join_step": steps.join,
+}
+# These get the name of the host that their task is delegated to.
+OF_HOST: dict[str, Callable[[Run, Host, str], None]] = {
+    "watch": watch.watch,
+    "ask_worker": steps.ask_worker,
+    "collect": watch.collect,
+}
+
+
+def perform(stage: str, run: Run, host: Host, name: str = "") -> Result:
+    """Run a stage, and return what its task returns. Raises StageError."""
+    if stage in OF_HOST:
+        OF_HOST[stage](run, host, name)
+        return {}
+    if stage in OF_STEP:
+        return OF_STEP[stage](run, host, run.schedule.step(run.variables.get("load_step")["key"])) or {}
+    return OF_RUN[stage](run, host) or {}

@@ -1,0 +1,195 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a run has done so far.
+
+Ansible runs every task in a process of its own, and steps run side by side. So the state is a folder of JSON files on
+the controller, with one file for each value that a task writes. Ansible removes the folder when the playbook ends.
+"""
+
+from __future__ import annotations
+
+import json
+import shutil
+import time
+import typing as t
+from collections.abc import Iterator, MutableMapping
+from pathlib import Path
+from urllib.parse import quote, unquote
+
+from ansible import constants
+
+from ansible_collections.warren.load.plugins.module_utils.files import write_whole
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import PlanData
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.selection import PreparedScenario
+
+T = t.TypeVar("T")
+Result = dict[str, t.Any]
+"""What a module returned."""
+
+
+class Error(t.TypedDict):
+    """Something that went wrong. ``phase`` is the id of a step, or a part of every run such as preflight."""
+
+    phase: str
+    message: str
+    host: str
+
+
+class PhaseLog(t.TypedDict):
+    """How a phase ended, for the JUnit callback."""
+
+    seconds: float
+    error: str | None
+
+
+class Checked(t.TypedDict):
+    """The scenario as it was when the run began, and what the results record of the settings."""
+
+    scenario: PreparedScenario
+    settings: dict[str, object]
+    digests: dict[str, str]
+
+
+class Identity(t.TypedDict):
+    """The names under which the results of a run are published."""
+
+    run_id: str
+    scale: str
+    scenario: str
+    results_path: str
+
+
+class Watch(t.TypedDict):
+    """What was started on a host before the load. Each result has its loop item under "item"."""
+
+    by: str  # the host whose task started it
+    pulls: list[Result]
+    samplers: list[Result]
+    profilers: list[Result]
+
+
+class Collection(t.TypedDict):
+    """What was collected from a host after the load."""
+
+    removals: list[Result]
+    samplers: list[Result]
+    profilers: list[Result]
+
+
+class Fault(t.TypedDict):
+    """A fault whose target has been chosen."""
+
+    target: str
+    notes: list[str]
+    since: float  # when it was injected, by the controller's monotonic clock
+    rows: list[Result]  # as module `fault` describes it
+
+
+class Folder(MutableMapping[str, T]):
+    """A mapping with one file for each key, so that processes can write different keys at the same time."""
+
+    def __init__(self, path: Path) -> None:
+        self._path = path
+
+    def _file(self, key: str) -> Path:
+        return self._path / f"{quote(key, safe='')}.json"
+
+    def __getitem__(self, key: str) -> T:
+        try:
+            return json.loads(self._file(key).read_bytes())
+        except FileNotFoundError:
+            raise KeyError(key) from None
+
+    def __setitem__(self, key: str, value: T) -> None:
+        self._path.mkdir(parents=True, exist_ok=True)
+        write_whole(self._file(key), json.dumps(value, default=str).encode())
+
+    def __delitem__(self, key: str) -> None:
+        self._file(key).unlink()
+
+    def __contains__(self, key: object) -> bool:
+        return self._file(str(key)).exists()
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(sorted(unquote(file.stem) for file in self._path.glob("*.json")))
+
+    def __len__(self) -> int:
+        return sum(1 for _key in self)
+
+    def append(self, value: T) -> None:
+        """Add a value under a key that sorts after all earlier ones."""
+        self[f"{time.monotonic_ns():020}"] = value
+
+
+class Lifetime:
+    """How long a value lasts. Each is the name of a subfolder."""
+
+    PLAYBOOK, CHECK, RUN, LOAD = "playbook", "check", "run", "load"
+
+
+class Value(t.Generic[T]):
+    """An attribute of State that is stored in one file."""
+
+    def __init__(self, lifetime: str, default: T) -> None:
+        self._lifetime, self._default = lifetime, default
+
+    def __set_name__(self, _owner: type, name: str) -> None:
+        self._name = name
+
+    def __get__(self, state: State, _owner: type) -> T:
+        return Folder[T](state.folder / self._lifetime).get(self._name, self._default)
+
+    def __set__(self, state: State, value: T) -> None:
+        Folder[T](state.folder / self._lifetime)[self._name] = value
+
+
+class State:
+    """The state of the playbook's current run. Every access reads or writes the files."""
+
+    checked = Value[Checked | None](Lifetime.CHECK, None)
+    objectives = Value[list[Result] | None](Lifetime.CHECK, None)  # with the user's changes
+
+    id = Value(Lifetime.RUN, "")
+    resumed = Value[dict[str, Result]](Lifetime.RUN, {})  # the records of the steps that a killed run had finished
+    hosts_to_watch = Value[list[str]](Lifetime.RUN, [])
+    generators_to_prepare = Value[list[str]](Lifetime.RUN, [])
+
+    started = Value(Lifetime.LOAD, "")  # ISO 8601
+    preflight = Value[Result](Lifetime.LOAD, {})
+    plan = Value[PlanData | None](Lifetime.LOAD, None)
+    identity = Value[Identity | None](Lifetime.LOAD, None)
+    dropped = Value[list[str]](Lifetime.LOAD, [])  # the hosts that Ansible dropped during the steps
+    cleanup = Value[Result](Lifetime.LOAD, {})
+    release = Value[Result](Lifetime.LOAD, {})  # of the claim on the cluster, if no cleanup released it
+    restores = Value(Lifetime.LOAD, False)  # whether the nodes that a fault hit are started again
+    profiles = Value[Result](Lifetime.LOAD, {})
+    judgement = Value[Result](Lifetime.LOAD, {})
+    report = Value[Result](Lifetime.LOAD, {})
+
+    def __init__(self, folder: Path | None = None) -> None:
+        self.folder = folder or Path(constants.DEFAULT_LOCAL_TMP, "warren-load-run")
+        self.all_errors = Folder[Error](self.folder / Lifetime.PLAYBOOK / "errors")  # including those of earlier runs
+        self.all_ids = Folder[bool](self.folder / Lifetime.PLAYBOOK / "ids")
+        self.phases = Folder[PhaseLog](self.folder / Lifetime.CHECK / "phases")
+
+        # By host
+        run = self.folder / Lifetime.RUN
+        self.generators = Folder[str](run / "generators")  # the other generators, each with its error or ""
+        self.inspected = Folder[Result](run / "inspected")
+        self.watched = Folder[Watch](run / "watched")
+        self.collected = Folder[Collection](run / "collected")
+        self.fault_support = Folder[dict[str, Result]](run / "fault-support")  # by the name of a possible target
+
+        # By the key of a step
+        load = self.folder / Lifetime.LOAD
+        self.began = Folder[float](load / "began")  # by the controller's monotonic clock
+        self.jobs = Folder[str](load / "jobs")  # modules that run on while other tasks do
+        self.records = Folder[Result](load / "records")
+
+        self.faults = Folder[Fault](load / "faults")
+        self.errors = Folder[Error](load / "errors")
+
+    def reset(self, *lifetimes: str) -> None:
+        for lifetime in lifetimes:
+            shutil.rmtree(self.folder / lifetime, ignore_errors=True)

@@ -1,0 +1,208 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The stages of a step.
+
+A lane is the sequence of steps on one host: the generator, or a companion that runs a step beside another.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import math
+import re
+import reprlib
+import time
+from collections.abc import Callable
+
+from ansible.errors import AnsibleError
+
+from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, ENDED
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
+from ansible_collections.warren.load.plugins.module_utils.units import UNITS
+from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS, phase_of
+from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
+
+from .host import Host, StageError, required
+from .lanes import MAIN, Lanes
+from .relay import First
+from .run import BYSTANDERS, COMPANIONS, SHARERS, Run
+from .state import Lifetime, Result
+
+NAME = re.compile(r"[a-z][a-z0-9_]{0,39}")
+MOST_MEASUREMENTS = 100
+MOST_ASKED = 3  # workers' hosts that are asked why no container runs
+BYSTANDER = "step-bystander"
+
+
+def lanes_of(run: Run, sleep: Callable[[float], None]) -> Lanes:
+    folder = run.state.folder / Lifetime.LOAD / "lanes"
+    folder.mkdir(parents=True, exist_ok=True)
+    return Lanes(folder, MAIN if run.host == run.settings["generator"] else run.host, sleep)
+
+
+def lane(run: Run) -> list[Step]:
+    """Return the steps that this host has to run."""
+    own = run.host if run.host in run.variables.group(COMPANIONS) else ""
+    if run.check_mode or (not own and run.errors):
+        return []
+    return [step for step in run.scenario["steps"] if step["host"] == own and step["key"] not in run.state.resumed]
+
+
+def companions(run: Run) -> dict[str, str]:
+    """Return the hosts to add for the steps that run beside others, with the phase of each."""
+    return {} if run.check_mode or run.errors else run.schedule.companions
+
+
+def helpers(run: Run) -> list[dict[str, str]]:
+    """Return the other hosts that take part in the play of the steps."""
+    if run.check_mode or run.errors:
+        return []
+    bystander = [{"name": BYSTANDER, "group": BYSTANDERS, "connection": "local"}] if run.has_user_tasks else []
+    return [{"name": name, "group": SHARERS} for name in run.generators[1:]] + bystander
+
+
+def arguments(run: Run, step: Step) -> dict[str, object]:
+    """Return the arguments of the step's module."""
+    found = {
+        **run.settings["connection"],
+        "run_id": run.id,
+        "work_dir": f"{run.work_dir}/{step['id']}" if step["beside"] else run.work_dir,
+        "run_dir": run.work_dir,
+        "step": step["key"],
+        "deadline": run.deadline(step),
+        "generators": run.generators if run.is_shared(step) else None,
+        **phase_of(step).arguments(run.schedule.options(step)),
+    }
+    return {name: value for name, value in found.items() if value is not None}
+
+
+def start(run: Run, host: Host, step: Step) -> Result:
+    """Begin a step, and run its module if it has one. "next" in the result names the task file to continue with."""
+    job = run.state.jobs.pop(step["key"], None)
+    if not (job or _begin(run, host, step)):
+        return {"skipped": True}
+    if step["tasks"]:
+        _journal(run, host, step, event=BEGINS)
+        return {"next": "run/task_file.yml"}
+    with run.phase(step["id"]):
+        result = _follow(run, host, step, {**arguments(run, step), "job": job})
+        if "job" in result:
+            run.state.jobs[step["key"]] = result["job"]
+            # Warren places containers on the first workers first.
+            return {"next": "run/ask_workers.yml", "workers": sorted(run.settings["container_hosts"])[:MOST_ASKED]}
+        result = run.state.records[step["key"]] = result | {"step": step["id"]}
+        return required(result)
+
+
+def _begin(run: Run, host: Host, step: Step) -> bool:
+    """Return whether the step runs. A companion follows the step that it runs beside, unless it has failed itself."""
+    errors = [error for error in run.errors if not step["beside"] or error["host"] == run.host]
+    if errors and not (step["after_failure"] and run.state.records):
+        return False
+    play = run.variables.get("ansible_play_hosts_all")
+    if any(run.schedule.step(key)["host"] not in play for key in step["companions"]):
+        remedy = "use playbook warren.load.scenario, which provides a companion host for each parallel step"
+        raise StageError(f"Other steps must run beside step {step['id']}: {remedy}.")
+    lanes = lanes_of(run, host.sleep)
+    if step["beside"] and not lanes.wait(f"{step['beside']}.begun", MAIN):
+        return False
+    lanes.busy_for(run.deadline(step))
+    lanes.signal(f"{step['key']}.begun")
+    run.state.began[step["key"]] = time.monotonic()
+    return True
+
+
+def _follow(run: Run, host: Host, step: Step, given: dict[str, object]) -> Result:
+    if not run.is_shared(step):
+        return host.run_phase(phase_of(step).module, given, step["id"], lambda _status: None)
+
+    def relay_status(status: Result) -> None:
+        with contextlib.suppress(AnsibleError, OSError):  # the next poll tries again
+            relay.polled(status.get("asks") or {})
+
+    with contextlib.closing(First(host.files(), lanes_of(run, host.sleep), given, run.samples_dir)) as relay:
+        return host.run_phase(phase_of(step).module, given, step["id"], relay_status)
+
+
+def ask_worker(run: Run, host: Host, name: str) -> None:
+    """Show what containerd is doing on a worker's host, while the step's module waits for containers."""
+    if doing := host.call("containers", {"doing": True}).get("doing"):
+        host.say(f"{run.variables.get('load_step')['id']:<10} on {name}: {doing}")
+
+
+def finish_task_file(run: Run, host: Host, step: Step) -> None:
+    """Record what the step's task file returned in load_step_measurements."""
+    if run.host in run.state.dropped:
+        raise StageError(f"A task of {step['tasks']} could not reach a host, see above.")
+    given = run.variables.get("load_step_measurements")
+    if step["phase"] != TASKS:
+        run.state.records.setdefault(step["key"], {"measurements": given})
+        _journal(run, host, step, event=ENDED, result={})
+        return
+    try:
+        duration = round(time.monotonic() - run.state.began[step["key"]], 3)
+        record = run.state.records[step["key"]] = {"measurements": {"duration": duration, **_numbers(given)}}
+    except ValueError as error:
+        raise StageError(f"{step['tasks']}: load_step_measurements {error}") from error
+    _journal(run, host, step, event=ENDED, result=record)
+
+
+def join(run: Run, host: Host, step: Step) -> None:
+    """Tell the other lanes that the step has ended, and wait for the steps beside it."""
+    lanes, ran = lanes_of(run, host.sleep), step["key"] in run.state.began
+    for name in step["touches"] if ran else ():
+        host.append(f"{run.work_dir}/{name}", "")
+    lanes.signal(f"{step['key']}.ended")
+    for key in step["companions"] if ran else ():
+        lanes.wait(f"{key}.ended", run.schedule.step(key)["host"])
+
+
+def close_lane(run: Run, host: Host) -> None:
+    lanes_of(run, host.sleep).close()
+
+
+def wait_for_lanes(run: Run, host: Host) -> None:
+    for name in (MAIN, *run.schedule.companions):
+        lanes_of(run, host.sleep).wait("never", name)
+
+
+def record_dropped_hosts(run: Run, _host: Host) -> None:
+    active = run.variables.get("ansible_play_hosts")
+    run.state.dropped = [name for name in run.variables.get("ansible_play_hosts_all") if name not in active]
+
+
+def find_lost_step(run: Run, _host: Host) -> None:
+    """Record an error if a lane vanished without one."""
+    lost = next((step for step in run.scenario["steps"] if step["key"] not in run.state.records), None)
+    if lost and not (run.errors or run.check_mode):
+        reason = "one of its tasks could not reach a host, or ended the play"
+        run.fail(lost["id"], f"Step {lost['id']} did not finish: {reason}.")
+
+
+def _journal(run: Run, host: Host, step: Step, **event: object) -> None:
+    """Journal a step with a task file. A module journals its own."""
+    line = json.dumps({"t": round(time.time(), 6), "phase": step["phase"], "step": step["key"], **event})
+    host.append(f"{run.work_dir}/journal.jsonl", f"{line}\n")
+
+
+def _numbers(given: object) -> dict[str, object]:
+    """Return the user's measurements as numbers. A ValueError completes a sentence about load_step_measurements."""
+    if not isinstance(given, dict) or len(given) > MOST_MEASUREMENTS:
+        raise ValueError(f"must be a mapping of at most {MOST_MEASUREMENTS} numbers, such as {{size: 12.5}}.")
+    found: dict[str, object] = {}
+    for name, entry in given.items():
+        if not NAME.fullmatch(str(name)):
+            raise ValueError(f"has the name {reprlib.repr(name)}: use lower-case letters, digits and underscores.")
+        value, unit = (entry.get("value"), entry.get("unit")) if isinstance(entry, dict) else (entry, None)
+        if isinstance(entry, dict) and str(unit) not in UNITS:
+            raise ValueError(f"gives {name} the unit {reprlib.repr(unit)}: use one of {', '.join(UNITS)}.")
+        try:
+            amount = math.nan if isinstance(value, bool) or value is None else float(value)
+        except (TypeError, ValueError, OverflowError):
+            amount = math.nan
+        if not math.isfinite(amount):
+            raise ValueError(f"has no number for {name}: give a number, or {{value: NUMBER, unit: UNIT}}.")
+        found[str(name)] = number(amount, str(unit), 1) if unit else amount
+    return found

@@ -1,0 +1,68 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A task's Ansible variables, as a run reads them."""
+
+from __future__ import annotations
+
+import functools
+import typing as t
+from collections.abc import Callable, Mapping
+
+T = t.TypeVar("T")
+# Every released default of role load calls this lookup. Any other value comes from a playbook.
+RELEASED_DEFAULT = "warren.load._released"
+
+
+class Variables:
+    def __init__(self, raw: Mapping[str, t.Any], templar: t.Any, loader: t.Any) -> None:
+        self._raw, self._templar, self.loader = raw, templar, loader
+        self.context = (raw, templar, loader)
+        self.host: str = raw.get("inventory_hostname", "")
+        self.check_mode = bool(raw.get("ansible_check_mode"))
+
+    def __contains__(self, name: str) -> bool:
+        return name in self._raw
+
+    def get(self, name: str, default: object = None) -> t.Any:
+        return self._templar.template(self._raw[name]) if name in self._raw else default
+
+    def raw(self, name: str) -> t.Any:
+        """Return a variable without templating it."""
+        return self._raw[name]
+
+    def is_overridden(self, name: str) -> bool:
+        """Return whether a playbook has replaced one of the role's released defaults."""
+        return name in self._raw and not (isinstance(self._raw[name], str) and RELEASED_DEFAULT in self._raw[name])
+
+    def group(self, name: str) -> list[str]:
+        return list(self._raw["groups"].get(name, ()))
+
+    def of_host(self, host: str, name: str) -> t.Any:
+        """Return what a task has registered or set on a host, or None."""
+        return self._raw.get(name) if host == self.host else (self._raw["hostvars"].get(host) or {}).get(name)
+
+    def first_set(self, name: str) -> str:
+        """Return the value that the first host with this variable has, or ""."""
+        return str(next(filter(None, (self.of_host(host, name) for host in self.group("all"))), ""))
+
+
+class HasVariables(t.Protocol):
+    @property
+    def variables(self) -> Variables: ...
+
+
+Owner = t.TypeVar("Owner", bound=HasVariables)
+
+
+def overridable(variable: str) -> Callable[[Callable[[Owner], T]], functools.cached_property[T]]:
+    """Make a cached property that a playbook can replace by setting a released variable of role load."""
+
+    def decorate(compute: Callable[[Owner], T]) -> functools.cached_property[T]:
+        @functools.wraps(compute)
+        def read(self: Owner) -> T:
+            return self.variables.get(variable) if self.variables.is_overridden(variable) else compute(self)
+
+        return functools.cached_property(read)
+
+    return decorate

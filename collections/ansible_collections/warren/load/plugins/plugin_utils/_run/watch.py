@@ -1,0 +1,135 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The stages that run on every host: inspect it, start its sampler and profiler, and collect their data.
+
+A host that fails here costs its figures, not the run.
+"""
+
+from __future__ import annotations
+
+from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Process, Profiler, Sampler
+
+from .host import Host
+from .run import Run
+from .state import Collection, Result, Watch
+
+MOST_SIGNALLED = 10  # hosts whose profilers are told that the load begins
+
+
+def inspect(run: Run, host: Host) -> None:
+    """Record what the host is, what it has to spare, and which program it runs. Preflight judges that."""
+    if run.host in run.hosts_to_inspect and not run.check_mode:
+        arguments = {"name": run.host, "kind": run.host_kind, "path": run.settings["dir"]}
+        run.state.inspected[run.host] = host.call(
+            "host_info", {**arguments, "processes": run.settings["node_processes"]}
+        )
+
+
+def watch(run: Run, host: Host, name: str) -> None:
+    """Pull the images on host ``name``, and start its sampler and profiler. Both stop when the lock expires."""
+    settings = run.settings
+    images = settings["images"] if name in settings["container_hosts"] else []
+    found = Watch(by=run.host, pulls=[], samplers=[], profilers=[])
+    with run.phase("resources"):
+        for image in images if settings["pull_before"] else ():
+            arguments = {"pull": image, "patience": run.variables.get("load_pull_patience")}
+            found["pulls"].append(host.call("containers", arguments) | {"item": [name, image]})
+        for sampler in (one for one in settings["samplers"] if one["host"] == name):
+            found["samplers"].append(host.call("sampler", _sampler_arguments(run, sampler, images)) | {"item": sampler})
+        for profiler in (one for one in settings["profilers"] if one["host"] == name and settings["profile"]):
+            found["profilers"].append(host.call("profile", _profiler_arguments(run, profiler)) | {"item": profiler})
+    run.state.watched[name] = found
+    run.state.collected.pop(name, None)
+
+
+def _sampler_arguments(run: Run, sampler: Sampler, images: list[str]) -> dict[str, object]:
+    processes = list(sampler["processes"])
+    if sampler["host"] == run.settings["generator"]:
+        processes.append(Process(name="engine", kind="other", pid_file=f"{run.work_dir}/status.json", transient=True))
+    return {
+        "dir": sampler["dir"],
+        "run_id": run.id,
+        "seconds": run.lock_expiry,
+        "interval": run.sample_interval,
+        "scrape": 5 * float(run.sample_interval),
+        "images": images,
+        "processes": processes,
+    }
+
+
+def _profiler_arguments(run: Run, profiler: Profiler) -> dict[str, object]:
+    return {
+        "state": "started",
+        "dir": profiler["dir"],
+        "run_id": run.id,
+        "seconds": run.lock_expiry,
+        "cpu_seconds": run.settings["profile_seconds"],
+        "interval": run.profile_interval,
+        "processes": profiler["processes"],
+    }
+
+
+def profilers_to_signal(run: Run) -> list[Profiler]:
+    """Return the profilers to tell, one after another, that the load begins.
+
+    Managers come last, so that their CPU profile begins with the load. If there are many hosts, telling all would take
+    too long, and the workers' profilers follow their own clocks.
+    """
+    if run.check_mode or run.errors or not run.settings["profile"]:
+        return []
+    profilers = sorted(run.settings["profilers"], key=lambda one: one["managers"])
+    return [one for one in profilers if one["managers"] or len(profilers) <= MOST_SIGNALLED]
+
+
+def uncollected(run: Run) -> dict[str, str]:
+    """Return the hosts whose data has not been collected, each with the host whose task started its sampler."""
+    return {name: run.state.watched[name]["by"] for name in run.state.watched if name not in run.state.collected}
+
+
+def collect(run: Run, host: Host, name: str) -> None:
+    """Remove what Warren left of the containers on host ``name``, then stop its sampler and profiler."""
+    watched, found = run.state.watched[name], Collection(removals=[], samplers=[], profilers=[])
+    planned = run.state.plan is not None  # nothing is kept of a run that was refused
+    with run.phase("resources"):
+        for item in (one["item"] for one in watched["samplers"] if "pid" in one):
+            found["removals"].append(_remove_containers(run, host, name) | {"item": item})
+            arguments = {
+                "state": "stopped",
+                "dir": item["dir"],
+                "label": name,
+                "steady_from": _steady_from(run),
+                "steady_to": run.state.cleanup.get("measurements", {}).get("first_delete"),
+                "shortest": run.variables.get("load_shortest_trend"),
+                **({"run_id": run.id, "fetch_to": str(run.samples_dir)} if planned else {}),
+            }
+            found["samplers"].append(host.call("sampler", arguments) | {"item": item})
+        for item in (one["item"] for one in watched["profilers"] if "pid" in one):
+            kept = {"run_id": run.id, "fetch_to": run.profiles_dir} if planned else {}
+            found["profilers"].append(
+                host.call("profile", {"state": "stopped", "dir": item["dir"], **kept}) | {"item": item}
+            )
+    run.state.collected[name] = found
+
+
+def _remove_containers(run: Run, host: Host, name: str) -> Result:
+    cleanup = run.state.cleanup
+    # While a service is there, Warren replaces its containers.
+    if (
+        name not in run.settings["container_hosts"]
+        or "containers" not in cleanup
+        or cleanup["measurements"]["services_left"]
+    ):
+        return {"skipped": True}
+    ids = [one for service in cleanup["containers"]["services"] for one in service["ids"]]
+    arguments = {"ids": ids, "patience": run.variables.get("load_stop_time")}
+    return host.call("containers", arguments, check_mode=run.settings["keep_left"])  # kept ones are only counted
+
+
+def _steady_from(run: Run) -> float | None:
+    """Return the Unix time since which the load has not changed."""
+    changing = [step for step in run.schedule.steps if phase_of(step).changes_load]
+    if not changing:
+        return None
+    return phase_of(changing[-1]).steady_since(run.state.records.get(changing[-1]["key"], {}).get("measurements", {}))

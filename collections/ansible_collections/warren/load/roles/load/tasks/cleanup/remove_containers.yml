@@ -1,0 +1,32 @@
+---
+# Runs on the workers' hosts. Keeps the containers of active runs and of other people's services.
+- name: Clean the host
+  when: inventory_hostname in load_cluster.container_hosts
+  vars:
+    load_asked: "{{ load_run.load_found | default({}) }}"
+    load_records: "{{ load_asked.container_ids | default({}) }}"
+    load_going_on: "{{ [] if load_cluster.confirm else load_asked.claims | default([]) | selectattr('goes_on') | map(attribute='run_id') | list }}"
+    load_runs: >-
+      {{ [(load_run.load_journaled | default({})).runs | default({}) | dict2items, load_records | dict2items | selectattr('key') | list]
+         | flatten(levels=1) }}
+    # Warren goes on creating containers for a dead run until its services are deleted.
+    load_late: "{{ (load_run.load_cleanup | default({})).containers.services | default([]) | map(attribute='ids') | list }}"
+  block:
+    - name: Remove the containers of earlier runs
+      warren.load.containers:
+        ids: "{{ [load_runs | rejectattr('key', 'in', load_going_on) | map(attribute='value') | list, load_late] | flatten | unique }}"
+        # If the cluster did not answer, the owners are unknown.
+        known: >-
+          {{ [load_records[''] | default([]), load_runs | selectattr('key', 'in', load_going_on) | map(attribute='value') | list] | flatten
+             if load_asked.container_ids is defined else omit }}
+        # Wait for Warren to stop them only if services were just deleted.
+        patience: "{{ load_stop_time if (load_run.load_cleanup | default({})).measurements is defined else 0 }}"
+      register: load_swept
+
+    - name: Report the containers of earlier runs
+      ansible.builtin.debug:
+        msg: >-
+          {{ 'containerd does not answer, so its containers are unknown: ' ~ load_swept.silent if load_swept.silent else
+             'Earlier runs left %d running and %d stopped containers; %d remain.'
+             | format(load_swept.running, load_swept.stopped, load_swept.left) }}
+      when: load_swept.silent != '' or load_swept.running + load_swept.stopped > 0

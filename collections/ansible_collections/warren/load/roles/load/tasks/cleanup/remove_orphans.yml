@@ -1,0 +1,38 @@
+---
+# In a play over the workers' hosts, after remove_containers.yml and find_owners.yml.
+- name: Finish cleaning the host
+  when: inventory_hostname in load_cluster.container_hosts
+  vars:
+    load_answer: "{{ load_run.load_owners | default({}) }}"
+    # Without a leader, the records may be out of date.
+    load_proven: "{{ load_answer.container_ids is defined and load_answer.leader | default(none) is not none }}"
+    load_unowned: >-
+      {{ load_swept.orphans | default({}) | dictsort | rejectattr(0, 'in', (load_answer.container_ids | default({})).values() | list | flatten) | list }}
+  block:
+    - name: Report containers of unknown origin
+      ansible.builtin.debug:
+        msg: >-
+          These containers belong to no service and no known run: {{ load_unowned | map('join', ' ') | join(', ') }}.
+          {{ 'They are being removed.' if load_cluster.remove_orphans else 'Run this playbook with -e orphans=remove to remove them.' }}
+      when: load_proven and load_unowned | length > 0
+
+    - name: Remove containers of unknown origin
+      warren.load.containers:
+        ids: "{{ load_unowned | map('first') | list }}"
+      register: load_orphans
+      when: load_cluster.remove_orphans and load_proven and load_unowned | length > 0
+
+    - name: Report containers whose origin could not be checked
+      ansible.builtin.debug:
+        msg: >-
+          No leader answers, so these containers may belong to a service and were kept: {{ load_unowned | map('first') | join(', ') }}.
+          Run this playbook again when the cluster has a leader.
+      when: not load_proven and load_unowned | length > 0
+      failed_when: load_cluster.remove_orphans
+
+    - name: Check that no container is left
+      ansible.builtin.fail:
+        msg: >-
+          {{ 'containerd does not answer: ' ~ load_swept.silent ~ '; start it, and run this playbook again.' if load_swept.silent else
+          '%d containers cannot be removed: check the log of containerd on this host.' | format(load_swept.left + load_orphans.left | default(0)) }}
+      when: load_swept.silent != '' or load_swept.left + load_orphans.left | default(0) > 0

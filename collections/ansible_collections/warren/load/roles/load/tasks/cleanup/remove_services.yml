@@ -1,0 +1,84 @@
+---
+# Removes what earlier runs left in a cluster that runs: services with a run's name and their container records. Nothing else.
+- name: Report that there is no cluster to clean
+  ansible.builtin.debug:
+    msg: "Cluster {{ load_cluster.name }} is not running, so there is nothing to clean up."
+  when: load_cluster.sandbox and load_cluster.running_managers | length == 0
+
+- name: Clean the cluster
+  when: not load_cluster.sandbox or load_cluster.running_managers | length > 0
+  vars:
+    ansible_python_interpreter: "{{ load_cluster.python }}"
+    load_live: "{{ load_found.claims | selectattr('goes_on') if not load_cluster.confirm else [] }}"
+    # Listed by id, so that a run that starts meanwhile is not touched. A series removes only its own run (load_only_run).
+    load_dead: >-
+      {{ (load_found.leftovers.keys() | list + load_found.claims | map(attribute='run_id') | list) | unique
+         | difference(load_live | map(attribute='run_id') | list) | select('match', load_only_run | default('')) | list }}
+  module_defaults:
+    group/warren.load.load:
+      managers: "{{ load_cluster.connection.managers }}"
+      dialect: "{{ load_cluster.connection.dialect }}"
+      tls: "{{ load_cluster.connection.tls }}"
+      ca_file: "{{ load_cluster.connection.ca_file }}"
+      tls_name: "{{ load_cluster.connection.tls_name }}"
+      client_cert_file: "{{ load_cluster.connection.client_cert_file }}"
+      client_key_file: "{{ load_cluster.connection.client_key_file }}"
+      pin_file: "{{ load_cluster.connection.pin_file }}"
+      follow_unlisted: "{{ load_cluster.connection.follow_unlisted }}"
+  block:
+    - name: Look for leftovers
+      warren.load.cluster_info:
+        tell_containers: "{{ load_cluster.container_hosts | length > 0 }}"
+        watch_claims: "{{ not load_cluster.confirm }}"
+      register: load_found
+      check_mode: false
+
+    - name: Report the runs that are still in progress
+      ansible.builtin.debug:
+        msg: >-
+          {{ load_live | map(attribute='run_id') | join(' and ') }} {{ 'is' if load_live | length == 1 else 'are' }} still running
+          ({{ load_live | map(attribute='owner') | join(', ') }}), so {{ 'its' if load_live | length == 1 else 'their' }} services were kept. If
+          {{ 'it is' if load_live | length == 1 else 'they are' }} dead, run this playbook with -e confirm=yes.
+      when: load_live | length > 0
+
+    - name: Remove services and container records
+      when: load_dead | length > 0
+      vars:
+        load_leftovers_deadline: >-
+          {{ load_cluster.cleanup_deadline if warren_load_cleanup_deadline is defined else 120 + (load_found.container_records | int) / 5 }}
+      block:
+        - name: Lock the cluster
+          warren.load.run_lock:
+            path: "{{ load_cluster.lock_file }}"
+            cluster: "{{ load_cluster.name }}"
+            run_id: cleanup
+            expiry: "{{ load_leftovers_deadline | float + 60 }}"
+          changed_when: false
+
+        - name: Remove what earlier runs left
+          warren.load.cleanup:
+            runs: "{{ load_dead }}"
+            hollow_workers: "{{ load_hollow_dir ~ '/pid.json' if load_hollow else omit }}"
+            tell_containers: "{{ load_cluster.container_hosts | length > 0 }}"
+            work_dir: "{{ load_cluster.dir }}/runs/cleanup"
+            deadline: "{{ load_leftovers_deadline }}"
+          register: load_cleanup
+
+        - name: Check that nothing is left
+          ansible.builtin.fail:
+            msg: >-
+              {{ load_left.services_left }} services and {{ load_left.containers_left }} container records of earlier runs are still there:
+              {{ load_cleanup.stopped or 'the reason is unknown' }}. Check that a majority of the managers is running, and run this playbook
+              again{{ ', or take the sandbox down (playbook cluster-down)' if load_cluster.sandbox else '' }}.
+          vars:
+            load_left: "{{ load_cleanup.measurements }}"
+          when:
+            - load_left.services_left is defined
+            - load_left.services_left + load_left.containers_left > 0
+      always:
+        - name: Unlock the cluster
+          warren.load.run_lock:
+            path: "{{ load_cluster.lock_file }}"
+            run_id: cleanup
+            state: absent
+          changed_when: false

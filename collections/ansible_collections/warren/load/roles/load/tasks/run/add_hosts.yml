@@ -1,0 +1,21 @@
+---
+# playbooks/_steps.yml explains these hosts.
+- name: Add a host for each step beside another
+  warren.load.companion:
+    name: "{{ item.key }}"
+    groups: [generators, warren_load_companions]
+    variables:
+      # The released entry point that runs its step.
+      load_part: "{{ {'probe': 'probing', 'recovery': 'recovering', 'faults': 'faulting'}.get(item.value, 'loading') }}"
+      load_run_id: "{{ load_run_id }}"
+  changed_when: false
+  no_log: true
+  loop: "{{ lookup('warren.load._run', 'companions') | dict2items }}"
+
+- name: Add the other generators and the bystander
+  ansible.builtin.add_host:
+    name: "{{ item.name }}"
+    groups: "{{ item.group }}"
+    ansible_connection: "{{ item.connection | default(omit) }}"
+  changed_when: false
+  loop: "{{ lookup('warren.load._run', 'helpers') }}"

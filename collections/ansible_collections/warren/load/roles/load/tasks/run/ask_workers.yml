@@ -1,0 +1,12 @@
+---
+# No container runs yet, and the workers' hosts know why. The step's module runs on meanwhile.
+- name: Show the progress of containerd
+  warren.load._run:
+    stage: ask_worker
+    host: "{{ item }}"
+  loop: "{{ load_step_started.workers }}"
+  delegate_to: "{{ item }}"
+  ignore_unreachable: true
+
+- name: Continue to wait for the containers
+  ansible.builtin.include_tasks: run/start_step.yml

@@ -1,0 +1,14 @@
+---
+- name: Choose the target of the fault
+  warren.load._run: {stage: choose_fault_target}
+
+- name: Inject the fault
+  warren.load._run: {stage: inject_fault}
+  delegate_to: "{{ lookup('warren.load._run', 'fault_host') }}"
+
+- name: Report the fault
+  warren.load._run: {stage: announce_fault}
+
+- name: Keep the fault active, then undo it
+  warren.load._run: {stage: keep_fault}
+  delegate_to: "{{ lookup('warren.load._run', 'fault_host') }}"

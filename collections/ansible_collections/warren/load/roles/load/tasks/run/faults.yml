@@ -1,0 +1,10 @@
+---
+- name: Inject the faults
+  block:
+    - name: Inject one fault after another
+      ansible.builtin.include_tasks: run/fault.yml
+      loop: "{{ range(load_cluster.fault.count) | list }}"
+      loop_control: {loop_var: load_turn}
+  always:
+    - name: Record that the faults are over
+      warren.load._run: {stage: finish_faults}

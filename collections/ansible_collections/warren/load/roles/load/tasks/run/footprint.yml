@@ -1,0 +1,28 @@
+---
+# Measures the memory, goroutines and files of all managers and workers. With profiling, also takes heap profiles.
+- name: Take heap profiles
+  warren.load.profile:
+    state: settled
+    dir: "{{ item.dir }}"
+  loop: "{{ load_cluster.profilers if load_cluster.profile and load_settle | length > 0 else [] }}"
+  loop_control: {label: "{{ item.host }}"}
+  delegate_to: "{{ item.host }}"
+  changed_when: false
+  ignore_unreachable: true
+  failed_when: false
+
+- name: Measure the footprint of the processes
+  warren.load.footprint:
+    processes: "{{ item.processes | rejectattr('kind', 'equalto', 'other') | list }}"
+  register: load_footprint
+  loop: "{{ load_cluster.samplers }}"
+  loop_control: {label: "{{ item.host }}"}
+  delegate_to: "{{ item.host }}"
+  changed_when: false
+  # An unreachable host costs its figures, not the run.
+  ignore_unreachable: true
+  failed_when: false
+
+- name: Remember the footprint of the processes
+  ansible.builtin.set_fact:
+    load_step_measurements: {hosts: "{{ load_footprint.results }}"}

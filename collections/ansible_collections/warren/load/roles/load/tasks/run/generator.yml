@@ -1,0 +1,14 @@
+---
+# Runs on every generator but the first. If it fails, prepare.yml refuses the run.
+- name: Prepare the generator
+  block:
+    - name: Install the libraries of the generator
+      ansible.builtin.import_role:
+        name: warren.load.generator
+        rolespec_validate: false
+
+    - name: Remove the files of earlier runs
+      warren.load._run: {stage: prepare_generator}
+  rescue:
+    - name: Record the error
+      ansible.builtin.import_tasks: run/record_error.yml

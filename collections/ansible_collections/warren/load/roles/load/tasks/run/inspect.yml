@@ -1,0 +1,4 @@
+---
+- name: Gather facts about the host
+  warren.load._run: {stage: inspect}
+  ignore_unreachable: true

@@ -1,0 +1,10 @@
+---
+# The steps of this host: the scenario's main line on the generator, or one step beside it on a companion.
+- name: Run the steps of the scenario
+  ansible.builtin.include_tasks: run/step.yml
+  loop: "{{ lookup('warren.load._run', 'lane') }}"
+  loop_control: {loop_var: load_step, label: "{{ load_step.key }}"}
+
+- name: Tell the other hosts that these steps are over
+  warren.load._run: {stage: close_lane}
+  when: ansible_play_hosts_all | length > 1

@@ -1,0 +1,3 @@
+---
+- name: Send this generator's share of the calls
+  warren.load._run: {stage: share}

@@ -1,0 +1,14 @@
+---
+- name: Publish the released variables
+  ansible.builtin.import_tasks: released/variables.yml
+
+- name: Run the task file of the step
+  ansible.builtin.include_tasks:
+    file: "{{ load_step.tasks }}"
+    apply:
+      timeout: "{{ load_step.timeout | int if load_step.phase == 'tasks' else 0 }}"
+      # A host that playbooks/_steps.yml has brought back would continue after the task that failed.
+      when: not load_was_dropped
+
+- name: Record the measurements of the step
+  warren.load._run: {stage: finish_task_file}
