@@ -7,6 +7,7 @@
     file: "{{ load_step.tasks }}"
     apply:
       timeout: "{{ load_step.timeout | int if load_step.phase == 'tasks' else 0 }}"
+      module_defaults: {group/warren.load.load: "{{ load_cluster.connection }}"}
       # A host that playbooks/_steps.yml has brought back would continue after the task that failed.
       when: not load_was_dropped
 
