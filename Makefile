@@ -35,11 +35,11 @@ help:
 	@echo "make load-medium  load-large, load-massive: the same with more; make load-custom ARGS='-e services=500 -e replicas=5'"
 	@echo "make setup        only set up .venv"
 	@echo "make check        lint and unit tests, for the work at hand"
-	@echo "make test         all tests (up to an hour on 2 cores)"
+	@echo "make test         lint and the tests that CI runs"
 	@echo "make test ONLY=unit,molecule   some of them: $(AREAS)"
 	@echo "make test ONLY=second-leg      unit tests and one load test on the oldest Python at hand"
 	@echo "make contract WARREN_BINARY=PATH   the contract suite against the real Warren program"
-	@echo "make test-long    what takes too long for make test"
+	@echo "make test-long    what takes too long for make test; PART=contract, survival, clouds, hosts, manual or runs for one part"
 	@echo "make test-second-leg       all tests on the oldest Python at hand"
 	@echo "make test-pythons lint and sanity on the oldest and the newest supported Python, pylint on those between"
 	@echo "make test ONLY=macos           unit, contract and survival tests in a stand-in for macOS; needs root on Linux"
@@ -109,7 +109,7 @@ check $(AREAS) benchmark confusion fuzz: $(TEST_READY)
 	@exec $(BIN)/python $(RUN_SESSIONS) $@
 
 test-long: $(TEST_READY)
-	@exec $(BIN)/python $(RUN_SESSIONS) long
+	@exec $(BIN)/python $(RUN_SESSIONS) $(if $(PART),long-$(PART),long)
 
 test-kills: $(TEST_READY)
 	@$(BIN)/python -m nox -s kills -- $(ARGS)

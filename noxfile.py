@@ -23,26 +23,47 @@ nox.options.sessions = ["ruff", "yamllint", "mypy", "unit"]
 ROOT = Path(__file__).parent
 COLLECTION = "collections/ansible_collections/warren/load"
 TESTS = f"{COLLECTION}/tests"
-HUNG = 900  # seconds after which a test fails with its stack, and does not hold up the run for ever
+# Seconds after which a test fails with its stack, so that a hang is reported by name.
+TIMEOUT, LONG_TIMEOUT = 600, 1800
 # These integration tests start first. One that started last would run on while the other cores are idle.
-SLOW_FILES = ("test_containers", "test_faults", "test_soak", "test_ssh_hosts", "test_ssh_journey", "test_standalone")
+SLOW_FILES = ("test_containers", "test_scenarios", "test_ssh_journey", "test_standalone")
+# The parts of `make test-long`. Integration tests that no part names belong to long-runs.
+LONG_INTEGRATION = {
+    "clouds": ("aws_guide", "clouds", "lima_hosts"),
+    "hosts": (
+        *(
+            "binary",
+            "companions",
+            "containers",
+            "fleet_hosts",
+            "generators",
+            "host_keys",
+            "netns_clusters",
+            "netns_hosts",
+        ),
+        *("odd_hosts", "ssh_hosts", "stock_hosts", "systemd_cluster", "upgrade"),
+    ),
+    "manual": ("ab", "examples", "github_action", "installed", "macos_controller", "released_role"),
+}
 NOT_AT_HAND = 77  # exit code of scripts/second-leg and scripts/with-python
 SUPPORTED_PYTHONS = ("3.11", "3.12", "3.13", "3.14")  # as in scripts/find-python and .ci/run
 
 
-def pytest(session: nox.Session, *arguments: str, prefix: Sequence[str] = ()) -> None:
+def pytest(session: nox.Session, *arguments: str, prefix: Sequence[str] = (), timeout: int = TIMEOUT) -> None:
     """Runs tests. What failed ones printed is in the JUnit file; scripts/run_sessions.py shows the end of it."""
     name = os.environ.get("JUNIT_NAME", session.name)
     junit = [f"--junitxml={ROOT}/.cache/logs/{name}.xml", "-ojunit_family=xunit1", "-ojunit_logging=all"]
     quiet = ["-q", "-rfE", "--tb=short", "--show-capture=no", "-ojunit_log_passing_tests=false"]
-    hung = [] if session.name == "long" else [f"-ofaulthandler_timeout={HUNG}", "-ofaulthandler_exit_on_timeout=true"]
+    # If the timeout's signal does not end a test, its process exits. xdist would otherwise run that test again and again.
+    hung = [f"--timeout={timeout}", f"-ofaulthandler_timeout={timeout + 120}", "-ofaulthandler_exit_on_timeout=true"]
+    hung.append("--max-worker-restart=0")
     session.run(*prefix, "python", "-m", "pytest", *junit, *quiet, *hung, *arguments, *session.posargs)
 
 
 @nox.session(python=False, tags=["test"], allow_parallel=False)
 def contract(session: nox.Session) -> None:
     """What the simulator must have in common with Warren; with WARREN_BINARY=PATH against the real program too."""
-    pytest(session, f"{TESTS}/contract", "-m=not long")
+    pytest(session, "-n3", "--dist=loadfile", f"{TESTS}/contract", "-m=not long")
 
 
 @nox.session(python=False, tags=["test"], allow_parallel=False)
@@ -67,14 +88,14 @@ def sanity(session: nox.Session) -> None:
     session.run("ansible-test", "sanity", "--python", PYTHON, "--color", "no", *session.posargs)
 
 
-# Whole runs, one after another. Tests of survival and integration hold the same, a fault at a time.
-LONG_SCENARIOS = ("interrupted", "verdict-flips")
+# These scenarios send load. In `make test`, the integration and survival tests cover that.
+LONG_SCENARIOS = ("interrupted", "load-small", "verdict-flips")
 
 
 def molecule(scenario: str) -> None:
     tags = ["long"] if scenario in LONG_SCENARIOS else ["test", "molecule"]
 
-    @nox.session(name=f"molecule-{scenario}", python=False, tags=tags, allow_parallel=scenario != "load-small")
+    @nox.session(name=f"molecule-{scenario}", python=False, tags=tags, allow_parallel=scenario not in LONG_SCENARIOS)
     def session_of_scenario(session: nox.Session) -> None:
         command = ["molecule", "-c", ".config/molecule/config.yml", "test", "--scenario-name", scenario]
         session.run(*command)
@@ -193,11 +214,24 @@ def ruff(session: nox.Session) -> None:
     session.run("ruff", "format", "--check")
 
 
-@nox.session(python=False, tags=["long"])
-def long(session: nox.Session) -> None:
-    """The tests that take more than a minute."""
-    folders = [f"{TESTS}/{name}" for name in ("contract", "integration", "survival")]
-    pytest(session, "-n4", "--dist=worksteal", *folders, "-m=long")
+def long_part(name: str, *paths: str) -> None:
+    """Defines the session long-NAME."""
+
+    @nox.session(name=f"long-{name}", python=False, tags=["long"], allow_parallel=False)
+    def session_of_part(session: nox.Session) -> None:
+        pytest(session, "-n3", "--dist=loadfile", *paths, "-m=long", timeout=LONG_TIMEOUT)
+
+
+def integration_files(names: Sequence[str]) -> list[str]:
+    return [f"{TESTS}/integration/test_{name}.py" for name in names]
+
+
+long_part("contract", f"{TESTS}/contract")
+long_part("survival", f"{TESTS}/survival")
+for part, names in LONG_INTEGRATION.items():
+    long_part(part, *integration_files(names))
+NAMED = integration_files([name for names in LONG_INTEGRATION.values() for name in names])
+long_part("runs", f"{TESTS}/integration", *(f"--ignore={path}" for path in NAMED))
 
 
 @nox.session(python=False)

@@ -184,7 +184,7 @@ def main(names: list[str]) -> int:
         with leftovers.stopped_afterwards() as mark:
             report, output = run_nox(sessions, env | mark)
     except KeyboardInterrupt:
-        print("interrupted", flush=True)
+        print(f"interrupted after {time.monotonic() - started:.0f} s", flush=True)
         return 130
     outcomes = [outcome_of(report.get(name, {"name": name, "result": "not run"}), output[name]) for name in sessions]
     for outcome in outcomes:

@@ -44,6 +44,7 @@ def strike_in_run(place, play, number, blow):
     assert place.locks() == []
 
 
+@pytest.mark.long
 def test_a_killed_comparison_cleans_up_and_resumes(place):
     strike_in_run(place, place.start("ab", **SAME), 2, signal.SIGKILL)
     (first,) = read(place, "latest-ab/series.json")["attempts"]

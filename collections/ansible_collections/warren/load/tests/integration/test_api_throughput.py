@@ -23,6 +23,7 @@ FEW: dict[str, Any] = {
 }
 
 
+@pytest.mark.long
 def test_throughput_is_reported_and_its_planned_part_is_judged(sandbox: Sandbox) -> None:
     run = sandbox.play("api-throughput", **FEW)
     assert run.rc == 0

@@ -79,6 +79,7 @@ def test_refused_before_anything_is_started(sandbox: Sandbox, program: Path) -> 
     assert not program.with_name("warren.started").exists()
 
 
+@pytest.mark.long
 @needs_ssh
 def test_a_host_gets_it_once_and_one_that_lets_nobody_in_is_named(
     start_sshd: Callable[[], int], tmp_path: Path, program: Path

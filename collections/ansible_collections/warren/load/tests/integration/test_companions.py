@@ -18,7 +18,7 @@ PLAY = """
     - warren.load.login:
       register: cluster_login
     - ansible.builtin.import_role: {name: warren.load.load, tasks_from: companions, rolespec_validate: false}
-      vars: {load_run_id: run, load_trouble: ""}
+      vars: {load_run_id: run, load_trouble: "", load_scenario: leader-loss, warren_load_fault_anyway: true}
 - hosts: warren_load_companions
   gather_facts: false
   tasks:

@@ -10,6 +10,8 @@ import json
 import socket
 import sys
 
+import pytest
+
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS, SHORT_NAMES
 from ansible_collections.warren.load.tests.support.container_worlds import write_program
 from ansible_collections.warren.load.tests.support.plays import LITTLE
@@ -17,6 +19,7 @@ from ansible_collections.warren.load.tests.support.plays import LITTLE
 UNRESOLVABLE = ("{{ stage }}-admin", "{{ lookup('file', '/no/such/file') }}", "{{ 1 / 0 }}")
 
 
+@pytest.mark.long
 def test_load_medium_adapts(sandbox, tmp_path):
     names = [name for name in (*SHORT_NAMES, "db_password", "region") if name not in LITTLE]
     foreign = {name: UNRESOLVABLE[number % 3] for number, name in enumerate(names)} | {"services_file": "{{ 1 / 0 }}"}

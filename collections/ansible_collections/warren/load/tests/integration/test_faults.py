@@ -60,6 +60,7 @@ def up(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sandbox]:
         yield made
 
 
+@pytest.mark.long
 def test_no_other_user_can_read_a_join_token(up: Sandbox) -> None:
     """The command lines of processes are open to all users of a machine."""
     seen = "\n".join(up.processes().values())
@@ -68,6 +69,7 @@ def test_no_other_user_can_read_a_join_token(up: Sandbox) -> None:
     assert re.search(r"[0-9a-f]{64}", seen) is None  # as tokens look
 
 
+@pytest.mark.long
 def test_a_fault_that_cannot_be_done_here_is_one_sentence(up: Sandbox) -> None:
     """The hosts are asked before the load: managers on loopback cannot be cut off."""
     before = len(up.processes())
@@ -80,6 +82,7 @@ def test_a_fault_that_cannot_be_done_here_is_one_sentence(up: Sandbox) -> None:
     assert len(up.processes()) == before
 
 
+@pytest.mark.long
 def test_a_leader_is_killed_and_comes_back(up: Sandbox) -> None:
     """The cluster was there before, and is there afterwards, but for who leads.
 
@@ -201,6 +204,7 @@ def place(tmp_path: Path) -> Iterator[Place]:
     made.kill_all()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("number", [signal.SIGKILL, pytest.param(signal.SIGINT, marks=pytest.mark.long)])
 def test_a_fault_is_undone_though_its_controller_is_gone(place: Place, number: signal.Signals) -> None:
     slow = {"services": 400, "warren_load_fault": "pause", "warren_load_fault_seconds": 45}

@@ -43,6 +43,7 @@ def fleets(hosts: SshHosts) -> list[str]:
     return [hosts.run(host, "pgrep -af 'hollow-workers [s]tart'") for host in FLEET_HOSTS]
 
 
+@pytest.mark.long
 def test_a_run_starts_samples_and_stops_a_share_on_each_host(hosts: SshHosts, tmp_path: Path) -> None:
     load = {"services": 2, "replicas": 2, "warren_load_latency_calls": 50, "warren_load_latency_seconds": 1}
     objectives = str(Path(__file__).parent / "counts.yml")

@@ -31,6 +31,7 @@ def junit_problems(use):
     return [node.get("message") for node in ET.parse(use.outputs["junit"]).iter() if node.tag in ("error", "failure")]
 
 
+@pytest.mark.long
 def test_a_load_test_and_then_a_refused_one(job, sandbox):
     first = job.use({"binary": "simulator", "settings": settings(sandbox)})
     assert (first.success, first.outputs["verdict"]) == (True, "pass")

@@ -153,6 +153,7 @@ def test_every_playbook_refuses_a_missing_inventory(home, tmp_path):
     assert "--limit matches nothing" in run([*LOAD, "-i", "typo", "--limit", "managers"], tmp_path, home, rc=4)
 
 
+@pytest.mark.long
 def test_a_finished_run_replaces_the_pending_report_and_stats(home, sandbox):
     del sandbox.variables["warren_load_latency_seconds"]  # LITTLE sets calls and rate
     argv = adapted(LOAD, **LITTLE | sandbox.variables)

@@ -60,6 +60,7 @@ def up(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sandbox]:
         yield made
 
 
+@pytest.mark.long
 def test_up_again_changes_nothing(up: Sandbox) -> None:
     running = up.processes()
     assert running
@@ -74,6 +75,7 @@ def test_up_again_changes_nothing(up: Sandbox) -> None:
     assert up.processes() == running
 
 
+@pytest.mark.long
 def test_a_run_that_fails_leaves_the_cluster_that_was_there(up: Sandbox) -> None:
     """One objective cannot be met: exit code 2, after the results are written and the services removed.
 
@@ -156,6 +158,7 @@ def test_a_run_that_fails_leaves_the_cluster_that_was_there(up: Sandbox) -> None
     assert (latest / f"compare-{older.name}.md").is_file()
 
 
+@pytest.mark.long
 def test_profiles_of_simulated_managers_are_not_taken(up: Sandbox) -> None:
     run = up.play("capture-profiles")
     assert run.rc == 0
@@ -163,6 +166,7 @@ def test_profiles_of_simulated_managers_are_not_taken(up: Sandbox) -> None:
     assert line.count("\n") <= 1
 
 
+@pytest.mark.long
 def test_down_asks_first_where_somebody_tests(up: Sandbox) -> None:
     """Where no terminal is there to answer, that is a no. Last of these, since it takes the sandbox down."""
     running = up.processes()
@@ -186,6 +190,7 @@ def test_down_asks_first_where_somebody_tests(up: Sandbox) -> None:
     assert again.changed_tasks == []
 
 
+@pytest.mark.long
 def test_a_cluster_that_does_not_come_up(sandbox: Sandbox) -> None:
     """The run breaks before its plan, and leaves a folder of its own all the same, which says why."""
     address = f"127.0.0.1:{sandbox.port_base}"

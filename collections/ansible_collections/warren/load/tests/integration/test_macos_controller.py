@@ -23,7 +23,7 @@ TESTS = Path(__file__).parents[1]
 # Together these use each test helper that starts or finds processes.
 MUST_PASS = (
     TESTS / "contract/test_life.py::test_signals_end_a_manager_with_0_and_its_data_cannot_be_used_again",
-    TESTS / "survival/test_controller.py::test_nothing_is_stopped_while_a_run_goes_on",
+    TESTS / "survival/test_controller.py::test_struck_with_a_sandbox_of_its_own[bring-up of the workers-SIGKILL]",
     TESTS / "unit/plugins/module_utils/node/test_process_table.py",
     ROOT / "scripts/test_makefile.py",
     ROOT / "scripts/test_run_sessions.py::test_a_run_stops_what_it_started_and_nothing_else[None-sessions2]",
@@ -39,6 +39,7 @@ def hidden(tmp_path: Path) -> list[str]:
     return stand_in.prepare(tmp_path / "macos")
 
 
+@pytest.mark.long
 def test_a_sample_of_the_tests_passes_or_skips(tmp_path: Path, hidden: list[str]) -> None:
     junit = tmp_path / "junit.xml"
     options = ["-q", "--tb=short", "-m=not long", "-pno:cacheprovider", f"--junitxml={junit}", "-ojunit_family=xunit1"]
@@ -49,6 +50,7 @@ def test_a_sample_of_the_tests_passes_or_skips(tmp_path: Path, hidden: list[str]
     assert passed == {Path(str(test).partition("::")[0]) for test in MUST_PASS}
 
 
+@pytest.mark.long
 def test_a_load_test_without_proc_and_ip(sandbox: Sandbox, hidden: list[str]) -> None:
     """From nothing to a verdict, with nothing left; what is not known is said."""
     few = {

@@ -86,6 +86,7 @@ def there(hosts: Hosts) -> Iterator[Hosts]:
     netns_hosts.down(hosts.directory, hosts.name, str(ROOT / "inventories/netns"))
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("binary", PROGRAMS)
 def test_a_cluster_from_nothing_to_nothing(there: Hosts, tmp_path: Path, binary: str) -> None:
     plays = Plays(there, tmp_path, binary)

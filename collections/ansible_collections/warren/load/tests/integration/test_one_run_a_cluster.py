@@ -52,6 +52,7 @@ def actions(run: Run) -> set[str]:
     return {event["event_data"]["task_action"] for event in run.events if event["event"] == "runner_on_ok"}
 
 
+@pytest.mark.long
 def test_who_comes_second_is_refused_until_the_first_has_ended(
     world: World, sandbox: Sandbox, monkeypatch: pytest.MonkeyPatch
 ) -> None:

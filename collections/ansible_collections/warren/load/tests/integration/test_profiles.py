@@ -63,6 +63,7 @@ def listed(sandbox: Sandbox, tmp_path: Path) -> Iterator[tuple[Path, RecordedPro
         listener.shutdown()
 
 
+@pytest.mark.long
 def test_profiles_around_a_load_and_at_any_time(sandbox: Sandbox, listed: tuple[Path, RecordedProfiles]) -> None:
     """The whole way from a listener to sentences, with keep and a capture after it, as the guide has it."""
     inventory, listener = listed

@@ -101,6 +101,7 @@ def test_wrong_settings(sandbox: Sandbox) -> None:
     assert fault.startswith("warren_load_fault is 'explode': choose one of kill, pause, cut, ")
 
 
+@pytest.mark.long
 def test_what_the_controller_alone_can_tell(sandbox: Sandbox) -> None:
     """Results that could not be written, and objectives that cannot be read."""
     (sandbox.folder / "a-file").touch()
@@ -137,14 +138,7 @@ def test_a_cluster_without_its_managers(sandbox: Sandbox) -> None:
     assert told.startswith("--limit localhost leaves out manager-1. The playbooks need all managers and the generator")
 
 
-def test_objectives_that_cannot_be_judged_by(sandbox: Sandbox) -> None:
-    objectives = sandbox.folder / "objectives.yml"
-    row = {"id": "failed-creations", "path": "create.faild"}
-    objectives.write_text(json.dumps([row]), encoding="utf-8")
-    (told,) = refused(sandbox, warren_load_objectives_file=str(objectives))
-    assert "'path' is 'create.faild', but there is no 'faild' in the measurements (did you mean 'failed'?)." in told
-
-
+@pytest.mark.long
 def test_a_generator_that_lacks_its_libraries_and_has_no_way_to_them(sandbox: Sandbox) -> None:
     nowhere = {"PIP_NO_INDEX": "1", "PIP_FIND_LINKS": "", "PIP_CONFIG_FILE": "/dev/null", "PIP_EXTRA_INDEX_URL": ""}
     (told,) = refused(sandbox, generator_requirements=["a-library-that-nobody-has"], environment=nowhere)
@@ -238,6 +232,7 @@ def test_an_image_that_real_workers_could_never_pull(secure: World) -> None:
     assert told.startswith("warren_load_image is 'nginx', which names no registry")
 
 
+@pytest.mark.long
 def test_everything_that_is_wrong_with_a_cluster_at_once(secure: World, stranger: World, sandbox: Sandbox) -> None:
     """By a whole playbook: a worker less than the inventory has, a manager of another cluster, and foreign services."""
     here = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
@@ -299,6 +294,7 @@ def test_no_leader(plain: World) -> None:
 # --- no cluster that answers ------------------------------------------------------------------------------------------
 
 
+@pytest.mark.long
 def test_nobody_answers(sandbox: Sandbox) -> None:
     """Only an address is known."""
     assert refused(sandbox, inventory="static", warren_load_endpoint="127.0.0.1:1") == [

@@ -38,6 +38,7 @@ def test_a_burst_on_a_sound_cluster(sandbox: Sandbox) -> None:
     assert {phase["status"] for phase in results["run"]["phases"]} == {"ok"}
 
 
+@pytest.mark.long
 def test_a_burst_is_told_tick_by_tick_and_a_late_scheduler_is_found(sandbox: Sandbox) -> None:
     # The delay alone misses all three limits, on a machine of any speed. Probes would only wait twice more.
     run = sandbox.play("scheduler-burst", **FEW, warren_load_defects="late-schedule=16", warren_load_probe_services=0)

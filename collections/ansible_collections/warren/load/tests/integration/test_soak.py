@@ -110,6 +110,7 @@ def test_where_nothing_is_left_nothing_is_found(sandbox: Sandbox) -> None:
     assert {name: verdicts[name] for name in LEAKS} == dict.fromkeys(LEAKS, "pass")
 
 
+@pytest.mark.long
 def test_what_each_deleted_service_leaves_is_found_and_named(sandbox: Sandbox) -> None:
     """Warren's own leak of container records, and a defect for each other row.
 

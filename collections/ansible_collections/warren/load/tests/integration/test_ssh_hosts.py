@@ -87,6 +87,7 @@ def test_who_may_not_become_root_reads_one_sentence(tmp_path: Path) -> None:
         assert ROOT_NEEDED in said
 
 
+@pytest.mark.long
 def test_a_start_that_failed_can_be_tried_again(ssh_hosts: SshHosts) -> None:
     """The log that was brought here is no reason to refuse the folder that it lies in."""
     broken = str(ssh_hosts.program("--no-such-option"))

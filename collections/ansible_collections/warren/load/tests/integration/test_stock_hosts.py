@@ -22,6 +22,7 @@ exec /var/lib/warren-load/libraries/*/python /var/lib/warren-load/manager-1/warr
 """
 
 
+@pytest.mark.long
 def test_stock_hosts_send_load_and_run_hollow_workers(tmp_path: Path) -> None:
     """As root and as an ordinary user, with and without pipelining; and a second time nothing changes."""
     groups = {"manager-1": "managers", "worker-1": "workers", "worker-2": "workers"}
@@ -50,6 +51,7 @@ def test_stock_hosts_send_load_and_run_hollow_workers(tmp_path: Path) -> None:
         assert len(list(tmp_path.rglob("packed/*.zip"))) == 1
 
 
+@pytest.mark.long
 def test_a_host_with_python_3_10_sends_load_and_gets_no_packages(tmp_path):
     """As Warren's own Lima VMs: hosts-up did not create them, and Ubuntu 22.04 has Python 3.10."""
     ask = [shutil.which("python3.10") or "false", "-c", "import sys; print(sys.base_prefix)"]

@@ -53,18 +53,16 @@ LITTLE: dict[str, t.Any] = {
 }
 """A run that is over soon, and whose objectives do not hang on how busy the machine is."""
 
-# Phase: the task it begins with. One with an engine is under way once the engine says how far it is.
+# The task with which each phase begins. One with an engine is under way once the engine reports progress.
 PHASES = {
-    "preflight": "Check that the cluster is ready for a load test",
-    "plan": "Plan the run",
+    "watch": "Watch the processes",
+    "preflight": "Check the cluster and plan the run",
     "create": "Create the services",
     "await": "Wait until all containers run",
     "latency": "Measure latency",
-    "watch": "Watch the processes",
     "cleanup": "Remove what this run created",
     "resources": "Collect what the processes used",
-    "judge": "Judge what was measured",
-    "report": "Write the results",
+    "report": "Judge the run and write the results",
 }
 ENGINES = ("create", "await", "latency", "cleanup")
 # What makes a phase last until somebody strikes.

@@ -31,11 +31,11 @@ SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGKILL)
 LASTING: dict[str, dict[str, t.Any]] = {"create": ENDLESS, "latency": {"warren_load_latency_calls": 600}}
 # Every kind of phase and every signal: before the load, with an engine, and after it. The others are marked long.
 STRIKES = {
-    "plan": signal.SIGTERM,
+    "preflight": signal.SIGTERM,
     "create": signal.SIGKILL,
     "latency": signal.SIGINT,
     "cleanup": signal.SIGKILL,
-    "judge": signal.SIGKILL,
+    "report": signal.SIGKILL,
 }
 
 
@@ -77,6 +77,7 @@ def check_cleanup(place: Place, world: World) -> None:
     place.wait_until_gone()
 
 
+@pytest.mark.long
 def test_struck_again_and_again(place: Place, world: World) -> None:
     """Each run is free to begin after one that was struck; one cleanup.yml removes what all of them left."""
     for phase, number in STRIKES.items():
@@ -201,6 +202,7 @@ def test_a_sandbox_that_was_there_before_stays(sandbox: Place) -> None:
     sandbox.wait_until_left(running)
 
 
+@pytest.mark.long
 def test_nothing_is_stopped_while_a_run_goes_on(sandbox: Place) -> None:
     """And everything that the run had started, once it is dead."""
     play = sandbox.come_to("create", **ENDLESS)

@@ -200,6 +200,7 @@ def test_an_outage_in_the_middle_of_create(three: World, outage: Outage, tmp_pat
     check_nothing_is_left(three, run)
 
 
+@pytest.mark.long
 def test_the_only_manager_dies(tmp_path: Path) -> None:
     """There is no cluster left to clean: the run ends, and says so."""
     with World(simulator(Dialect.CONTAINERS, FACTOR)) as world, world.fleet(2) as fleet:

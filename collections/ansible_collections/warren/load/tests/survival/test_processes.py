@@ -33,6 +33,7 @@ def place(world: World, tmp_path: Path) -> Iterator[Place]:
     place.kill_all()
 
 
+@pytest.mark.long
 def test_workers_and_engines_die_in_one_run(place: Place, world: World) -> None:
     """The workers, so that await cannot end, then its engine, then that of cleanup: each phase fails by its name."""
     manager = world.first.process

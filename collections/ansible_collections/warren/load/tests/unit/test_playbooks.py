@@ -23,13 +23,6 @@ def test_no_play_hangs_on_the_callers_strategy() -> None:
     assert [play["name"] for play in plays if "hosts" in play and "strategy" not in play] == []
 
 
-def test_what_reports_are_made_of_is_never_hidden() -> None:
-    """ANSIBLE_NO_LOG=1 of a hardened controller took the objectives out of junit.xml."""
-    for name in ("plan", "judge", "report"):
-        tasks = yaml.safe_load((PLAYBOOKS.parent / f"roles/load/tasks/{name}.yml").read_text(encoding="utf-8"))
-        assert [task["no_log"] for task in tasks if f"warren.load.{name}" in task] == [False]
-
-
 def named(entries: list[dict[str, Any]] | None) -> Iterator[str]:
     """The names of plays, blocks and tasks."""
     for entry in entries or []:

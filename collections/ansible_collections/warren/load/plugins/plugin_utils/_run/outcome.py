@@ -7,12 +7,14 @@ from __future__ import annotations
 
 import functools
 import json
+import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils._phases.create import Create
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils.results import fleets, sampled
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Record
 
 from . import faults, fold, notes
 from .run import Run
@@ -70,14 +72,16 @@ class Outcome:
         return {key: self._state.records[key] for key in keys if key in self._state.records}
 
     @cached
-    def records(self) -> dict[str, Result]:
+    def records(self) -> dict[str, Record]:
         release = self._state.release  # a load that is kept is checked once more when the claim is released
         cleanup = release if release.get("stopped") else self._state.cleanup
-        return {"preflight": self._state.preflight, **self.step_records, "cleanup": cleanup}
+        return t.cast(
+            "dict[str, Record]", {"preflight": self._state.preflight, **self.step_records, "cleanup": cleanup}
+        )
 
     @overridable("load_results")
-    def by_phase(self) -> dict[str, Result]:
-        return {name: {} for name in PHASES} | fold.by_phase(self._run.scenario["steps"], self.records)
+    def by_phase(self) -> dict[str, Record]:
+        return {name: Record() for name in PHASES} | fold.by_phase(self._run.scenario["steps"], self.records)
 
     def of_phase(self, name: str) -> Result:
         """Return the measurements of a phase."""

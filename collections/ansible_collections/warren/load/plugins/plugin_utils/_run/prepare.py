@@ -40,12 +40,13 @@ def prepare(run: Run, host: Host) -> None:
         if not run.check_mode:  # there the plan shows the refusal
             required(state.preflight)
         _check_resumed_services(run)
-        _check_pulls(run)
     with run.phase("plan"):
         try:
             _plan(run)
         except (ObjectiveError, ResultsError) as problem:
             raise StageError(str(problem)) from problem
+    with run.phase("preflight"):
+        _check_pulls(run)
 
 
 def _preflight_arguments(run: Run) -> dict[str, object]:

@@ -99,7 +99,7 @@ def collect(run: Run, host: Host, name: str) -> None:
                 "state": "stopped",
                 "dir": item["dir"],
                 "label": name,
-                "steady_from": _steady_from(run),
+                "steady_from": steady_from(run),
                 "steady_to": run.state.cleanup.get("measurements", {}).get("first_delete"),
                 "shortest": run.variables.get("load_shortest_trend"),
                 **({"run_id": run.id, "fetch_to": str(run.samples_dir)} if planned else {}),
@@ -127,7 +127,7 @@ def _remove_containers(run: Run, host: Host, name: str) -> Result:
     return host.call("containers", arguments, check_mode=run.settings["keep_left"])  # kept ones are only counted
 
 
-def _steady_from(run: Run) -> float | None:
+def steady_from(run: Run) -> float | None:
     """Return the Unix time since which the load has not changed."""
     changing = [step for step in run.schedule.steps if phase_of(step).changes_load]
     if not changing:

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import functools
 import json
 from pathlib import Path
 
@@ -14,6 +15,7 @@ import yaml
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
+from ansible_collections.warren.load.tests.support.runs import make_run
 
 HERE = Path(__file__).parent
 COLLECTION = HERE.parents[3]
@@ -102,3 +104,9 @@ def small():
 def large():
     """A run that went wrong in every way that findings know."""
     return options("large-failed", "large", 1000, ["hollow"])
+
+
+@pytest.fixture
+def run(tmp_path):
+    """Makes a Run: see make_run."""
+    return functools.partial(make_run, tmp_path)

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.warren.load.plugins.plugin_utils._run.steps import arguments as module_arguments
+from ansible_collections.warren.load.plugins.plugin_utils._run.watch import steady_from
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
 
 RUNNING = "steps:\n- phase: create\n- phase: await\n"
@@ -14,7 +16,7 @@ RUNNING = "steps:\n- phase: create\n- phase: await\n"
 
 def arguments(state, *names):
     steps = [step for step in state.schedule.steps if step["phase"] in ("scale", "rolling_update")]
-    return [tuple(state.arguments(step)[name] for name in names) for step in steps]
+    return [tuple(module_arguments(state, step)[name] for name in names) for step in steps]
 
 
 def test_sizes_follow_the_steps(run):
@@ -23,7 +25,7 @@ def test_sizes_follow_the_steps(run):
     scaling = [state.schedule.options(step) for step in state.schedule.steps if step["phase"] == "scale"]
     sizes = [(one["containers_before"], one["containers"]) for one in scaling]
     assert sizes == [(15, 30), (30, 60), (63, 18)]
-    assert (state.sizes["containers"], state.sizes["records"], state.methods) == (63, 63, ["UpdateService"])
+    assert (state.sizes["containers"], state.sizes["records"], state.schedule.methods) == (63, 63, ["UpdateService"])
     assert arguments(state, "to", "deadline") == [("double", 600), ("double", 1200), ("initial", 1050)]
     assert arguments(run("scale", scale_to=10), "to") == [("10",), ("initial",)]
 
@@ -70,7 +72,9 @@ def test_the_load_is_steady_only_after_a_scale_step(run):
         "await": {"measurements": {"settled": True, "last_running": 10.0}},
         "scale": {"measurements": {"unconverged": 0, "started": 12.0, "duration": 30.0}},
     }
-    assert run(f"{RUNNING}- phase: scale\n- phase: hold\n", {"load_records": records}).steady_from == 42.0
+    state = run(f"{RUNNING}- phase: scale\n- phase: hold\n")
+    state.state.records.update(records)
+    assert steady_from(state) == 42.0
 
 
 def test_steps_that_run_together_share_one_set_of_probes(run):

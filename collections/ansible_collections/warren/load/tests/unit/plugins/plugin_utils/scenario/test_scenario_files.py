@@ -12,6 +12,7 @@ import jsonschema
 import pytest
 import yaml
 
+from ansible_collections.warren.load.plugins.plugin_utils._run.steps import arguments as module_arguments
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import files, selection
 from ansible_collections.warren.load.tests.support.documented import DOCS, REPOSITORY
 
@@ -26,7 +27,7 @@ CREATE = "steps:\n- phase: create\n"
 def test_a_built_in_scenario_fits_the_schema_and_has_its_own_objectives(run, name):
     jsonschema.validate(yaml.safe_load((files.BUILT_IN / f"{name}.yml").read_text()), SCHEMA)
     state = run(name)
-    assert state.cluster["errors"] == []
+    assert state.settings["errors"] == []
     # These have no objectives beyond those of the load test and of their phases.
     judge_as = "load" if name in ("scale", "rolling-update", "quick") else name
     assert (state.scenario["name"], state.scenario["judge_as"]) == (name, judge_as)
@@ -43,7 +44,7 @@ def test_the_documented_scenarios_are_valid_and_the_example_is_short(run, tmp_pa
     assert len(DOCUMENTED) >= 3
     for text in (example, *DOCUMENTED):
         jsonschema.validate(yaml.safe_load(text), SCHEMA)
-        assert run(text).cluster["errors"] == []
+        assert run(text).settings["errors"] == []
         assert run(text).scenario["steps"]
 
 
@@ -90,7 +91,7 @@ def test_the_documented_scenarios_are_valid_and_the_example_is_short(run, tmp_pa
 )
 def test_a_wrong_scenario_is_refused_with_file_line_and_remedy(run, tmp_path, text, line, said):
     state = run(text)
-    if not (errors := state.cluster["errors"]):
+    if not (errors := state.settings["errors"]):
         with pytest.raises(files.ScenarioError) as caught:
             state.read_scenario()
         errors = [str(caught.value)]
@@ -106,13 +107,14 @@ def test_a_changed_copy_does_not_pass_for_the_built_in_scenario():
 def test_variables_win_over_a_scenarios_settings_and_with_wins_over_both(run):
     text = "settings: {services: 7, replicas: 4}\nsteps:\n- phase: create\n- {phase: create, with: {replicas: 1}}\n"
     state = run(text, replicas=2)
-    sizes = [(one["services"], one["replicas"]) for one in map(state.arguments, state.schedule.steps)]
+    calls = [module_arguments(state, step) for step in state.schedule.steps]
+    sizes = [(one["services"], one["replicas"]) for one in calls]
     assert sizes == [(7, 2), (7, 1)]
 
 
 def test_a_step_plans_its_own_calls(run):
     state = run("steps: [{phase: latency, with: {latency_seconds: 2m}}]", latency_calls=50, latency_rate=5)
-    arguments = state.arguments(state.schedule.steps[0])
+    arguments = module_arguments(state, state.schedule.steps[0])
     assert arguments["calls"] / arguments["rate"] == pytest.approx(120)
 
 

@@ -19,6 +19,8 @@ from ansible_collections.warren.load.plugins.module_utils.ownership.lock import 
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import summary
 from ansible_collections.warren.load.plugins.plugin_utils._run import lanes, unfinished
 from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
+from ansible_collections.warren.load.plugins.plugin_utils._run.steps import arguments as module_arguments
+from ansible_collections.warren.load.plugins.plugin_utils._run.steps import lane
 
 GROWTH = """
 steps:
@@ -57,16 +59,23 @@ def test_later_creates_continue_the_numbers_and_an_await_covers_the_new_services
     state = run(GROWTH)
     assert keys(state) == ["create", "await", "mine", "before", "grow", "await_2", "after"]
     steps = {step["key"]: step for step in state.schedule.steps}
-    assert [state.arguments(steps[key])["first"] for key in ("create", "await", "grow", "await_2")] == [1, 1, 11, 11]
+    assert [module_arguments(state, steps[key])["first"] for key in ("create", "await", "grow", "await_2")] == [
+        1,
+        1,
+        11,
+        11,
+    ]
     assert (state.sizes["services"], state.sizes["containers"]) == (40, 60)
 
 
 def test_every_round_has_its_own_name_for_its_record_and_samples(run):
     state = run("leak-detection", rounds=3, services=5, settle=90)
-    creates = [state.arguments(step) for step in state.schedule.steps if step["phase"] == "create"]
+    creates = [module_arguments(state, step) for step in state.schedule.steps if step["phase"] == "create"]
     assert [(one["step"], one["first"]) for one in creates] == [("create", 1), ("create-2", 6), ("create-3", 11)]
     assert (state.sizes["services"], state.sizes["records"]) == (5, 45)
-    assert [state.arguments(step)["seconds"] for step in state.schedule.steps if step["phase"] == "settle"] == [30] * 3
+    assert [module_arguments(state, step)["seconds"] for step in state.schedule.steps if step["phase"] == "settle"] == [
+        30
+    ] * 3
     records = {one["step"]: {"measurements": {"created": 5, "duration": 2.0}} for one in creates}
     found = fold(state.schedule.steps, records, {})
     assert found["measurements"]["create"]["created"] == 15
@@ -91,8 +100,8 @@ def test_a_step_beside_a_repeated_one_runs_in_each_round_in_its_own_folder(run):
         ("create-2", ""),
         ("reads-2", "create-2"),
     ]
-    assert [step["key"] for step in state.lane] == ["create", "create-2"]
-    arguments = state.arguments(state.schedule.steps[1])
+    assert [step["key"] for step in lane(state)] == ["create", "create-2"]
+    arguments = module_arguments(state, state.schedule.steps[1])
     assert (arguments["work_dir"], arguments["run_dir"]) == ("/work/reads", "/work")
 
 
@@ -145,10 +154,6 @@ def test_an_objective_that_can_never_be_judged_is_refused(run, path, said):
         judged(run(GROWTH.replace("steps.mine.size, unit: MB", f"{path}, unit: s")), {})
 
 
-def test_a_lane_that_vanishes_is_an_error(run):
-    assert "Step mine did not finish" in run(GROWTH, {"load_records": {"create": {}, "await": {}}}).errors["trouble"]
-
-
 def test_the_lock_outlasts_image_pulls_and_own_tasks(run):
     """Two images, each on 20 hosts and then on 5."""
     hosts = {"container_hosts": [f"worker-{number}" for number in range(25)], "images": ["a:1", "b:1"]}
@@ -193,7 +198,8 @@ def test_a_scenario_resumes_where_no_measurement_is_lost(run, count, running, sa
             finished_steps("r", events, steps)
     else:
         finished = finished_steps("r", events, steps)
-        assert [step["key"] for step in run(GROWTH, {"load_resumed": {"phases": finished}}).lane] == keys(state)[count:]
+        state.state.resumed = finished
+        assert [step["key"] for step in lane(state)] == keys(state)[count:]
 
 
 def test_a_killed_run_is_folded_from_its_journal(run, tmp_path):

@@ -1,0 +1,101 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The variables of role load that a7e6471 released: each has a value, and overriding one still has its effect."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils._released.run_variables import value
+from ansible_collections.warren.load.plugins.plugin_utils._run import conclude
+from ansible_collections.warren.load.tests.support.runs import RUN_ID, Tasks, make_run
+
+SCENARIO = "steps: [{phase: create}, {phase: await}, {phase: latency}, {phase: hold}]"
+ONE = [
+    {
+        "id": "one",
+        "sentence": "s",
+        "source": "s",
+        "statistic": "count",
+        "path": "create.failed",
+        "unit": "creations",
+        "direction": "equal",
+        "limits": {"target": 0},
+    }
+]
+
+
+def load_test(folder, **variables):
+    tasks = Tasks(
+        make_run(folder, SCENARIO, {"cluster": {"container_hosts": ["localhost"], "pull_before": True}, **variables})
+    )
+    tasks.load_test()
+    return tasks
+
+
+def test_every_variable_has_a_value_before_and_after_a_run(tmp_path):
+    files = ("defaults/main/released.yml", "tasks/released/variables.yml")
+    text = "".join(Path(COLLECTION, "roles/load", file).read_text(encoding="utf-8") for file in files)
+    names = re.findall(r"load_(\w+): \"\{\{ lookup\('warren.load._released', '\1'\)", text)
+    assert len(names) == text.count("warren.load._released") > 80
+    before = make_run(tmp_path, SCENARIO)
+    assert [name for name in names if value(before, name) is None] == ["objective_changes"]
+    after = load_test(tmp_path).run()
+    found = {name: value(after, name) for name in names}
+    assert (found["run_id"], found["trouble"], found["broken"]) == (RUN_ID, "", {})
+    assert found["planned"]["plan"]["containers"] == found["most_containers"] == 150
+    assert found["create"]["measurements"] == found["results"]["create"]["measurements"] == {"duration": 1.0}
+    assert found["report"]["verdict"] == found["judged"]["verdict"]
+    assert found["watched"]["results"][0]["item"]["host"] == "localhost"
+
+
+@pytest.mark.parametrize(
+    ("variable", "given", "module", "argument", "expected"),
+    [
+        ("ask_after", 3, "await_containers", "ask_after", 3),
+        ("shortest_trend", 5, "sampler", "shortest", 5),
+        ("pull_patience", 9, "containers", "patience", 9),
+        ("latency_deadline", 77, "latency", "deadline", 77),
+        ("hold_deadline", "78", "hold", "deadline", 78),
+        ("create_deadline", 79, "create", "deadline", 79),
+        ("cleanup_deadline", 80, "cleanup", "deadline", 80),
+        ("lock_expiry", 81, "preflight", "lasts", 81),
+        ("most_containers", 82, "preflight", "containers", 82),
+        ("hold_seconds", 83, "beforehand", "hold", 83),
+        ("sample_interval", 2, "sampler", "scrape", 10),
+        ("work_dir", "/elsewhere", "create", "work_dir", "/elsewhere"),
+        ("hollow_dir", "/fleet", "hold", "hollow_workers", "/fleet/pid.json"),
+        ("containers_real", False, "cleanup", "tell_containers", False),
+        ("kind", "worker", "host_info", "kind", "worker"),
+        ("marks", ["hollow"], "judge", "marks", ["hollow"]),
+        ("objectives", ONE, "judge", "objectives", ONE),
+        ("objectives_file", "/mine.yml", "beforehand", "objectives_file", "/mine.yml"),
+        ("measurements", {"create": {"failed": 3}}, "judge", "measurements", {"create": {"failed": 3}}),
+        ("findings", ["Mine."], "report", "findings", ["Mine."]),
+        ("run_id", "20200101-000000-0000", "cleanup", "run_id", "20200101-000000-0000"),
+    ],
+)
+def test_an_override_reaches_its_module(tmp_path, variable, given, module, argument, expected):
+    calls = load_test(tmp_path, **{f"load_{variable}": given}).host.called(module)
+    assert next(one[argument] for one in calls if argument in one) == expected
+
+
+def test_a_playbooks_own_error_stops_the_load(tmp_path):
+    tasks = load_test(tmp_path, load_trouble="Mine.", load_broken={"setup": "Mine."})
+    assert tasks.host.called("create") == []
+    assert (conclude.verdict(tasks.run())["reason"], tasks.host.results["judgement"]["verdict"]) == ("Mine.", "error")
+
+
+def test_the_variables_of_an_earlier_run_do_not_affect_the_next(tmp_path):
+    first = Tasks(make_run(tmp_path, SCENARIO, {"load_run_id": ""}))
+    first.host.answers["create"] = {"failed": True, "msg": "No leader."}
+    first.load_test()
+    published = {f"load_{name}": value(first.run(), name) for name in ("run_id", "trouble", "broken")}
+    second = load_test(tmp_path, **published).run()
+    assert (published["load_trouble"], second.errors) == ("No leader.", [])
+    assert second.id not in ("", published["load_run_id"])

@@ -1,0 +1,120 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The timing of faults, on a clock that only sleeping advances."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils._run import faults
+from ansible_collections.warren.load.tests.support.runs import RUN_ID, Tasks
+
+NODES = ("worker-1", "worker-2", "worker-3")
+UNREACHABLE = {"failed": True, "msg": "worker: the host cannot be reached."}
+
+
+@pytest.fixture
+def inject(run, monkeypatch):
+    """Runs the tasks of faults.yml, and returns their Tasks."""
+
+    def start(answers=None, **settings):
+        tasks = Tasks(
+            run(
+                "worker-loss",
+                workers=4,
+                **{f"fault_{name}".removesuffix("_kind"): value for name, value in settings.items()},
+            )
+        )
+        host, armed = tasks.host, []
+        monkeypatch.setattr(faults.time, "monotonic", lambda: host.now)
+
+        def arm(given):
+            armed.append(
+                {**{key: given[key] for key in ("id", "kind", "target", "run_id")}, "began": host.now, "ended": None}
+            )
+            return {"faults": armed[-1:]}
+
+        host.answers |= {
+            "fault_target": lambda given: {"targets": [one for one in NODES if one not in given["hit"]], "notes": []},
+            "fault": arm,
+            "fault renewed": {},
+            "fault undone": {},
+            "fault queried": lambda _given: {"faults": [one | {"ended": host.now} for one in armed]},
+            **(answers or {}),
+        }
+        step = tasks.run().schedule.step("faults")
+        turns = ["choose_fault_target", "inject_fault", "announce_fault", "keep_fault"] * settings.get("count", 1)
+        any(tasks(stage, load_step=step).get("failed") for stage in turns)
+        tasks("finish_faults", load_step=step)
+        return tasks
+
+    return start
+
+
+def times(tasks, state):
+    return [time - 1000 for module, given, time in tasks.host.calls if (module, given.get("state")) == ("fault", state)]
+
+
+def over(tasks):
+    return json.loads(tasks.host.written["/work/fault-over"])
+
+
+def test_each_target_is_chosen_when_its_turn_comes(inject):
+    tasks = inject(kind="kill", seconds=30, count=2)
+    first, second = tasks.host.called("fault_target")
+    assert (first["count"], first["hit"], first["beside"]) == (2, [], "/work")
+    assert (second["count"], second["hit"], second.get("beside")) == (1, ["worker-1"], None)
+    assert (times(tasks, None), times(tasks, "renewed")) == ([0, 30 - faults.SETUP], [])
+    rows = tasks.run().state.records["faults"]["measurements"]["rows"]
+    assert [(one["target"], one["host"], one["own_clock"], bool(one["ended"])) for one in rows] == [
+        ("worker-1", "localhost", False, True),
+        ("worker-2", "localhost", False, True),
+    ]
+    assert over(tasks) == {"lost": ["worker-1", "worker-2"], "silent": True}
+    assert {"/work/hit-worker-1", "/work/hit-worker-2"} < tasks.host.written.keys()
+    assert tasks.run().errors == []
+
+
+def test_a_fault_is_renewed_until_its_time_is_up(inject):
+    tasks = inject(kind="pause", seconds=20)
+    assert (times(tasks, "renewed"), times(tasks, "undone")) == ([0, 8, 16], [20])
+    assert tasks.host.called("fault", "undone")[0]["run_id"] == RUN_ID
+    assert over(tasks) == {"lost": [], "silent": True}
+
+
+def test_a_refusal_at_a_later_turn_ends_the_step(inject):
+    def choose(given):
+        return {"failed": True, "msg": "Too few are left."} if given["hit"] else {"targets": NODES, "notes": []}
+
+    tasks = inject({"fault_target": choose}, kind="kill", count=3)
+    assert tasks.run().broken == {"faults": "Too few are left."}
+    assert over(tasks) == {"lost": ["worker-1"], "silent": True}
+
+
+@pytest.mark.parametrize("states", [["undone"], ["undone", "queried"]])
+def test_the_target_is_recorded_although_its_host_is_lost(inject, states):
+    tasks = inject({f"fault {state}": UNREACHABLE for state in states}, kind="kill", count=2)
+    assert tasks.run().broken == {"faults": UNREACHABLE["msg"]}
+    (row,) = faults.rows(tasks.run())
+    assert (row["target"], row["ended"] is None) == ("worker-1", "queried" in states)
+    assert over(tasks) == {"lost": ["worker-1"], "silent": True}
+
+
+def test_a_failed_injection_is_undone_and_nobody_waits_for_its_effects(inject):
+    tasks = inject({"fault": UNREACHABLE}, kind="kill")
+    assert (faults.rows(tasks.run()), tasks.run().first_error) == ([], UNREACHABLE["msg"])
+    assert len(tasks.host.called("fault", "undone")) == 1
+    assert list(tasks.host.written) == ["/work/fault-over"]
+    assert over(tasks) == {"lost": [], "silent": False}
+
+
+def test_a_host_that_cannot_be_hit_refuses_the_run(run):
+    tasks = Tasks(run("leader-loss"))
+    tasks.host.answers["fault queried"] = {"reason": "It needs root."}
+    tasks("ask_about_fault")
+    assert tasks("prepare")["msg"] == "It needs root."
+    tasks("conclude")
+    assert {module for module, _given, _time in tasks.host.calls} == {"fault"}

@@ -1,0 +1,251 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A whole run in process: what each error stops, and what still happens after it."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils._run import conclude, steps
+from ansible_collections.warren.load.tests.support.runs import RUN_ID, Tasks
+
+MODULES = "steps: [{phase: create}, {phase: await}, {phase: audit_writes}]"
+OWN = "steps: [{phase: create}, {id: mine, tasks: mine-tasks.yml}, {phase: await}]"
+LOCKED = {"load_lock": {"note": ""}}
+
+
+def failure(message):
+    return {"failed": True, "msg": message}
+
+
+def statuses(tasks):
+    return {row["name"]: row["error"] or row["status"] for row in tasks.host.results["run"]["phases"]}
+
+
+def modules(tasks):
+    return [name for name, _arguments, _time in tasks.host.calls]
+
+
+def test_the_modules_of_a_run_and_their_order(run):
+    tasks = Tasks(run(MODULES, LOCKED))
+    assert tasks.load_test().errors == []
+    assert modules(tasks) == [
+        *("beforehand", "host_info", "sampler", "preflight", "create", "await_containers", "audit_writes", "cleanup"),
+        *("sampler", "judge", "report", "run_lock"),
+    ]
+    assert tasks.host.results["run"]["id"] == RUN_ID
+    assert list(tasks.host.called("report")[0]["records"]) == ["create", "await", "audit_writes"]
+
+
+def test_a_failed_step_skips_the_later_ones_but_not_the_audit_or_the_cleanup(run):
+    tasks = Tasks(run(MODULES))
+    tasks.host.answers["create"] = failure("No leader.")
+    verdict = conclude.verdict(tasks.load_test())
+    assert (verdict["stats"]["verdict"], verdict["fails"], verdict["reason"]) == ("error", True, "No leader.")
+    assert [statuses(tasks)[name] for name in ("create", "await", "audit_writes", "cleanup")] == [
+        "No leader.",
+        "skipped",
+        "ok",
+        "ok",
+    ]
+
+
+def test_a_refused_run_creates_nothing_and_has_no_results(run):
+    tasks = Tasks(run(MODULES, LOCKED))
+    tasks.host.answers["preflight"] = failure("No worker is registered.")
+    verdict = conclude.verdict(tasks.load_test())
+    assert (verdict["fails"], verdict["reason"], verdict["stats"]["results"]) == (True, "No worker is registered.", "")
+    assert modules(tasks)[-3:] == ["preflight", "sampler", "run_lock"]
+    assert "fetch_to" not in tasks.host.called("sampler", "stopped")[0]
+
+
+def test_a_cluster_that_did_not_start_gets_results_that_say_so(run):
+    tasks = Tasks(run(MODULES, {"bring_up_trouble": "The port is in use."}))
+    tasks.load_test()
+    assert statuses(tasks)["bring-up"] == "The port is in use."
+    assert not {"preflight", "create", "cleanup", "judge"} & set(modules(tasks))
+
+
+@pytest.mark.parametrize(
+    ("facts", "answers", "phase"),
+    [({"take_down_trouble": "Late."}, {}, "take-down"), ({}, {"run_lock": failure("Late.")}, "lock")],
+)
+def test_an_error_after_the_report_writes_the_results_again(run, facts, answers, phase):
+    tasks = Tasks(run(MODULES, LOCKED | facts))
+    tasks.host.answers |= answers
+    assert conclude.verdict(tasks.load_test())["stats"]["verdict"] == "error"
+    assert len(tasks.host.called("report")) == 2
+    assert statuses(tasks)[phase] == "Late."
+
+
+def test_the_results_are_written_if_the_judge_fails(run):
+    tasks = Tasks(run(MODULES))
+    tasks.host.answers["judge"] = failure("The generator is gone.")
+    made = tasks.load_test()
+    assert conclude.verdict(made)["fails"]
+    assert "The generator is gone" in tasks.host.results["judgement"]["summary"]
+    assert made.state.phases["judge"]["error"] == "The generator is gone."
+
+
+def test_the_first_error_is_the_reason(run):
+    tasks = Tasks(run(MODULES))
+    tasks.host.answers |= {
+        "await_containers": failure("First."),
+        "cleanup": failure("Second."),
+        "report": failure("Third."),
+    }
+    made = tasks.load_test()
+    assert made.broken == {"await": "First.", "cleanup": "Second.", "report": "Third."}
+    assert conclude.verdict(made)["reason"] == "First."
+
+
+@pytest.mark.parametrize(
+    ("settings", "answer", "claim_only"),
+    [
+        ({"keep": True}, {}, [True]),
+        ({"endpoint": "127.0.0.1:1"}, failure("No leader."), [None, True]),
+        ({}, failure("No leader."), [None]),
+    ],
+)
+def test_the_claim_is_released_if_no_cleanup_did_that_and_the_cluster_stays(run, settings, answer, claim_only):
+    tasks = Tasks(run(MODULES, **settings))
+    tasks.host.answers["cleanup"] = answer
+    tasks.load_test()
+    assert [one.get("claim_only") for one in tasks.host.called("cleanup")] == claim_only
+
+
+def test_another_controllers_claim_refuses_the_run(run):
+    tasks = Tasks(run(MODULES, endpoint="127.0.0.1:1"))
+    tasks.host.answers["cluster_info"] = {"in_use": "The cluster is in use."}
+    assert tasks("begin")["msg"] == "The cluster is in use."
+
+
+def test_a_wrong_objective_refuses_the_run(run, tmp_path):
+    (tmp_path / "objectives.yml").write_text("- {id: failed-creations, path: create.faild}")
+    tasks = Tasks(run(MODULES, objectives_file=str(tmp_path / "objectives.yml")))
+    assert not tasks("check")
+    assert "there is no 'faild' in the measurements (did you mean 'failed'?)." in tasks("begin")["msg"]
+
+
+@pytest.mark.parametrize(
+    ("scenario", "task", "facts", "sentence"),
+    [
+        ("steps: [{phase: await}]", "debug", {}, "line 1: `await` needs services"),
+        (
+            "steps: [{phase: create}, {phase: latency, beside: create}]",
+            "debug",
+            {"ansible_forks": 1},
+            "--forks 3 or more",
+        ),
+        (
+            "steps: [{phase: create}, {tasks: mine-tasks.yml, beside: create}]",
+            "pause",
+            {},
+            "uses pause, which Ansible refuses",
+        ),
+        ("steps: [{tasks: mine-tasks.yml}]", "", {}, "has no tasks"),
+    ],
+)
+def test_a_wrong_scenario_is_refused_before_any_module_runs(run, tmp_path, scenario, task, facts, sentence):
+    tasks = Tasks(run(scenario, facts))
+    (tmp_path / "mine-tasks.yml").write_text(task)
+    assert sentence in tasks("check")["msg"]
+    assert tasks.host.calls == []
+
+
+def test_an_image_that_cannot_be_pulled_ends_the_run_before_the_load(run):
+    tasks = Tasks(run(MODULES, {"cluster": {"container_hosts": ["localhost"], "pull_before": True}}))
+    tasks.host.answers["containers"] = failure("No such image.")
+    assert tasks.load_test().first_error.startswith("localhost: No such image. Nothing was created.")
+    assert statuses(tasks)["create"] == "skipped"
+
+
+def test_a_resumed_run_needs_its_services(run):
+    tasks = Tasks(run(MODULES, resume=RUN_ID))
+    tasks.host.answers["resume"] = {"phases": {"create": {"measurements": {"created": 50}}}}
+    tasks.host.answers["preflight"]["leftovers"] = {RUN_ID: {"services": 49}}
+    assert "only 49 of its 50 services are left" in tasks.load_test().first_error
+    tasks.host.answers["preflight"]["leftovers"] = {RUN_ID: {"services": 50}}
+    assert tasks.load_test().errors == []
+    assert "create" not in modules(tasks)
+
+
+def test_check_mode_only_plans(run, tmp_path):
+    tasks = Tasks(run(MODULES, {"ansible_check_mode": True}))
+    for stage in ("check", "begin", "inspect", "prepare", "end_steps", "conclude", "finish"):
+        tasks(stage)
+    assert (modules(tasks), steps.lane(tasks.run())) == (["beforehand"], [])
+    assert tasks.run().state.plan["containers"] == 150
+    assert not conclude.verdict(tasks.run())["fails"]
+    assert not (tmp_path / "results").exists()
+
+
+def test_a_lane_that_vanishes_is_an_error(run):
+    assert "Step mine did not finish" in Tasks(run(OWN)).load_test().first_error
+
+
+@pytest.mark.parametrize(
+    ("measurements", "problem"),
+    [
+        ({"size": "12.5"}, ""),
+        ({"size": "big"}, "has no number for size"),
+        ({"Size": 1}, "has the name 'Size'"),
+        ([1], "must be a mapping"),
+    ],
+)
+def test_the_measurements_of_a_task_file(run, measurements, problem):
+    tasks = Tasks(run(OWN))
+    step = tasks.run().schedule.step("mine")
+    assert tasks("start_step", load_step=step) == {"next": "run/task_file.yml"}
+    tasks("finish_task_file", load_step=step, load_step_measurements=measurements)
+    record, events = tasks.run().state.records["mine"], tasks.host.written["/work/journal.jsonl"].splitlines()
+    if problem:
+        assert problem in tasks.run().broken["mine"]
+        assert (record, len(events)) == ({}, 1)
+    else:
+        assert record["measurements"]["size"] == 12.5
+        assert json.loads(events[1])["result"] == record
+
+
+def test_the_workers_are_asked_while_no_container_runs(run):
+    tasks = Tasks(run(MODULES, {"cluster": {"container_hosts": ["d", "c", "b", "a"]}}))
+    step = tasks.run().schedule.step("await")
+    tasks.host.answers |= {
+        "await_containers": lambda given: {"measurements": {}} if "job" in given else {"job": "7"},
+        "containers": {"doing": "pulling"},
+    }
+    assert tasks("start_step", load_step=step) == {"next": "run/ask_workers.yml", "workers": ["a", "b", "c"]}
+    tasks("ask_worker", "a", load_step=step)
+    assert tasks.host.said == ["await      on a: pulling"]
+    assert "next" not in tasks("start_step", load_step=step)
+    assert "await" in tasks.run().state.records
+
+
+def test_a_step_beside_another_needs_its_companion_host(run):
+    tasks = Tasks(run("steps: [{phase: create}, {phase: latency, beside: create}]"))
+    assert "use playbook warren.load.scenario" in tasks.load_test().first_error
+
+
+def test_a_companion_runs_although_the_step_beside_it_has_failed_at_once(run):
+    """It may be the one that ends another companion."""
+    play = {"ansible_play_hosts_all": ["localhost", "step-latency"]}
+    tasks = Tasks(run("steps: [{phase: create}, {phase: latency, beside: create}]", play))
+    tasks.host.answers["create"] = failure("No leader.")
+    first, beside = tasks.run().schedule.steps
+    tasks("start_step", load_step=first)
+    assert "measurements" in tasks("start_step", load_step=beside, inventory_hostname="step-latency")
+
+
+@pytest.mark.parametrize(("services_left", "keep", "removals"), [(0, False, [None]), (0, True, [True]), (1, False, [])])
+def test_containers_are_removed_from_hosts_only_after_their_services(run, services_left, keep, removals):
+    tasks = Tasks(run(MODULES, {"cluster": {"container_hosts": ["localhost"], "keep_left": keep}}))
+    tasks("watch", "localhost")
+    tasks.run().state.cleanup = {
+        "measurements": {"services_left": services_left},
+        "containers": {"services": [{"ids": ["c"]}]},
+    }
+    tasks("collect", "localhost")
+    assert [one.get("check_mode") for one in tasks.host.called("containers")] == removals
