@@ -20,10 +20,19 @@ READ = """
     - ansible.builtin.copy:
         dest: "{{ warren_load_results_dir }}/variables.json"
         mode: "0600"
-        content: >-
-          {{ {'id': load_run_id, 'trouble': load_trouble, 'broken': load_broken, 'created': load_create.measurements.created,
-              'containers': load_planned.plan.containers, 'leader': load_preflight.leader, 'records': load_records | sort,
-              'left': load_cleanup.measurements.services_left, 'judged': load_judged.verdict, 'path': load_report.results_path} | to_json }}
+        content: "{{ found | to_json }}"
+      vars:
+        found:
+          id: "{{ load_run_id }}"
+          trouble: "{{ load_trouble }}"
+          broken: "{{ load_broken }}"
+          created: "{{ load_create.measurements.created }}"
+          containers: "{{ load_planned.plan.containers }}"
+          leader: "{{ load_preflight.leader }}"
+          records: "{{ load_records | sort }}"
+          left: "{{ load_cleanup.measurements.services_left }}"
+          judged: "{{ load_judged.verdict }}"
+          path: "{{ load_report.results_path }}"
 """
 AROUND_OWN_PLAY = """
 - ansible.builtin.import_playbook: warren.load.run_begin

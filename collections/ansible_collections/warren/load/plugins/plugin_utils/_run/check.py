@@ -9,7 +9,6 @@ import contextlib
 import datetime
 import secrets
 
-from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError
 from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import selection
@@ -19,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings import object
 
 from . import cluster_lookup, recorded
 from .host import Host, StageError, required
-from .run import Run
+from .run import Run, merged
 from .state import Lifetime
 
 ONE_HOST_AT_A_TIME = ("pause", "add_host")  # Ansible's free strategy refuses them
@@ -73,7 +72,7 @@ def _unused(run: Run, scenario: Scenario) -> list[str]:
     warnings = list(selection.unused(scenario, typed, from_file=not run.variables.get("load_scenario")))
     with contextlib.suppress(ObjectiveError):  # reported later, together with other problems
         changes = run.objective_changes or []
-        rows = run.state.objectives = merge(run.objectives, changes)
+        rows = run.state.objectives = merged(run.objectives, changes)
         changes = [*run.scenario["objectives"], *changes]
         warnings += objectives_file.unused(changes, rows, run.settings["scale"], run.scenario["judge_as"])
         if path := run.settings["services_file"]:

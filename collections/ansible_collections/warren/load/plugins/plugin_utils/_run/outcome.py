@@ -99,7 +99,7 @@ class Outcome:
         return sampled.merged(results, len(self._run.settings["managers"]), self.span)
 
     @overridable("load_outcome")
-    def folded(self) -> Result:
+    def folded(self) -> fold.Outcome:
         """The measurements, the audit, a row for each phase, and the problems that modules reported."""
         run, state = self._run, self._state
         seen = Observations(

@@ -120,7 +120,7 @@ def _plan(run: Run) -> None:
         workers=len(preflight["workers_ready"]) if "workers_ready" in preflight else settings["hollow_workers"],
         results_path=identity["results_path"],
         profiling=_profiling(run),
-        given_notes=plain(_notes(run)),
+        given_notes=[str(plain(note)) for note in _notes(run)],
     )
     plan = planning.with_earlier_runs(plan)
     data, _lines = planning.announce(plan, identity, run.variables, check_mode=run.check_mode)

@@ -138,7 +138,7 @@ class Run:
         rows = self._built_in_objectives
         if self.settings["all_targets"]:
             rows = [{key: value for key, value in row.items() if key != "advisory"} for row in rows]
-        return merge(rows, self.scenario["objectives"])
+        return merged(rows, self.scenario["objectives"])
 
     @overridable("load_objectives_file")
     def objectives_file(self) -> str:
@@ -338,6 +338,11 @@ class Run:
     @property
     def hollow_pid_file(self) -> str | None:
         return f"{self.hollow_dir}/pid.json" if self.generator_has_fleet else None
+
+
+def merged(rows: list[Result], changes: object) -> list[Result]:
+    """Apply changes to objectives. Raises ObjectiveError."""
+    return t.cast("list[Result]", merge(rows, changes))
 
 
 _of_worker: dict[str, Run] = {}
