@@ -54,7 +54,7 @@ def pytest(session: nox.Session, *arguments: str, prefix: Sequence[str] = (), ti
     name = os.environ.get("JUNIT_NAME", session.name)
     junit = [f"--junitxml={ROOT}/.cache/logs/{name}.xml", "-ojunit_family=xunit1", "-ojunit_logging=all"]
     quiet = ["-q", "-rfE", "--tb=short", "--show-capture=no", "-ojunit_log_passing_tests=false"]
-    # If the timeout's signal does not end a test, its process exits. xdist would otherwise run that test again and again.
+    # If the timeout's signal does not end a test, its worker exits. A restarted worker would run that test again.
     hung = [f"--timeout={timeout}", f"-ofaulthandler_timeout={timeout + 120}", "-ofaulthandler_exit_on_timeout=true"]
     hung.append("--max-worker-restart=0")
     session.run(*prefix, "python", "-m", "pytest", *junit, *quiet, *hung, *arguments, *session.posargs)

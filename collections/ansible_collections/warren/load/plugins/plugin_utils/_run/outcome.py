@@ -13,7 +13,7 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils._phases.create import Create
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
-from ansible_collections.warren.load.plugins.plugin_utils.results import fleets, sampled
+from ansible_collections.warren.load.plugins.plugin_utils.results import fleets, model, sampled
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Record
 
 from . import faults, fold, notes
@@ -99,7 +99,7 @@ class Outcome:
         return sampled.merged(results, len(self._run.settings["managers"]), self.span)
 
     @overridable("load_outcome")
-    def folded(self) -> fold.Outcome:
+    def folded(self) -> model.Outcome:
         """The measurements, the audit, a row for each phase, and the problems that modules reported."""
         run, state = self._run, self._state
         seen = Observations(

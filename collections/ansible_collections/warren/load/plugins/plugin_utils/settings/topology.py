@@ -137,7 +137,7 @@ class Cluster:
         dialect = self.public.get("dialect")
         if dialect == "auto" and self.binary:
             downloads = Path(folders.downloads_dir(self.public, self.around))
-            dialect = self._detected_dialect() or dialect_of(self.binary, self.public.get("binary_sha256"), downloads)
+            dialect = self._detected_dialect() or dialect_of(self.binary, self.public.given("binary_sha256"), downloads)
         return bool(dialect == "containers")
 
     def _detected_dialect(self) -> str:

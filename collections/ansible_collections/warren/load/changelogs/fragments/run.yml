@@ -1,0 +1,4 @@
+---
+minor_changes:
+  - A load test needs about half as many tasks, and some tasks have new names.
+  - "``make test-long PART=NAME`` runs one part of the long tests."
