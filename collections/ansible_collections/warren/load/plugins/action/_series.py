@@ -29,6 +29,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import report_lines
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import PAGE
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, whole, write
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
 from ansible_collections.warren.load.plugins.plugin_utils.series import launch, request, supervisor
@@ -36,7 +37,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.series.display import 
 from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Driver, Progress
 from ansible_collections.warren.load.plugins.plugin_utils.series.inputs import inputs
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import MOST_RUNS, RUNS, SIDES, Series
-from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import RunningNode, Settings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
 if t.TYPE_CHECKING:
@@ -47,8 +48,8 @@ class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
     sentences = (ResultsError, ScenarioError)
 
-    def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
-        kind, typed = options["kind"], dict(load_extra_vars(self._loader))
+    def act(self, options: dict[str, object], task_vars: dict[str, object]) -> dict[str, object]:
+        kind, typed = str(options["kind"]), dict(load_extra_vars(self._loader))
         if kind == "ab" and (
             wrong := min(typed.keys() & {"warren_load_binary", "warren_load_binary_sha256"}, default="")
         ):
@@ -56,22 +57,23 @@ class ActionModule(ControllerAction):
             raise ResultsError(f"{wrong} has no effect here: give {sides} instead.")
         runs, threshold = request.runs_of(options["runs"]), gate.threshold_of(options["threshold"])
         programs = {
-            side: request.Program(f"{side}_binary", options[f"{side}_binary"] or "", options[f"{side}_sha256"])
+            side: request.Program(f"{side}_binary", text_at(options, f"{side}_binary"), options[f"{side}_sha256"])
             for side in filter(None, SIDES[kind])
         }
-        identity: dict[str, t.Any] = {program.option: program.identity() for program in programs.values()}
+        identity: dict[str, object] = {program.option: program.identity() for program in programs.values()}
         arguments = launch.inherited(context.CLIARGS)
         if options["check_only"]:
             return {"changed": False}
 
         cluster = cluster_lookup.derive(task_vars, self._templar, self._loader)
-        running = [*cluster["running"], *options["running"]]
+        running = [*cluster["running"], *t.cast("list[RunningNode]", options["running"])]
         request.check_cluster(kind, cluster, running)
-        playbook, variables = request.load_test(options["playbook"] or "", cluster)
+        playbook, variables = request.load_test(text_at(options, "playbook"), cluster)
         identity |= inputs(kind, playbook, task_vars, self._templar, self._loader)
         series = _series(kind, cluster, runs, identity)
         display = SeriesDisplay(kind)
-        display.say(_plan(series, variables.get("warren_load_scenario_file") or cluster["scenario_file"] or playbook))
+        scenario = text_at(variables, "warren_load_scenario_file")
+        display.say(_plan(series, scenario or cluster["scenario_file"] or playbook))
         managers = public_variables(self._templar, self._loader, task_vars).given("managers")
         if limit := request.same_managers(programs.values(), managers, Path(cluster["programs_dir"])):
             variables |= limit
@@ -81,19 +83,25 @@ class ActionModule(ControllerAction):
 
         variables |= dict.fromkeys(typed.keys() & {"resume", "warren_load_resume"}, "")
         disposable = cluster["sandbox"] and not cluster["kept_nodes"]
-        job = {"own_cluster": kind == "ab" or disposable, "collections": constants.COLLECTIONS_PATHS}
         # Removing Warren's container records would take a third of a quick run.
-        variables["load_discards_cluster"] = disposable and variables.get("warren_load_scenario_file") == request.QUICK
+        variables["load_discards_cluster"] = disposable and scenario == request.QUICK
         if not cluster["resume"]:
             series.save()
         display.say(f"to continue after an interruption, add -e resume={series.folder.name}")
         with _locked(series, display) as lock, contextlib.closing(display):
 
-            def start(name: str, own: dict[str, t.Any], log: Path, on_output: t.Callable[[str], None]) -> int:
+            def start(name: str, own: dict[str, object], log: Path, on_output: t.Callable[[str], None]) -> int:
                 given = [*arguments, f"--extra-vars={json.dumps(variables | own)}"]
-                return launch.run(job | {"playbook": name, "arguments": given, "log": str(log)}, on_output, [lock])
+                job = supervisor.Job(
+                    playbook=name,
+                    arguments=given,
+                    log=str(log),
+                    own_cluster=kind == "ab" or disposable,
+                    collections=constants.COLLECTIONS_PATHS,
+                )
+                return launch.run(job, on_output, [lock])
 
-            def play(own: dict[str, t.Any], log: Path, progress: Progress) -> int:
+            def play(own: dict[str, object], log: Path, progress: Progress) -> int:
                 return start(playbook, own, log, functools.partial(display.on_output, progress))
 
             if {node.get("labels", {}).get("run") for node in running} == {"yes"}:  # a new run would reuse these nodes
@@ -105,7 +113,7 @@ class ActionModule(ControllerAction):
             return _publish(series, _build_report(series, threshold, stopped))
 
 
-def _series(kind: str, cluster: Settings, runs: int | None, identity: dict[str, t.Any]) -> Series:
+def _series(kind: str, cluster: Settings, runs: int | None, identity: dict[str, object]) -> Series:
     home = Path(cluster["results_dir"])
     if not cluster["resume"]:
         return Series.new(home, kind, runs, cluster["seed"], identity)
@@ -152,7 +160,7 @@ def _build_report(series: Series, threshold: float, stopped: str) -> SetReport:
     return two_sets.report(base, new, threshold, error=stopped, same_settings=True, series=series.folder.name)
 
 
-def _publish(series: Series, report: SetReport) -> dict[str, t.Any]:
+def _publish(series: Series, report: SetReport) -> dict[str, object]:
     """Print and write the report, and return the task's result."""
     show(report_lines(report, shown(series.folder / PAGE)))
     write_all(report, series.folder)

@@ -35,15 +35,15 @@ if t.TYPE_CHECKING:
 class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
 
-    def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, options: dict[str, object], task_vars: dict[str, object]) -> dict[str, object]:
         """Compare the runs, print the report, and write it."""
-        home = options["results_dir"] or results_home()
-        base, new = (find_set(home, options[name]) for name in ("base", "new"))
+        home = str(options["results_dir"] or results_home())
+        base, new = (find_set(home, str(options[name])) for name in ("base", "new"))
         if len(base) == len(new) == 1 and options["threshold"] in (None, ""):  # a threshold asks for a verdict
             return self._two_runs([*base, *new])
         return self._two_sets(base, new, threshold_of(options["threshold"]))
 
-    def _two_sets(self, base: list[Path], new: list[Path], threshold: float) -> dict[str, t.Any]:
+    def _two_sets(self, base: list[Path], new: list[Path], threshold: float) -> dict[str, object]:
         if both := [path for path in base if path in new]:
             raise ResultsError(f"Run {both[0].parent.name} is in both `base` and `new`: name it on one side only.")
         folder = new[-1].parent / f"compare-{base[0].parent.name}"
@@ -63,10 +63,10 @@ class ActionModule(ControllerAction):
             "changes": found.summary["changes"],
         }
 
-    def _two_runs(self, paths: list[Path]) -> dict[str, t.Any]:
+    def _two_runs(self, paths: list[Path]) -> dict[str, object]:
         if paths[0] == paths[1]:
             raise ResultsError(f"base and new are the same run, {paths[0].parent.name}: name two different runs.")
-        documents: list[dict[str, t.Any]] = [dict(load(path)) for path in paths]
+        documents = [load(path) for path in paths]
         target = paths[1].parent / f"compare-{run_id(documents[0]['run'])}.md"
         with whole(*paths):
             found = compare(*documents)

@@ -6,8 +6,6 @@
 
 from __future__ import annotations
 
-import typing as t
-
 from ansible_collections.warren.load.plugins.module_utils.units import some
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import results_home
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
@@ -27,9 +25,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
 
-    def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
+    def act(self, options: dict[str, object], task_vars: dict[str, object]) -> dict[str, object]:
         """Find the change points in the results folder, write the page and the exports, and print a summary."""
-        home = run_folder(options["results_dir"] or results_home(), "")
+        home = run_folder(str(options["results_dir"] or results_home()), "")
         runs = read_runs(home)
         if not runs.records:
             reasons = [wording.left_out(runs)] * bool(runs.unfinished) + [text[:-1] for text in runs.skipped]
@@ -57,7 +55,7 @@ class ActionModule(ControllerAction):
         }
 
 
-def _change_result(change: Change) -> dict[str, t.Any]:
+def _change_result(change: Change) -> dict[str, object]:
     return {
         "group": change.run.group,
         "measurement": change.measure.id,

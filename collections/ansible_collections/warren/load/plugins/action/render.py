@@ -36,10 +36,10 @@ class ActionModule(ReportAction):
         document = load(path)
         with whole(path):
             # That of the run itself knows more: which tasks failed, and which hosts were away.
-            made = reports.files(dict(document), path.parent, junit=not (path.parent / "junit.xml").exists())
+            made = reports.files(document, path.parent, junit=not (path.parent / "junit.xml").exists())
         files = [] if self._task.check_mode else list(reports.write_all(path.parent, made, write))
         with whole(path):
-            show(reports.printed_lines(dict(document), path.parent, files))
+            show(reports.printed_lines(document, path.parent, files))
         judgement = document["judgement"]
         return {
             "changed": not self._task.check_mode,

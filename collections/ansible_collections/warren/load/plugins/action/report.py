@@ -94,7 +94,7 @@ class ActionModule(ControllerAction):
             if "junit.xml" in files and not self.of_killed and (newest := pending_junit.path_of(task_vars)):
                 write(newest, (folder / "junit.xml").read_bytes())
             with whole(folder / "results.json"):
-                show(reports.printed_lines(dict(document), folder, files))
+                show(reports.printed_lines(document, folder, files))
         except ResultsError as error:
             problem = problem or str(error)
         judgement = document["judgement"]
@@ -159,7 +159,7 @@ def _written(document: Results, folder: Path, *, junit: bool) -> tuple[list[str]
         files.append("results.json")
         point_latest(folder)
         with whole(folder / "results.json"):
-            made = reports.files(dict(document), folder, junit=junit)
+            made = reports.files(document, folder, junit=junit)
         files.extend(reports.write_all(folder, made, write))
     except ResultsError as error:
         return files, str(error)

@@ -20,7 +20,7 @@ def shown(folder: Path) -> str:
         return str(folder)
 
 
-def rate_text(arrivals: t.Any, rate: float) -> str:
+def rate_text(arrivals: object, rate: float) -> str:
     """Describe a call schedule with the peak ``rate``, such as ``at 16.7/s (Poisson)`` or ``at 0 to 33.3/s (ramp)``."""
     shown = number(rate)
     return {

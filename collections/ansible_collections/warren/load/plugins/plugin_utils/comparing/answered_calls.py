@@ -11,8 +11,11 @@ import gzip
 import typing as t
 import zlib
 
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import require, tree_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
+
 if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterator
     from pathlib import Path
 
 # A sample file without a "method" column is identified by a column that only that kind of file has.
@@ -20,7 +23,7 @@ _METHOD_BY_COLUMN = {"attempts": "CreateService", "service_id": "DeleteService"}
 _MOST_WARM_UP_CALLS = 1_000_000
 
 
-def answered_calls(folder: Path, measurements: Mapping[str, t.Any]) -> dict[str, list[float]]:
+def answered_calls(folder: Path, measurements: Measurements) -> dict[str, list[float]]:
     """Return the Unix times of the answered calls, by API method. Raises ValueError if the samples are damaged."""
     times: dict[str, list[float]] = {}
     for path in sorted(folder.glob("samples/*-samples.csv.gz")):
@@ -47,13 +50,13 @@ def _sampled(path: Path) -> Iterator[tuple[str, float]]:
                     yield method, float(row["origin_unix_s"]) + float(row["done_s"])
 
 
-def _warm_up(step: t.Any) -> Iterator[tuple[str, float]]:
+def _warm_up(step: object) -> Iterator[tuple[str, float]]:
     """Estimate the times of warm-up calls, which have no samples. They precede their step and use its method mix."""
     try:
-        calls, seconds = min(int(step["warm_up"]["calls"]), _MOST_WARM_UP_CALLS), float(step["warm_up"]["seconds"])
-        started, total = float(step["started"]), sum(step["mix"].values())
-        counts = {method: round(calls * weight / total) for method, weight in step["mix"].items()}
-    except (LookupError, TypeError, ValueError, AttributeError, ArithmeticError):
+        calls, seconds = min(int(require(step, "warm_up.calls")), _MOST_WARM_UP_CALLS), require(step, "warm_up.seconds")
+        started, mix = require(step, "started"), {name: require(one) for name, one in tree_at(step, "mix").items()}
+        counts = {method: round(calls * weight / sum(mix.values())) for method, weight in mix.items()}
+    except (ValueError, ArithmeticError):
         return
     for method, count in counts.items():
         yield from ((method, started - seconds * (index + 1) / count) for index in range(count))

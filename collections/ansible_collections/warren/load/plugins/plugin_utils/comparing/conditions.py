@@ -10,12 +10,12 @@ import json
 import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import host_text
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, value_of
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import list_at, lookup, value_of
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterator
 
-Document = t.Mapping[str, t.Any]
 
 # For each condition: its name, its path in results.json (the same in all releases), and the setting that controls it.
 _RECORDED = (
@@ -56,7 +56,7 @@ _CONDITION_OF_SETTING["latency_seconds"] = _CONDITION_OF_SETTING[
 ]  # derived from the call count and the rate
 
 
-def conditions(document: Document) -> dict[str, str]:
+def conditions(document: Results) -> dict[str, str]:
     """Return the conditions of a run by name, omitting those that the run did not record."""
     hosts, recorded = _hosts(document), _recorded(document)
     others = {
@@ -70,7 +70,7 @@ def conditions(document: Document) -> dict[str, str]:
     }
 
 
-def differences(base: Document, new: Document) -> list[str]:
+def differences(base: Results, new: Results) -> list[str]:
     """Return a sentence for each condition in which two runs differ."""
     before, after = _recorded(base), _recorded(new)
     differing = [name for name in before if before[name] != after.get(name, before[name])]
@@ -83,14 +83,14 @@ def differences(base: Document, new: Document) -> list[str]:
     ]
 
 
-def edited(documents: t.Sequence[Document]) -> str:
+def edited(documents: t.Sequence[Results]) -> str:
     """Return an error message if the runs of a series differ in their settings or input files, else ""."""
     if any(any(_setting_differences(documents[0], other, ())) for other in documents[1:]):
         return "A setting or an input file changed between the runs: start a new series."
     return ""
 
 
-def _recorded(document: Document) -> dict[str, str]:
+def _recorded(document: Results) -> dict[str, str]:
     run, measured = document["run"], document["measurements"]
     found = {
         name: _scalar(lookup(document, path))
@@ -103,7 +103,7 @@ def _recorded(document: Document) -> dict[str, str]:
     found["profiles"] = "on" if run.get("profiling") else "off"
     if (cold := lookup(measured, "containers.cold")) is not None:
         found["image pull"] = "on" if cold else "off"
-    found[_MANAGERS] = _scalar(len(document["environment"].get("managers") or ()) or None)
+    found[_MANAGERS] = _scalar(len(list_at(document, "environment.managers")) or None)
     found["number of generators"] = _scalar(len(document["environment"].get("generators") or ()) or 1)
     return {name: text for name, text in found.items() if text is not None}
 
@@ -117,18 +117,18 @@ def _sentence(name: str, before: str, after: str) -> str:
     return f"Not the same {name}: {before}, now {after}." + (" Repeat the older run." if name == _METHOD else "")
 
 
-def _settings(document: Document) -> dict[str, str]:
+def _settings(document: Results) -> dict[str, str]:
     """Return the settings that differ from their defaults. Paths of files that have a digest are omitted."""
     given = (document["run"].get("settings") or {}).items()
     skipped = _IGNORED | _digests(document).keys()
     return {name: _scalar(value) or json.dumps(value, sort_keys=True) for name, value in given if name not in skipped}
 
 
-def _digests(document: Document) -> dict[str, str]:
+def _digests(document: Results) -> dict[str, str]:
     return {str(name): str(digest) for name, digest in (document["run"].get("digests") or {}).items()}
 
 
-def _setting_differences(base: Document, new: Document, compared: t.Collection[str]) -> Iterator[str]:
+def _setting_differences(base: Results, new: Results, compared: t.Collection[str]) -> Iterator[str]:
     if "settings" not in base["run"] or "settings" not in new["run"]:
         return
     before, after = _settings(base), _settings(new)
@@ -141,13 +141,13 @@ def _setting_differences(base: Document, new: Document, compared: t.Collection[s
             yield f"Not the same content of warren_load_{name}."
 
 
-def _mark_differences(base: Document, new: Document) -> Iterator[str]:
+def _mark_differences(base: Results, new: Results) -> Iterator[str]:
     marks = [set(document["run"].get("marks") or []) for document in (base, new)]
     for mark in sorted(marks[0] ^ marks[1]):
         yield f"Only the {'base' if mark in marks[0] else 'new run'} carries the mark {mark}."
 
 
-def _limit_differences(base: Document, new: Document) -> Iterator[str]:
+def _limit_differences(base: Results, new: Results) -> Iterator[str]:
     limits = [
         {entry["id"]: entry["limits"] for entry in document["judgement"]["objectives"] if entry["direction"] != "equal"}
         for document in (base, new)
@@ -158,12 +158,12 @@ def _limit_differences(base: Document, new: Document) -> Iterator[str]:
         yield f"Not the same limits of {', '.join(changed[:3])}{' and more' if len(changed) > 3 else ''}."
 
 
-def _hosts(document: Document) -> list[str]:
-    hosts: list[Mapping[str, t.Any]] = document["environment"].get("hosts") or []
+def _hosts(document: Results) -> list[str]:
+    hosts = document["environment"].get("hosts") or []
     return sorted(f"{host.get('kind') or 'host'}: {host_text(host)}" for host in hosts)
 
 
-def _host_differences(base: Document, new: Document) -> Iterator[str]:
+def _host_differences(base: Results, new: Results) -> Iterator[str]:
     before, after = _hosts(base), _hosts(new)
     if before == after or not (before and after):
         return
@@ -175,7 +175,7 @@ def _host_differences(base: Document, new: Document) -> Iterator[str]:
         yield f"Not the same hosts: {gone[0]}; now {added[0]}."
 
 
-def _scalar(value: t.Any) -> str | None:
+def _scalar(value: object) -> str | None:
     """Format a condition's value for comparison and display. Numbers are rounded to remove floating-point noise."""
     found = value_of(value)
     if found is not None:

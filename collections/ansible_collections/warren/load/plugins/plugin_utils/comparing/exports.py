@@ -13,12 +13,13 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.node.csv_cells import cell
 from ansible_collections.warren.load.plugins.module_utils.units import convert
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import prepare, write
 
 from .records import Record, measures_of, record
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Iterator, Sequence
     from pathlib import Path
 
     from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
@@ -29,7 +30,7 @@ _GO_UNITS = (("s", 1e9, "ns/op"), ("B", 1.0, "B"), ("1/s", 1.0, "ops/s"))
 _BASE_UNITS = (("s", 1.0, "seconds"), ("B", 1.0, "bytes"), ("1/s", 1.0, "per_second"), ("%", 0.01, "ratio"))
 
 
-def write_exports(folder: Path, documents: Sequence[Mapping[str, t.Any]]) -> list[Path]:
+def write_exports(folder: Path, documents: Sequence[Results]) -> list[Path]:
     """Write the exports of the runs in a comparison. Raises ResultsError.
 
     All runs get the first run's group, so that benchstat shows one table, with the first run's program as the base.

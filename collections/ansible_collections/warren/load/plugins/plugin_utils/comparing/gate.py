@@ -39,7 +39,7 @@ class Gate:
     failures: list[str]
 
 
-def threshold_of(given: t.Any) -> float:
+def threshold_of(given: object) -> float:
     """Parse a threshold such as ``5`` or ``5%`` as a percentage. Raises ResultsError."""
     if given in (None, ""):
         return THRESHOLD

@@ -17,13 +17,13 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.paths import C
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     lookup,
-    rows_at,
     value_of,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Judgement, Results
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterator
 
 
 # The generator does the same work in every run, so its delay shows how fast the host was during the calls.
@@ -39,20 +39,20 @@ _PHASE_MEASURES = [measure for phase in PHASES.values() for measure in phase.com
 CATALOG = {one: one.paths for one in sorted((*_PHASE_MEASURES, *_COMMON_MEASURES, GAUGE), key=lambda one: one.row)}
 
 
-def readings(document: Mapping[str, t.Any]) -> dict[Measure, float]:
+def readings(document: Results) -> dict[Measure, float]:
     """Return the positive values of a run for the catalog's measures, single steps, and the user's own objectives."""
     found: dict[Measure, float] = {}
     for measure, paths in CATALOG.items():
         values = (_in_unit(lookup(document.get("measurements"), path), measure.unit) for path in paths)
         if value := next(filter(None, values), None):
             found[measure] = value
-    for measure, entry in _objective_measures(rows_at(document, "judgement.objectives")):
+    for measure, entry in _objective_measures(document["judgement"]["objectives"]):
         if value := _in_unit(entry, measure.unit):
             found[measure] = value
     return found
 
 
-def _objective_measures(entries: t.Iterable[Mapping[str, t.Any]]) -> Iterator[tuple[Measure, Mapping[str, t.Any]]]:
+def _objective_measures(entries: t.Iterable[Judgement]) -> Iterator[tuple[Measure, Judgement]]:
     built_in = _built_in_ids()
     for entry in entries:
         name, label = str(entry["id"]), str(entry["label"])
@@ -74,7 +74,7 @@ def _built_in_ids() -> frozenset[str]:
     return frozenset(re.findall(r"^ *- id: (\S+)", text, re.MULTILINE))
 
 
-def _in_unit(entry: t.Any, unit: str) -> float | None:
+def _in_unit(entry: object, unit: str) -> float | None:
     value = value_of(entry)
     if value is None or not 0 < value < float("inf"):
         return None

@@ -30,6 +30,19 @@ METHOD = "Values are geometric means of the runs, with a 95 % interval. Spread i
 _WORST_FIRST = ("error", "fail", "invalid", "inconclusive", "not judged", "pass")
 
 
+class _Row(t.TypedDict):
+    """An entry of ``measurements`` in summary.json."""
+
+    id: str
+    label: str
+    unit: str
+    value: float
+    low: float | None
+    high: float | None
+    spread_percent: float | None
+    values: list[float]
+
+
 def report(runs: RunSet, *, error: str = "") -> SetReport:
     """Return the report on repeated runs. Its verdict is that of the worst run."""
     error = error or edited(runs.documents)
@@ -62,18 +75,26 @@ def report(runs: RunSet, *, error: str = "") -> SetReport:
     )
 
 
-def _row(measure: Measure, values: Sequence[float]) -> dict[str, t.Any]:
-    row = {"id": measure.id, "label": measure.label, "unit": measure.unit, "value": statistics.geometric_mean(values)}
+def _row(measure: Measure, values: Sequence[float]) -> _Row:
     low = high = spread = None
     if len(values) > 1:
         low, high = map(math.exp, mean([math.log(value) for value in values]).interval(0.05))
         spread = 100 * statistics.stdev(values) / statistics.fmean(values)
-    return {**row, "low": low, "high": high, "spread_percent": spread, "values": list(values)}
+    return _Row(
+        id=measure.id,
+        label=measure.label,
+        unit=measure.unit,
+        value=statistics.geometric_mean(values),
+        low=low,
+        high=high,
+        spread_percent=spread,
+        values=list(values),
+    )
 
 
-def _cells(row: dict[str, t.Any]) -> tuple[str, ...]:
+def _cells(row: _Row) -> tuple[str, ...]:
     value = quantity(row["value"], row["unit"])
-    if row["low"] is None:
+    if row["low"] is None or row["high"] is None:
         return row["label"], value, "", "", "one run"
     ends = ((row["low"], row["high"]), (min(row["values"]), max(row["values"])))
     interval, extremes = (f"{number(low)} to {number(high)}" for low, high in ends)

@@ -12,14 +12,17 @@ import statistics
 import typing as t
 from dataclasses import dataclass
 
-from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.pprof import reading, views
+from ansible_collections.warren.load.plugins.plugin_utils.profiles.model import Capture
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.summary import FILE, LOOKING
+from ansible_collections.warren.load.plugins.plugin_utils.results.errors import ResultsError
+from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     lookup,
     rows_at,
     value_at,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 from .answered_calls import answered_calls
 
@@ -34,7 +37,6 @@ PROCESSES = {"manager": "managers", "worker": "workers"}
 ENOUGH_SECONDS = 10.0  # a CPU profile should cover this much of the latency step, or half of the step
 
 Stack = tuple["Frame", ...]  # the outermost call first
-Row = dict[str, t.Any]
 
 _MONITORING = re.compile(LOOKING)
 _DAMAGE = (ValueError, LookupError, TypeError, AttributeError, ArithmeticError)
@@ -52,7 +54,7 @@ class Usage:
     misses_latency: bool
 
 
-class _Capture(t.NamedTuple):
+class _ProcessUsage(t.NamedTuple):
     """The usage of one process between two Unix times."""
 
     stacks: dict[Stack, float]
@@ -64,14 +66,14 @@ class _Capture(t.NamedTuple):
 def read_usage(folder: Path) -> tuple[dict[tuple[str, str], Usage], list[str]]:
     """Return a run's usage, keyed like ("CPU", "managers"), and a clause describing each missing profile."""
     try:
-        document = untrusted.load_json(untrusted.read_file(folder / "results.json"))
+        document = load(folder / "results.json", masked=False)
         if lookup(document, "environment.program.simulator"):
             return {}, ["the simulator has no profiles"]
-        rows: dict[str, dict[str, list[Row]]] = {}
-        for row in rows_at(document, "measurements.profiles.captures"):
+        rows: dict[str, dict[str, list[Capture]]] = {}
+        for row in t.cast("list[Capture]", rows_at(document, "measurements.profiles.captures")):
             if row["kind"] in PROCESSES:
                 rows.setdefault(PROCESSES[row["kind"]], {}).setdefault(str(row["process"]), []).append(row)
-    except (OSError, untrusted.TooLarge, *_DAMAGE):
+    except (ResultsError, *_DAMAGE):
         return {}, ["results.json is missing or damaged"]
     if not rows:
         return {}, ["no profiles were taken (-e profile=true takes them)"]
@@ -98,13 +100,13 @@ class _UnusableError(Exception):
     """A process's profiles cannot be used. The message is a clause that gives the reason."""
 
 
-def _cpu(folder: Path, rows: Sequence[Row]) -> _Capture:
+def _cpu(folder: Path, rows: Sequence[Capture]) -> _ProcessUsage:
     row = _row(rows, "load", "cpu")
     stacks, period = _stacks(folder, row, "cpu")
-    return _Capture(stacks, period, float(row["began"]), float(row["began"]) + float(row["seconds"]))
+    return _ProcessUsage(stacks, period, float(row["began"]), float(row["began"]) + float(row["seconds"]))
 
 
-def _allocations(folder: Path, rows: Sequence[Row]) -> _Capture:
+def _allocations(folder: Path, rows: Sequence[Capture]) -> _ProcessUsage:
     """Return the allocations during the run. Go counts from the start of the process, so subtract the baseline."""
     first, last = _row(rows, "baseline", "allocs"), _row(rows, "after", "allocs")
     if first.get("pid") != last.get("pid"):
@@ -112,17 +114,17 @@ def _allocations(folder: Path, rows: Sequence[Row]) -> _Capture:
     before, _period = _stacks(folder, first, "alloc_space")
     after, period = _stacks(folder, last, "alloc_space")
     stacks = {stack: value - before.get(stack, 0) for stack, value in after.items() if value > before.get(stack, 0)}
-    return _Capture(stacks, period, float(first["began"]), float(last["began"]))
+    return _ProcessUsage(stacks, period, float(first["began"]), float(last["began"]))
 
 
-def _row(rows: Sequence[Row], moment: str, profile: str) -> Row:
+def _row(rows: Sequence[Capture], moment: str, profile: str) -> Capture:
     for row in rows:
         if (row["moment"], row["profile"]) == (moment, profile) and FILE.fullmatch(row["file"]):
             return row
     raise _UnusableError(f"{rows[0]['process']} has no {moment} {profile} profile")
 
 
-def _stacks(folder: Path, row: Row, sample_type: str) -> tuple[dict[Stack, float], float]:
+def _stacks(folder: Path, row: Capture, sample_type: str) -> tuple[dict[Stack, float], float]:
     """Return a profile's values by stack, without the cost of profiling and scraping, and its sampling period."""
     try:
         profile = reading.read(folder / row["file"])
@@ -138,7 +140,7 @@ def _stacks(folder: Path, row: Row, sample_type: str) -> tuple[dict[Stack, float
     return own, max(1, profile.period)
 
 
-def _combine(captures: Sequence[_Capture], times: Mapping[str, list[float]], document: Row) -> Usage:
+def _combine(captures: Sequence[_ProcessUsage], times: Mapping[str, list[float]], document: Results) -> Usage:
     began = statistics.fmean(capture.began for capture in captures)
     ended = statistics.fmean(capture.ended for capture in captures)
     if not 0 < ended - began < float("inf"):

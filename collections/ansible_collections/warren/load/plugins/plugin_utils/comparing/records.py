@@ -14,7 +14,9 @@ import json
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results, RunInfo
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import moment, plain
 
 from .conditions import conditions
@@ -55,11 +57,10 @@ class Record:
     readings: dict[Measure, float]
 
 
-def record(document: t.Mapping[str, t.Any]) -> Record:
+def record(document: Results) -> Record:
     """Return the record of a run, masking its texts. A damaged document raises an error that whole() catches."""
-    run, program = document["run"], document["environment"].get("program")
-    if not isinstance(program, dict):
-        program = {"name": program}
+    run, environment = document["run"], document["environment"]
+    program = tree_at(environment, "program") or {"name": environment.get("program")}
     found = {_text(name): _text(value, name) for name, value in conditions(document).items()}
     values = readings(document)
     if not all(1 / _MAX_VALUE < value < _MAX_VALUE for value in values.values()):
@@ -85,7 +86,7 @@ def measures_of(records: t.Iterable[Record]) -> list[Measure]:
     return list(dict.fromkeys(measure for one in records for measure in one.readings))
 
 
-def _started(run: t.Mapping[str, t.Any]) -> datetime.datetime:
+def _started(run: RunInfo) -> datetime.datetime:
     found = moment(run.get("started")) or moment(str(run["id"])[:15].replace("-", "T"))
     if found is None:
         raise ValueError("the run has no start time")

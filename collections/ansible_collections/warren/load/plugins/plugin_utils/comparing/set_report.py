@@ -19,12 +19,13 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.html.page impor
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import current_suite
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Case, Report
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import MARK_SENTENCES, SIGNS, program_text
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import encode, prepare, write
 
 from .conditions import differences
 from .exports import write_exports
 from .gate import failed_objectives
-from .sets import Document, RunSet
+from .sets import RunSet
 
 SCHEMA = 1  # of summary.json
 GATE = "warren.load.gate"  # the JUnit class of the case that holds the verdict
@@ -36,7 +37,7 @@ class SetReport(Report):
 
     summary: Mapping[str, object]
     """The content of summary.json."""
-    documents: Sequence[Document]
+    documents: Sequence[Results]
     pages: Mapping[str, str]
     """Differential flame graphs by file name."""
 
@@ -114,7 +115,7 @@ def _describe(runs: RunSet) -> str:
     return "; ".join([*programs(runs), many(runs.attempts, "run") + (f": {verdicts}" if verdicts else "")])
 
 
-def unlike(documents: Sequence[Document]) -> list[str]:
+def unlike(documents: Sequence[Results]) -> list[str]:
     """Return a sentence for each condition in which any run differs from the first run."""
     return list(dict.fromkeys(text for other in documents[1:] for text in differences(documents[0], other)))
 

@@ -12,6 +12,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     find_run,
     load,
@@ -25,14 +26,12 @@ from .measures import readings
 if t.TYPE_CHECKING:
     from collections.abc import Iterable
 
-Document = dict[str, t.Any]
-
 
 @dataclasses.dataclass
 class RunSet:
     """The runs that reached a verdict, and their folders. ``errors`` has a sentence for each other run."""
 
-    documents: list[Document] = dataclasses.field(default_factory=list)
+    documents: list[Results] = dataclasses.field(default_factory=list)
     folders: list[Path] = dataclasses.field(default_factory=list)
     errors: list[str] = dataclasses.field(default_factory=list)
 
@@ -65,7 +64,7 @@ def _runs(results_dir: str, name: str) -> list[Path]:
     return [find_run(results_dir, name)]
 
 
-def broke_off(document: dict[str, t.Any]) -> bool:
+def broke_off(document: Results) -> bool:
     """Return whether a run ended before finishing its steps. Such a run can still have the verdict "fail"."""
     run = document["run"]
     failed = any(phase["status"] == "failed" for phase in run.get("phases") or ())
@@ -76,7 +75,7 @@ def read_set(paths: Iterable[Path]) -> RunSet:
     """Load runs into a set. Raises ResultsError if a file is damaged."""
     found = RunSet()
     for path in paths:
-        document: dict[str, t.Any] = dict(load(path))
+        document = load(path)
         with whole(path):
             if broke_off(document):
                 found.errors.append(f"{document['run']['id']}: {document['judgement']['summary']}")

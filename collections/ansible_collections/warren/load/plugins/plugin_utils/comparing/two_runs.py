@@ -18,7 +18,8 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import 
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Report
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import SIGNS, program_text, value_text
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, value_of
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import Value, lookup, read, value_of
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Judgement, Results
 
 from .conditions import differences
 
@@ -67,15 +68,15 @@ class Comparison:
     compared, and ``remarks`` has notes on individual values.
     """
 
-    base: dict[str, t.Any]
-    new: dict[str, t.Any]
+    base: Results
+    new: Results
     rows: list[Row]
     program: str
     differences: list[str]
     remarks: list[str] = dataclasses.field(default_factory=list)
 
 
-def compare(base: dict[str, t.Any], new: dict[str, t.Any]) -> Comparison:
+def compare(base: Results, new: Results) -> Comparison:
     """Compare two results documents."""
     return Comparison(base, new, [*_objectives(base, new), *_figures(base, new)], _program(base, new), [
         *differences(base, new), *_audits(base, new)
@@ -106,7 +107,7 @@ def report(found: Comparison) -> Report:
     )
 
 
-def _objectives(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[Row]:
+def _objectives(base: Results, new: Results) -> Iterator[Row]:
     before = {entry["id"]: entry for entry in base["judgement"]["objectives"]}
     after = {entry["id"]: entry for entry in new["judgement"]["objectives"]}
     for name in dict.fromkeys((*after, *before)):
@@ -119,20 +120,20 @@ def _objectives(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[Row]:
         old, now = (_value(entry, str(shown["unit"])) for entry in pair)
         signs = " → ".join(SIGNS.get(verdict, _ABSENT) for verdict in verdicts)
         texts = [
-            value_text({**shown, "value": value, "at_least": entry and entry.get("at_least")})
+            value_text(shown | {"value": value, "at_least": bool(entry and entry.get("at_least"))})
             for entry, value in zip(pair, (old, now), strict=True)
         ]
         percent = "≈" if _within_intervals(*pair) else _percent(old, now)
         yield Row(clean(shown["label"]), texts[0], texts[1], _change(old, now), percent, signs, style)
 
 
-def _value(entry: dict[str, t.Any] | None, unit: str) -> float | None:
+def _value(entry: Judgement | None, unit: str) -> float | None:
     """Return an objective's value, converted to ``unit``."""
     value = value_of(entry)
     return None if value is None or entry is None else convert(value, str(entry["unit"]), unit)
 
 
-def _figures(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[Row]:
+def _figures(base: Results, new: Results) -> Iterator[Row]:
     for label, path in _FIGURES:
         found = [lookup(document["measurements"], path) for document in (base, new)]
         old, now = (value_of(entry) for entry in found)
@@ -144,14 +145,15 @@ def _figures(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[Row]:
         yield Row(label, texts[0], texts[1], _change(old, now), percent, "", "")
 
 
-def _within_intervals(base: t.Any, new: t.Any) -> bool:
+def _within_intervals(base: object, new: object) -> bool:
     """Return whether two measured values differ, but each lies within the other's interval."""
-    if not isinstance(base, dict) or not isinstance(new, dict) or base.get("value") == new.get("value"):
+    first, second = read(base), read(new)
+    if not isinstance(first, Value) or not isinstance(second, Value) or first.value == second.value:
         return False
-    ends = [(one.get("low"), one.get("high")) for one in (base, new)]
-    if value_of(base) is None or value_of(new) is None or None in (*ends[0], *ends[1]):
-        return False
-    return bool(ends[0][0] <= new["value"] <= ends[0][1] and ends[1][0] <= base["value"] <= ends[1][1])
+    return all(
+        one.low is not None and one.high is not None and one.low <= other.value <= one.high
+        for one, other in ((first, second), (second, first))
+    )
 
 
 def _change(base: float | None, new: float | None) -> str:
@@ -168,7 +170,7 @@ def _percent(base: float | None, new: float | None) -> str:
     return f"{'+' if new > base else ''}{number((new - base) / abs(base) * 100)} %"
 
 
-def _program(base: dict[str, t.Any], new: dict[str, t.Any]) -> str:
+def _program(base: Results, new: Results) -> str:
     """Return a sentence on whether both runs tested the same program."""
     programs = [document["environment"].get("program") for document in (base, new)]
     hashes = [program.get("sha256") if isinstance(program, dict) else None for program in programs]
@@ -179,13 +181,13 @@ def _program(base: dict[str, t.Any], new: dict[str, t.Any]) -> str:
     return f"The program differs: {program_text(base['environment'])}; now {program_text(new['environment'])}."
 
 
-def _audits(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[str]:
+def _audits(base: Results, new: Results) -> Iterator[str]:
     for name, document in (("base", base), ("new run", new)):
         if audit_reasons(document.get("audit")):
             yield f"The generator of the {name} could not keep up, so its latencies are unreliable."
 
 
-def _remarks(base: dict[str, t.Any], new: dict[str, t.Any]) -> Iterator[str]:
+def _remarks(base: Results, new: Results) -> Iterator[str]:
     """Yield caveats for two throughput tests, each of which measured latency at its own rate."""
     runs = [("base", base["measurements"]), ("new run", new["measurements"])]
     rates = [value_of(lookup(measured, "throughput.planned.rate_planned")) for _name, measured in runs]

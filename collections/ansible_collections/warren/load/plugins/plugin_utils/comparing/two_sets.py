@@ -144,7 +144,7 @@ def _gate_case(gate: Gate) -> Case:
     return Case(GATE, "The new program passes", state, kind=gate.verdict, message=gate.sentence, output=gate.sentence)
 
 
-def _data(change: Change) -> dict[str, t.Any]:
+def _data(change: Change) -> dict[str, object]:
     measure = change.measure
     found = {"id": measure.id, "label": measure.label, "unit": measure.unit, "verdict": change.verdict}
     numbers = {"percent": change.percent, "low": change.low, "high": change.high, "more_runs": change.more_runs}

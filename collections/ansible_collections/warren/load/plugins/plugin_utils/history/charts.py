@@ -44,7 +44,7 @@ def _summary(measure: Measure) -> str:
     return f"{unit}{'higher' if measure.higher_is_better else 'lower'} is better"
 
 
-def _figure(group: Group, measure: Measure, texts: list[str]) -> dict[str, t.Any]:
+def _figure(group: Group, measure: Measure, texts: list[str]) -> dict[str, object]:
     """Return Plotly JSON. Runs are evenly spaced, because runs from the same day would overlap on a time axis."""
     runs = group.runs
     values = {x: run.readings[measure] for x, run in enumerate(runs) if measure in run.readings}
@@ -84,6 +84,6 @@ def _figure(group: Group, measure: Measure, texts: list[str]) -> dict[str, t.Any
     }
 
 
-def _vertical_line(x: float, color: str, width: int, dash: str) -> dict[str, t.Any]:
+def _vertical_line(x: float, color: str, width: int, dash: str) -> dict[str, object]:
     line = {"color": color, "width": width, "dash": dash}
     return {"type": "line", "x0": x, "x1": x, "yref": "paper", "y0": 0, "y1": 1, "layer": "below", "line": line}

@@ -90,7 +90,7 @@ def _read(folder: Path, found: Runs) -> None:
         return
     if os.path.lexists(path) and not os.path.isfile(path):  # reading a pipe would never end
         raise ResultsError(f"{path} is not a file: remove it.")
-    document = dict(load(path, masked=False))
+    document = load(path, masked=False)
     with whole(path):
         one = record(document)
         if broke_off(document):

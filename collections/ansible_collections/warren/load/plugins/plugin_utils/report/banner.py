@@ -16,6 +16,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Section
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import WIDTH, Line, clean, pad, width, wrapped
 from ansible_collections.warren.load.plugins.plugin_utils._phases import await_containers
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 from .content import content
 from .wording import FINDING_SIGNS, MARK_SENTENCES
@@ -53,7 +54,7 @@ STYLES = {
 _SHORT_MARKS = {"simulator": "sim"}
 
 
-def banner(document: dict[str, t.Any], folder: str = "") -> list[Line]:
+def banner(document: Results, folder: str = "") -> list[Line]:
     """Return the full text report of a run. ``folder`` is the results folder, as it should be printed."""
     return report_lines(content(document), folder, "Everything is in")
 
@@ -83,7 +84,7 @@ def _caveats(report: Report) -> Iterator[Line]:
             yield from wrapped(f"INCOMPLETE: {trust.incomplete}.", "  ", style="error")
 
 
-def figure_lines(document: dict[str, t.Any]) -> list[Line]:
+def figure_lines(document: Results) -> list[Line]:
     """Return the measured figures of a run, without the objectives and the verdict."""
     return [line for one in content(document).figures if one.id != "configuration" for line in section_lines(one)]
 
@@ -272,7 +273,7 @@ def _figures(report: Report) -> Iterator[Line]:
         yield from section_lines(section)
 
 
-def _for_document(block: Callable[[Report], Iterator[Line]]) -> Callable[[dict[str, t.Any]], Iterator[Line]]:
+def _for_document(block: Callable[[Report], Iterator[Line]]) -> Callable[[Results], Iterator[Line]]:
     return lambda document: block(content(document))
 
 

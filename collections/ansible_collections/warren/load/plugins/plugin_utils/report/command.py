@@ -14,6 +14,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, is_secret
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Command, RunInfo
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SHORT_NAMES
 
 _NOT_REPEATED = ("resume", "confirm", "wipe")  # settings that are unsafe to repeat without the user noticing
@@ -21,7 +22,7 @@ _NEEDS_NO_QUOTES = re.compile(r"[\w./:@+,-]+")
 _SCALES = ("small", "medium", "large", "massive")
 
 
-def settings(extra_vars: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def settings(extra_vars: t.Mapping[str, object]) -> dict[str, object]:
     """Return the extra variables that configure a run, without secrets and vaulted values."""
     found = {}
     for name, value in extra_vars.items():
@@ -34,7 +35,7 @@ def settings(extra_vars: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     return found
 
 
-def command(run: t.Mapping[str, t.Any]) -> str:
+def command(run: RunInfo) -> str:
     """Return the shell command that repeats a run. If the run recorded none, derive it from the run's fields."""
     recorded = run.get("command") or _derive_command(run)
     words = ["ansible-playbook"]
@@ -42,17 +43,17 @@ def command(run: t.Mapping[str, t.Any]) -> str:
         words += ["-i", inventory]
     words += recorded["playbooks"]
     given = {name: value for name, value in recorded["settings"].items() if REMOVED not in str(value)}
-    if run.get("seed") not in (None, ""):
-        given[f"{PREFIX}seed"] = run["seed"]
+    if (seed := run.get("seed")) not in (None, ""):
+        given[f"{PREFIX}seed"] = seed
     for name, value in given.items():
         bare = isinstance(value, (str, int, float)) and _NEEDS_NO_QUOTES.fullmatch(str(value))
         words += ["-e", f"{name}={value}" if bare else json.dumps({name: value}, ensure_ascii=False)]
     return shlex.join(map(str, words))
 
 
-def _derive_command(run: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+def _derive_command(run: RunInfo) -> Command:
     scenario, scale = str(run.get("scenario") or "load").replace("_", "-"), run.get("scale")
-    given = {name: run[name] for name in ("services", "replicas") if run.get(name)}
+    given = {name: run.get(name) for name in ("services", "replicas") if run.get(name)}
     if scenario == "load":
         playbook = f"load_{scale if scale in _SCALES else 'custom'}"
     else:

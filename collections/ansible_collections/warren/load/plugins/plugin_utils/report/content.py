@@ -13,7 +13,14 @@ from ansible_collections.warren.load.plugins.module_utils.units import number, q
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils._phases import standalone_phase
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import MEANING
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import require, rows_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import (
+    AnatomyRow,
+    FindingRow,
+    Judgement,
+    Results,
+    RunInfo,
+)
 
 from . import wording
 from .command import command
@@ -24,12 +31,12 @@ from .sections import sections
 __all__ = ["Fact", "Finding", "Note", "Objective", "Problem", "Report", "Section", "Table", "Trust", "content"]
 
 
-def content(document: dict[str, t.Any]) -> Report:
+def content(document: Results) -> Report:
     """Return the report of a run."""
     run, judgement = document["run"], document["judgement"]
     findings = tuple(_finding(one) for one in document["findings"])
     headline, sentence = wording.verdict_parts(document)
-    figures, standalone = sections(t.cast("Results", document)), standalone_phase(document)
+    figures, standalone = sections(document), standalone_phase(document)
     own = [section for section in figures if standalone and section.id in standalone.sections]
     started = str(run.get("started") or "")
     return Report(
@@ -52,7 +59,7 @@ def content(document: dict[str, t.Any]) -> Report:
         findings=findings,
         figures=figures,
         anatomy=_anatomy(document.get("anatomy") or []),
-        slowest=_slowest((document["measurements"].get("latency") or {}).get("slowest") or []),
+        slowest=_slowest(rows_at(document["measurements"], "latency.slowest")),
         environment=tuple(
             Fact(name, text, "mark" if name == "Program" and text.startswith("the simulator") else "")
             for name, text in wording.environment_facts(document)
@@ -62,7 +69,7 @@ def content(document: dict[str, t.Any]) -> Report:
     )
 
 
-def _subject(run: t.Mapping[str, t.Any], *, sized: bool) -> str:
+def _subject(run: RunInfo, *, sized: bool) -> str:
     parts = [] if run.get("scenario") in (None, "load") else [str(run["scenario"])]
     parts.append(f"scale {run.get('scale') or 'custom'}")
     if run.get("services") and run.get("replicas") and sized:
@@ -72,7 +79,7 @@ def _subject(run: t.Mapping[str, t.Any], *, sized: bool) -> str:
     return ", ".join(parts)
 
 
-def _trust(document: t.Mapping[str, t.Any]) -> Trust:
+def _trust(document: Results) -> Trust:
     generator = (document.get("audit") or {}).get("generator")
     return Trust(
         fit=bool(generator.get("valid", True)) if isinstance(generator, dict) else None,
@@ -83,14 +90,14 @@ def _trust(document: t.Mapping[str, t.Any]) -> Trust:
     )
 
 
-def _finding(one: t.Mapping[str, t.Any]) -> Finding:
+def _finding(one: FindingRow) -> Finding:
     name = str(one.get("id"))
     # A shared host is already shown as a mark. Findings from the caller always count: they can report a lost file.
     needs_action = (one["severity"] != "note" and name != "shared-host") or name == "given"
     return Finding(name, one["severity"], one["sentence"], one["because"], needs_action)
 
 
-def _objective(entry: t.Mapping[str, t.Any]) -> Objective:
+def _objective(entry: Judgement) -> Objective:
     verdict, advisory = entry["verdict"], entry.get("advisory") or "not judged"
     interval = " to ".join("–" if end is None else number(end) for end in (entry.get("low"), entry.get("high")))
     return Objective(
@@ -117,7 +124,7 @@ def _objective(entry: t.Mapping[str, t.Any]) -> Objective:
     )
 
 
-def _anatomy(steps: t.Sequence[t.Mapping[str, t.Any]]) -> Table | None:
+def _anatomy(steps: t.Sequence[AnatomyRow]) -> Table | None:
     """Return the table of the mean time of each stage between a create call and its containers running."""
     rows = tuple(
         (
@@ -131,13 +138,13 @@ def _anatomy(steps: t.Sequence[t.Mapping[str, t.Any]]) -> Table | None:
     return Table(("Step", "", "Takes", "Timer"), rows) if rows else None
 
 
-def _slowest(calls: t.Sequence[t.Mapping[str, t.Any]]) -> Table | None:
+def _slowest(calls: t.Sequence[t.Mapping[str, object]]) -> Table | None:
     """Return the table of the slowest calls, with their planned send times for searching the server's logs."""
     rows = tuple(
         (
-            datetime.datetime.fromtimestamp(call["due"], datetime.UTC).isoformat(timespec="milliseconds"),
+            datetime.datetime.fromtimestamp(require(call, "due"), datetime.UTC).isoformat(timespec="milliseconds"),
             str(call["method"]),
-            quantity(call["waited"], "ms"),
+            quantity(require(call, "waited"), "ms"),
             str(call["error"]),
         )
         for call in calls

@@ -24,6 +24,8 @@ from pathlib import Path
 from ansible import constants as C  # noqa: N812, Ansible's own name for it
 
 from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at, tree_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Judgement, Results
 
 from .model import Case as Case  # noqa: PLC0414, released under this name
 from .model import Suite
@@ -118,13 +120,13 @@ def render(suite: Suite) -> bytes:
     )
 
 
-def run_suite(document: t.Mapping[str, t.Any], folder: str) -> Suite:
+def run_suite(document: Results, folder: str) -> Suite:
     """Return the suite of the run whose results are in ``folder``."""
     return Suite(
         suite_name(document["run"]),
         document_cases(document, folder),
         str(document["run"].get("started") or "")[:19],
-        str((document["environment"].get("controller") or {}).get("host") or ""),
+        text_at(document, "environment.controller.host"),
         suite_properties(document, folder),
     )
 
@@ -135,17 +137,16 @@ def current_suite(cases: t.Sequence[Case], **properties: str) -> Suite:
     return Suite("warren.load", cases, now, platform.node(), properties)
 
 
-def suite_name(run: t.Mapping[str, t.Any]) -> str:
+def suite_name(run: t.Mapping[str, object]) -> str:
     """Return the suite name of a run: its scenario, or its scale for the default load test."""
     scenario = str(run.get("scenario") or "load")
     return f"warren.load.{run.get('scale') or 'custom'}" if scenario == "load" else f"warren.load.{scenario}"
 
 
-def suite_properties(document: t.Mapping[str, t.Any], folder: str = "") -> dict[str, str]:
+def suite_properties(document: Results, folder: str = "") -> dict[str, str]:
     """Return the suite properties that identify a run: the program, the load and the cluster."""
     run, environment = document["run"], document["environment"]
-    program = environment.get("program")
-    program = program if isinstance(program, dict) else {"name": program}
+    program = tree_at(environment, "program") or {"name": environment.get("program")}
     managers = environment.get("managers")
     found = {
         "results": folder,
@@ -167,7 +168,7 @@ def suite_properties(document: t.Mapping[str, t.Any], folder: str = "") -> dict[
     return {name: str(value) for name, value in found.items() if value not in (None, "")}
 
 
-def document_cases(document: t.Mapping[str, t.Any], folder: str = "") -> list[Case]:
+def document_cases(document: Results, folder: str = "") -> list[Case]:
     """Return the test cases of a run: one for each phase and one for each objective."""
     judgement = document["judgement"]
     cases = []
@@ -193,7 +194,7 @@ def document_cases(document: t.Mapping[str, t.Any], folder: str = "") -> list[Ca
     return [*cases, judge, Case(PHASES, "report", output=report_output(document, folder)), *objectives]
 
 
-def report_output(document: t.Mapping[str, t.Any], folder: str) -> str:
+def report_output(document: Results, folder: str) -> str:
     """Return the output of the "report" case: the verdict, the findings, and the report files as attachments."""
     lines = [str(document["judgement"]["summary"]), f"Generator: {audit_text(document)}"]
     lines += [str(finding["sentence"]) for finding in document["findings"]]
@@ -219,7 +220,7 @@ def _attach_report(cases: t.Sequence[Case]) -> t.Sequence[Case]:
     ]
 
 
-def objective_case(judgement: t.Mapping[str, t.Any]) -> Case:
+def objective_case(judgement: Judgement) -> Case:
     """Return the test case of a judged objective. Values go into the message and the text, never into the name."""
     verdict = str(judgement.get("verdict"))
     state = _STATE_OF_VERDICT.get(verdict, "error")
@@ -282,7 +283,7 @@ def foreign_cases(content: bytes) -> list[Case]:
     return [case for case in cases if case.classname in (PLAYBOOK, TASKS, HOSTS)]
 
 
-def _limit(judgement: t.Mapping[str, t.Any]) -> str:
+def _limit(judgement: Judgement) -> str:
     limit = judgement.get("limit")
     if not isinstance(limit, (int, float)):
         return "none"
@@ -292,7 +293,7 @@ def _limit(judgement: t.Mapping[str, t.Any]) -> str:
     return f"{sign} {quantity(limit, str(judgement.get('unit', '')))}"
 
 
-def _test_case(case: Case) -> t.Any:
+def _test_case(case: Case) -> TestCase:
     made = TestCase(
         _clean(case.name),
         classname=_clean(case.classname),
@@ -317,6 +318,6 @@ def _add_properties(node: ET.Element, properties: t.Mapping[str, str]) -> None:
         node.insert(0, group)
 
 
-def _clean(text: t.Any) -> str:
+def _clean(text: object) -> str:
     """Remove color codes and the characters that XML does not allow."""
     return _ILLEGAL.sub("", re.sub("\x1b\\[[0-9;]*m", "", str(text)))

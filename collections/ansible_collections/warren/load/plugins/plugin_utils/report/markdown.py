@@ -11,6 +11,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 from .banner import render, section_lines
 from .content import content
@@ -35,7 +36,7 @@ _SEVERITY_SIGNS = {"problem": "❌", "warning": "⚠️", "note": "ℹ️"}
 _VERDICT_SIGNS = {"pass": "✅", "fail": "❌", "inconclusive": "❔", "invalid": "⚠️", "not judged": "➖", "error": "❌"}
 
 
-def markdown(document: dict[str, t.Any]) -> str:
+def markdown(document: Results) -> str:
     """Return the Markdown report of a run."""
     return report_markdown(content(document))
 
@@ -61,7 +62,7 @@ def report_markdown(report: Report) -> str:
     return "\n".join(lines)
 
 
-def escaped(text: t.Any, longest: int = _MAX_TEXT) -> str:
+def escaped(text: object, longest: int = _MAX_TEXT) -> str:
     """Escape text for Markdown, and truncate it to one line of at most ``longest`` characters."""
     bare = " ".join(clean(text).split())
     if len(bare) > longest:

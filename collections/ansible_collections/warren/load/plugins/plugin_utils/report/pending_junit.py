@@ -10,12 +10,13 @@ PRIVATE to the collection.
 from __future__ import annotations
 
 import contextlib
-import typing as t
 from pathlib import Path
 
 from ansible import context
 
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, text_at
 
 from .junit import MISSING, PLAYBOOK, Case, callback_writes, current_suite, render
 
@@ -36,12 +37,13 @@ def refuse(path: Path, reason: str) -> None:
             _write(path, "refused", reason)
 
 
-def path_of(task_vars: t.Mapping[str, t.Any]) -> Path | None:
+def path_of(task_vars: Variables) -> Path | None:
     """Return the path of this playbook's placeholder report, if any. Hosts added later get it from localhost."""
     begun = task_vars.get(REGISTERED)
-    if begun is None and "hostvars" in task_vars:
-        begun = task_vars["hostvars"]["localhost"].get(REGISTERED)
-    return Path(begun["path"]) if begun and begun.get("path") else None
+    if begun is None:
+        begun = lookup(task_vars, f"hostvars.localhost.{REGISTERED}")
+    path = text_at(begun, "path")
+    return Path(path) if path else None
 
 
 def _write(path: Path, kind: str, text: str) -> None:

@@ -11,6 +11,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Judgement, Results
 
 from .model import Finding, Problem
 from .wording import limit_text, value_text
@@ -40,7 +41,7 @@ _NEXT_STEPS = {
 }
 
 
-def problems(document: t.Mapping[str, t.Any], findings: t.Sequence[Finding]) -> tuple[Problem, ...]:
+def problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem, ...]:
     """Return the problems of a run, most important first. A run that passed has none."""
     judgement = document["judgement"]
     if judgement["verdict"] == "pass":
@@ -66,12 +67,13 @@ def problems(document: t.Mapping[str, t.Any], findings: t.Sequence[Finding]) -> 
     return (*found.get("fail", ()), *broken, *found.get("invalid", ()), *found.get("inconclusive", ()))
 
 
-def deciding_limit(entry: t.Mapping[str, t.Any]) -> str:
+def deciding_limit(entry: Judgement) -> str:
     """Return the limit that decides an objective's verdict, such as ``< 100``."""
-    return limit_text({**entry, "limits": {"deciding": entry.get("limit")}}, "deciding")
+    limit = entry.get("limit")
+    return "" if limit is None else limit_text(entry | {"limits": {"deciding": limit}}, "deciding")
 
 
-def _group_problem(group: t.Sequence[t.Mapping[str, t.Any]], findings: t.Sequence[Finding]) -> Problem:
+def _group_problem(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) -> Problem:
     cause, verdict = group[0], group[0]["verdict"]
     families = dict.fromkeys(causes.family(entry) for entry in group)
     prefixes = (
@@ -104,5 +106,5 @@ def _group_problem(group: t.Sequence[t.Mapping[str, t.Any]], findings: t.Sequenc
     )
 
 
-def _miss_text(entry: t.Mapping[str, t.Any]) -> str:
+def _miss_text(entry: Judgement) -> str:
     return f"{entry['label']}: {value_text(entry)} (limit {deciding_limit(entry)})"

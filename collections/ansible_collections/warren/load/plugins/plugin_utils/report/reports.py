@@ -15,6 +15,7 @@ from markupsafe import escape
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
 from .banner import banner, render
@@ -35,12 +36,12 @@ __all__ = ["files", "printed_lines", "screen_lines", "shown", "text_files", "wri
 PAGE = "report.html"
 
 
-def screen_lines(document: dict[str, t.Any], folder: Path) -> list[Line]:
+def screen_lines(document: Results, folder: Path) -> list[Line]:
     """Return the full text report of the run whose results are in ``folder``."""
     return banner(document, shown(folder))
 
 
-def printed_lines(document: dict[str, t.Any], folder: Path, written: t.Sequence[str]) -> list[Line]:
+def printed_lines(document: Results, folder: Path, written: t.Sequence[str]) -> list[Line]:
     """Return the lines that a run prints: the summary with the path of a ``written`` report, or everything with -v."""
     if verbose():
         return screen_lines(document, folder)
@@ -48,7 +49,7 @@ def printed_lines(document: dict[str, t.Any], folder: Path, written: t.Sequence[
     return summary(content(document), path, COLUMNS)
 
 
-def files(document: dict[str, t.Any], folder: Path, *, junit: bool = True) -> dict[str, bytes]:
+def files(document: Results, folder: Path, *, junit: bool = True) -> dict[str, bytes]:
     """Return the content of each report of a run by file name. junit.xml needs ``junit`` and the junit-xml package."""
     report = content(document)
     if junit:
@@ -77,7 +78,7 @@ def write_all(folder: Path, made: dict[str, bytes], write: t.Callable[[Path, byt
             yield name
 
 
-def _page(document: dict[str, t.Any], folder: Path, text: str) -> bytes:
+def _page(document: Results, folder: Path, text: str) -> bytes:
     """Return report.html. If rendering fails, return a page with the error and the text report."""
     try:
         return page.render(document, folder)

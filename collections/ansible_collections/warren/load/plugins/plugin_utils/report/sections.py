@@ -24,11 +24,12 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     lookup,
     rows_at,
     text_at,
+    texts_at,
     tree_at,
     value_at,
     value_of,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 
 from .wording import audit_text, seconds_text, touching
 
@@ -60,7 +61,7 @@ def sections(document: Results) -> tuple[Section, ...]:
     )
 
 
-def _configuration(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
+def _configuration(document: Results) -> Iterator[Entry]:
     run, measured = document["run"], document["measurements"]
     created = count_at(measured, "create.created", "create.found")
     yield "Test Configuration"
@@ -73,7 +74,7 @@ def _configuration(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
     yield fact("Profiling", "true" if run.get("profiling") else "false")
 
 
-def _results(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
+def _results(document: Results) -> Iterator[Entry]:
     run, measured = document["run"], document["measurements"]
     yield "Results"
     duration = run.get("duration")
@@ -143,7 +144,7 @@ def _results(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
         yield fact("Cleanup", text + (f", {number(spent)}s" if spent else ""))
 
 
-def _cost(measured: dict[str, t.Any]) -> Iterator[Entry]:
+def _cost(measured: Measurements) -> Iterator[Entry]:
     """Yield the managers' CPU time and allocations per measured call, unless both are unknown."""
     cpu, allocated = (value_at(measured, f"cost.{name}_per_call") for name in ("cpu", "allocated"))
     if cpu is None and allocated is None:
@@ -155,7 +156,7 @@ def _cost(measured: dict[str, t.Any]) -> Iterator[Entry]:
     yield fact("Cost per Call", f"{', '.join(parts)} (with background work)")
 
 
-def _start_time_breakdown(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
+def _start_time_breakdown(document: Results) -> Iterator[Entry]:
     """Yield a one-line breakdown of a container's mean start time. report.md has every stage."""
     steps = {row["step"]: row for row in document.get("anatomy") or []}
     if not steps or steps["assignment"]["high"] is None:
@@ -171,7 +172,7 @@ def _start_time_breakdown(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
     yield fact("Where the Time Goes", ", ".join(parts))
 
 
-def _latency(measured: dict[str, t.Any]) -> Iterator[Entry]:
+def _latency(measured: Measurements) -> Iterator[Entry]:
     """Yield the latency percentiles of all calls, and of each method if there are several.
 
     A closed loop has no planned send times, so it reports service times instead of response times.
@@ -187,14 +188,15 @@ def _latency(measured: dict[str, t.Any]) -> Iterator[Entry]:
             break
 
 
-def _steps(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
+def _steps(document: Results) -> Iterator[Entry]:
     """Yield the main figures of each step. The Results section sums all creates and shows the last step's latency."""
     shown_apart = rollouts.rollouts(document["measurements"])
-    steps = {key: one for key, one in (document["measurements"].get("steps") or {}).items() if key not in shown_apart}
+    recorded = tree_at(document["measurements"], "steps")
+    steps = {key: tree_at(one) for key, one in recorded.items() if key not in shown_apart}
     if steps:
         yield "Steps"
     for key, found in steps.items():
-        calls = found.get("planned") or found
+        calls = tree_at(found, "planned") or found
         if "response_time" in calls and "method" in calls:
             yield from percentiles(key, calls["response_time"], "p50 p95 p99 max")
             continue
@@ -210,9 +212,9 @@ def _steps(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
         yield fact(key, ", ".join(texts))
 
 
-def _memory(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
+def _memory(document: Results) -> Iterator[Entry]:
     yield "Memory Usage"
-    resources = document["measurements"].get("resources") or {}
+    resources = tree_at(document["measurements"], "resources")
     marks = document["run"].get("marks") or []
     kinds = (("Manager", "manager_rss_max", "simulator"), ("Worker", "worker_rss_max", "hollow"))
     any_shown = False
@@ -220,7 +222,7 @@ def _memory(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
         value = value_at(resources, path)
         if value is not None:
             any_shown = True
-            rows = resources.get(f"{kind.lower()}s") or []
+            rows = rows_at(resources, f"{kind.lower()}s")
             several = f"{kind} (largest of {len(rows)})" if len(rows) > 1 else kind
             detail = f"{value:.0f}MB" + (f" ({mark})" if mark in marks else "")
             yield fact(
@@ -228,7 +230,7 @@ def _memory(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
             )
     taken = value_at(resources, "container_memory")
     if taken is not None:
-        count = resources["container_memory"]["n"]
+        count = lookup(resources, "container_memory.n")
         yield fact("Containers", f"{taken:.0f}MB for {count} with their shims, excluding Warren's processes")
     if not any_shown:
         yield fact("Manager", "not measured")
@@ -241,20 +243,20 @@ def _memory(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
             yield Note(f"{sign} {text}{touched}", entry["level"])
 
 
-def _profiles(document: t.Mapping[str, t.Any]) -> Iterator[Entry]:
+def _profiles(document: Results) -> Iterator[Entry]:
     """Yield each process's resource use according to its profiles, and where the flame graphs are."""
-    profiles = document["measurements"].get("profiles") or {}
+    profiles = tree_at(document["measurements"], "profiles")
     if not profiles.get("captures"):
         return
     yield "Profiles"
     for process, text in summary(profiles):
         yield fact(process, text)
     yield fact("Taken", cost(profiles))
-    if pages := profiles["pages"]:
+    if pages := texts_at(profiles, "pages"):
         yield fact("Flame Graphs", pages_text(pages, "profiles/"))
 
 
-def _usage_text(row: dict[str, t.Any]) -> str:
+def _usage_text(row: Measurements) -> str:
     """Describe a process's other resource use, such as ``; 58MB at the end, CPU 4.4%, peak 21% of a core``."""
     end, mean, peak = (value_at(row, path) for path in ("rss", "cpu_share", "cpu_share_peak"))
     parts = [f"{end:.0f}MB at the end"] if end is not None else []
@@ -266,7 +268,7 @@ def _usage_text(row: dict[str, t.Any]) -> str:
     return f"; {', '.join(parts)}" if parts else ""
 
 
-def _peak_time_text(row: dict[str, t.Any], name: str) -> str:
+def _peak_time_text(row: Measurements, name: str) -> str:
     """Describe when a peak occurred, such as `` (12s into latency)``. Empty if it was before the load began."""
     place = tree_at(row, f"peaks.{name}")
     return f" ({place['after']:.0f}s into {place['phase']})" if place else ""

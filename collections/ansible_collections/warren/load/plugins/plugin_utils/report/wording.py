@@ -6,11 +6,11 @@
 
 from __future__ import annotations
 
-import typing as t
-
 from ansible_collections.warren.load.plugins.module_utils.units import dimension, many, number, quantity, some
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import highest_rate_text, rate_text, shown  # noqa: F401, released under this name
 from ansible_collections.warren.load.plugins.plugin_utils._phases import standalone_phase
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Environment, Host, Judgement, Results
 
 MARK_SENTENCES = {
     "simulator": "The managers are simulated: latency and memory are not those of Warren.",
@@ -23,7 +23,7 @@ CLOSE = 0.02  # a range narrower than this fraction of its upper end is shown as
 _HASH_SHOWN = 12  # hex digits of a program's hash to show
 
 
-def value_text(entry: t.Mapping[str, t.Any]) -> str:
+def value_text(entry: Judgement) -> str:
     """Format an objective's value with its unit. Counts get no unit, because the label says what was counted."""
     value, unit = entry.get("value"), str(entry.get("unit", ""))
     if not isinstance(value, (int, float)):
@@ -39,13 +39,13 @@ def value_text(entry: t.Mapping[str, t.Any]) -> str:
     return f"≥ {text}" if entry.get("at_least") else text
 
 
-def worth_text(entry: t.Mapping[str, t.Any]) -> str:
+def worth_text(entry: Judgement) -> str:
     """Return a value with its uncertainty, such as ``164 ms (96 to –, worth 102 calls)``. Empty if it has none."""
     text = str(entry.get("shown") or "")
     return text if "(" in text else ""
 
 
-def decided_text(entry: t.Mapping[str, t.Any]) -> str:
+def decided_text(entry: Judgement) -> str:
     """Return the verdict and, if the value has an interval, its basis: ``pass, judged by the whole interval``."""
     verdict = str(entry["verdict"])
     by = {"point": "the value alone", "interval": "the whole interval"}.get(str(entry.get("by")))
@@ -53,13 +53,13 @@ def decided_text(entry: t.Mapping[str, t.Any]) -> str:
     return f"{verdict}, judged by {by}" if by and sampled and verdict in ("pass", "fail") else verdict
 
 
-def audit_text(document: t.Mapping[str, t.Any]) -> str:
+def audit_text(document: Results) -> str:
     """Describe the audit of the load generator in one line."""
     found = (document.get("audit") or {}).get("generator")
-    if standalone_phase(dict(document)):
+    if standalone_phase(document):
         return "audited at each size; the result of the search says if the generator was the limit"
     if not isinstance(found, dict):
-        killed = (document.get("run") or {}).get("incomplete")
+        killed = lookup(document, "run.incomplete")
         return f"not audited, as {'the run was killed' if killed else 'no call was measured'}"
     figures = [
         ("send lag p99 {} ms", "send_lag_p99_ms"),
@@ -73,9 +73,9 @@ def audit_text(document: t.Mapping[str, t.Any]) -> str:
     return "; ".join([", ".join([fit, *less]), *([", ".join(parts)] if parts else [])])
 
 
-def calibration_text(document: t.Mapping[str, t.Any]) -> str:
+def calibration_text(document: Results) -> str:
     """Describe the baseline latency and stalls of the generator's host in one line. Empty if not measured."""
-    found = ((document.get("measurements") or {}).get("latency") or {}).get("calibration")
+    found = lookup(document, "measurements.latency.calibration")
     if not isinstance(found, dict):
         return ""
     times = [(name, found["response_time"][name]["value"]) for name in ("p50", "p99")]
@@ -94,7 +94,7 @@ def seconds_text(low: float | None, high: float | None) -> str:
     return f"{most} {unit}" if high - low <= CLOSE * high else f"{least} to {most} {unit}"
 
 
-def limit_text(entry: t.Mapping[str, t.Any], level: str) -> str:
+def limit_text(entry: Judgement, level: str) -> str:
     """Format an objective's limit for a level, without the unit. Empty if the level has no limit."""
     limit = entry["limits"].get(level)
     if limit is None:
@@ -105,12 +105,12 @@ def limit_text(entry: t.Mapping[str, t.Any], level: str) -> str:
     return f"{sign} {number(limit)}"
 
 
-def touching(entry: t.Mapping[str, t.Any]) -> list[str]:
+def touching(entry: Judgement) -> list[str]:
     """Return the marks to show next to an objective. "shared-host" is omitted, because the header shows it."""
     return [mark for mark in entry["marks"] if mark != "shared-host"]
 
 
-def verdict_parts(document: t.Mapping[str, t.Any]) -> tuple[str, str]:
+def verdict_parts(document: Results) -> tuple[str, str]:
     """Return the headline, such as ``✓ PASS``, and the reason for the verdict."""
     judgement = document["judgement"]
     verdict, (head, _colon, rest) = judgement["verdict"], str(judgement["summary"]).partition(": ")
@@ -118,7 +118,7 @@ def verdict_parts(document: t.Mapping[str, t.Any]) -> tuple[str, str]:
     return f"{SIGNS.get(verdict, '–')} {verdict.upper()}{more}", rest or head
 
 
-def program_text(environment: t.Mapping[str, t.Any]) -> str:
+def program_text(environment: Environment) -> str:
     """Describe the tested program, such as ``warren v1.6.0, sha256 9f86d081884c``."""
     program = environment.get("program")
     if not isinstance(program, dict):
@@ -134,7 +134,7 @@ def program_text(environment: t.Mapping[str, t.Any]) -> str:
     return ", ".join(parts)
 
 
-def environment_facts(document: t.Mapping[str, t.Any]) -> list[tuple[str, str]]:
+def environment_facts(document: Results) -> list[tuple[str, str]]:
     """Return (name, text) pairs that describe the program, the cluster, the hosts and the controller."""
     environment = document["environment"]
     facts = [("Program", program_text(environment))]
@@ -142,25 +142,25 @@ def environment_facts(document: t.Mapping[str, t.Any]) -> list[tuple[str, str]]:
     if isinstance(managers, list) and managers:
         names = [str(row.get("name")) if isinstance(row, dict) else str(row) for row in managers]
         facts.append(("Managers", f"{len(names)} ({some(names, 4)})"))
-    if isinstance(environment.get("workers_ready"), int):
+    if isinstance(ready := environment.get("workers_ready"), int):
         hollow = environment.get("hollow_workers") or 0
-        facts.append(("Workers", f"{environment['workers_ready']} ready" + (f", {hollow} hollow" if hollow else "")))
+        facts.append(("Workers", f"{ready} ready" + (f", {hollow} hollow" if hollow else "")))
     facts += [
         ("Host" if len(names) == 1 else "Hosts", f"{some(names, 4)}: {kind}")
         for kind, names in _hosts_by_description(environment)
     ]
-    if environment.get("generator"):
-        generators = environment.get("generators") or [environment["generator"]]
+    if generator := environment.get("generator"):
+        generators = environment.get("generators") or [generator]
         facts.append(("Load sent from", ", ".join(map(str, generators))))
-    controller = environment.get("controller") or {}
+    controller = environment.get("controller")
     versions = [("warren.load", "collection"), ("ansible-core", "ansible_core"), ("Python", "python")]
-    parts = [f"{name} {controller[key]}" for name, key in versions if controller.get(key)]
+    parts = [f"{name} {version}" for name, key in versions if (version := lookup(controller, key))]
     if parts:
         facts.append(("Controller", ", ".join(parts)))
     return facts
 
 
-def host_text(host: t.Mapping[str, t.Any]) -> str:
+def host_text(host: Host) -> str:
     """Describe a host, such as ``Debian GNU/Linux 12, kernel 6.1.0, 2 cores of AMD EPYC, 3915 MB``."""
     parts = []
     if host.get("os"):
@@ -168,14 +168,14 @@ def host_text(host: t.Mapping[str, t.Any]) -> str:
     if host.get("kernel"):
         parts.append(f"kernel {host['kernel']}")
     if host.get("cores") or host.get("cpu_model"):
-        cores = many(host["cores"], "core") if host.get("cores") else "cores"
+        cores = many(int(count), "core") if (count := host.get("cores")) else "cores"
         parts.append(cores + (f" of {host['cpu_model']}" if host.get("cpu_model") else ""))
-    if isinstance(host.get("memory"), (int, float)):
-        parts.append(quantity(host["memory"], "MB"))
+    if isinstance(memory := host.get("memory"), (int, float)):
+        parts.append(quantity(memory, "MB"))
     return ", ".join(parts) or "not known"
 
 
-def _hosts_by_description(environment: t.Mapping[str, t.Any]) -> list[tuple[str, list[str]]]:
+def _hosts_by_description(environment: Environment) -> list[tuple[str, list[str]]]:
     """Group the host names by their description."""
     found: dict[str, list[str]] = {}
     for host in environment.get("hosts") or []:

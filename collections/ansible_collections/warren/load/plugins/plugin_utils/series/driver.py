@@ -54,7 +54,7 @@ class Driver:
 
     series: Series
     programs: Mapping[str, Program]
-    play: Callable[[dict[str, t.Any], Path, Progress], int]
+    play: Callable[[dict[str, object], Path, Progress], int]
     say: Callable[[str], None]
 
     def run(self) -> str:
@@ -86,7 +86,10 @@ class Driver:
         side, folder = progress.side, self.series.folder / progress.side
         log = self.series.folder / "logs" / (f"{progress.number:02d}-{side}".rstrip("-") + ".log")
         prepare(log.parent)
-        variables = {"warren_load_results_dir": str(folder), "warren_load_seed": self.series.next_seed()}
+        variables: dict[str, object] = {
+            "warren_load_results_dir": str(folder),
+            "warren_load_seed": self.series.next_seed(),
+        }
         variables |= self.programs[side].variables() if side in self.programs else {}
         before = runs_in(folder)
         code = self.play(variables | {"load_series": True}, log, progress)

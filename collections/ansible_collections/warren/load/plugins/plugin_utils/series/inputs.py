@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup, recorded
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import texts_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import plain
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX
 
@@ -17,10 +18,15 @@ from .request import Program
 if t.TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from ansible.parsing.dataloader import DataLoader
+    from ansible.template import Templar
+
 _MAY_DIFFER = ("resume", "confirm", "wipe", "results_dir", "binary", "binary_sha256")  # programs are compared by hash
 
 
-def inputs(kind: str, playbook: str, variables: Mapping[str, t.Any], templar: t.Any, loader: t.Any) -> dict[str, t.Any]:
+def inputs(
+    kind: str, playbook: str, variables: Mapping[str, object], templar: Templar, loader: DataLoader
+) -> dict[str, object]:
     """Return the inputs of a series, keyed by the name that error messages use. Raises ScenarioError.
 
     ``playbook`` is a path, or the qualified name of one of the collection's playbooks.
@@ -40,8 +46,10 @@ def inputs(kind: str, playbook: str, variables: Mapping[str, t.Any], templar: t.
     settings = plain({name: value for name, value in run["settings"].items() if name not in _MAY_DIFFER})
     return {
         "playbook": playbook,
-        "the inventory": list(variables["ansible_inventory_sources"]),
-        "the hosts": [sorted(variables["groups"].get(group, ())) for group in ("managers", "workers", "generators")],
+        "the inventory": texts_at(variables, "ansible_inventory_sources"),
+        "the hosts": [
+            sorted(texts_at(variables, f"groups.{group}")) for group in ("managers", "workers", "generators")
+        ],
         **{PREFIX + name: value for name, value in settings.items()},
         **{f"the content of {name}": digest for name, digest in digests.items()},
     }

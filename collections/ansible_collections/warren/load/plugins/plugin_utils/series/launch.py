@@ -15,6 +15,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import count_at, texts_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
 from . import supervisor
@@ -49,10 +50,10 @@ _PROMPTS = {
 }
 
 
-def inherited(options: Mapping[str, t.Any]) -> list[str]:
+def inherited(options: Mapping[str, object]) -> list[str]:
     """Return the arguments that pass our hosts, logins and variables to a run. Raises ResultsError for a prompt."""
     prompts = [instead for key, instead in _PROMPTS.items() if options.get(key)]
-    prompts += ["--vault-id NAME@FILE" for one in options.get("vault_ids") or () if one.rpartition("@")[2] == "prompt"]
+    prompts += ["--vault-id NAME@FILE" for one in texts_at(options, "vault_ids") if one.rpartition("@")[2] == "prompt"]
     if prompts:
         raise ResultsError(f"Each run is a new ansible-playbook, which cannot ask for a password: use {prompts[0]}.")
     arguments = ["--become"] if options.get("become") else []
@@ -60,10 +61,10 @@ def inherited(options: Mapping[str, t.Any]) -> list[str]:
         given = options.get(key)
         values = given if isinstance(given, (list, tuple)) else [given]
         arguments += [f"{option}={value}" for value in values if value not in (None, "")]
-    return arguments + ["--verbose"] * int(options.get("verbosity") or 0)
+    return arguments + ["--verbose"] * (count_at(options, "verbosity") or 0)
 
 
-def run(job: Mapping[str, t.Any], on_output: Callable[[str], None], held: Sequence[int] = ()) -> int:
+def run(job: supervisor.Job, on_output: Callable[[str], None], held: Sequence[int] = ()) -> int:
     """Run a job under the supervisor and return its exit code.
 
     ``on_output`` is called with each line of output, and with "" after each idle second. If it raises, the supervisor

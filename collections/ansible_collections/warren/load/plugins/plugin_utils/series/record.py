@@ -11,7 +11,6 @@ import datetime
 import random
 import secrets
 import statistics
-import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
@@ -51,11 +50,11 @@ class Series:
     kind: str
     given_runs: int | None
     seed: int
-    identity: dict[str, t.Any]
+    identity: dict[str, object]
     attempts: list[Attempt] = dataclasses.field(default_factory=list)
 
     @classmethod
-    def new(cls, home: Path, kind: str, runs: int | None, seed: int | None, identity: dict[str, t.Any]) -> Series:
+    def new(cls, home: Path, kind: str, runs: int | None, seed: int | None, identity: dict[str, object]) -> Series:
         name = f"{kind}-{datetime.datetime.now(datetime.UTC):%Y%m%d-%H%M%S}-{secrets.token_hex(2)}"
         return cls(home / name, kind, runs, secrets.randbelow(SEEDS) if seed is None else seed, identity)
 

@@ -19,9 +19,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes impo
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import built_in_names
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import RunningNode, Settings
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
+    from collections.abc import Iterable, Sequence
 
 MOST_RUNS = 1000
 QUICK, QUICK_SERVICES = "quick", 50  # the quick scenario's call rate is too high with more services
@@ -34,10 +35,11 @@ class Program:
 
     option: str
     source: str
-    sha256: t.Any = None
+    sha256: object = None
 
-    def variables(self) -> dict[str, t.Any]:
-        return {"warren_load_binary": self.source} | ({"warren_load_binary_sha256": self.sha256} if self.sha256 else {})
+    def variables(self) -> dict[str, object]:
+        checksum = {"warren_load_binary_sha256": self.sha256} if self.sha256 else {}
+        return {"warren_load_binary": self.source, **checksum}
 
     def identity(self) -> str:
         """Return the checksums of the program's files. Raises ResultsError if the program cannot be found."""
@@ -60,7 +62,7 @@ def same_managers(programs: Iterable[Program], typed: object, downloads: Path) -
     return {"warren_load_managers": 1} if typed is None and len(limited) > 1 else {}
 
 
-def runs_of(given: t.Any) -> int | None:
+def runs_of(given: object) -> int | None:
     """Parse the number of runs, or return None if it was not given. Raises ResultsError."""
     if given in (None, ""):
         return None
@@ -70,7 +72,7 @@ def runs_of(given: t.Any) -> int | None:
     return int(text)
 
 
-def load_test(playbook: str, cluster: Mapping[str, t.Any]) -> tuple[str, dict[str, t.Any]]:
+def load_test(playbook: str, cluster: Settings) -> tuple[str, dict[str, object]]:
     """Return the playbook that each run executes, and the variables that the playbook needs."""
     if not playbook:
         scenario = cluster["scenario_file"] or (QUICK if cluster["services"] <= QUICK_SERVICES else "load")
@@ -89,7 +91,7 @@ def load_test(playbook: str, cluster: Mapping[str, t.Any]) -> tuple[str, dict[st
     return f"warren.load.{name.replace('-', '_')}", {}
 
 
-def check_cluster(kind: str, cluster: Mapping[str, t.Any], running: list[Mapping[str, t.Any]]) -> None:
+def check_cluster(kind: str, cluster: Settings, running: Sequence[RunningNode]) -> None:
     """Raise ResultsError unless the runs can be independent. ``running`` lists the nodes that are up."""
     if cluster["keep"]:
         raise ResultsError("warren_load_keep would carry each run's services over to the next run: remove the setting.")

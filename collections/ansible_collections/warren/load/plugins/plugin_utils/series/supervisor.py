@@ -27,8 +27,18 @@ _POLL_SECONDS = 0.2
 _PLAN = re.compile(r"Plan of run ([\w-]+)")
 
 
+class Job(t.TypedDict):
+    """The playbook to run, and how."""
+
+    playbook: str
+    arguments: list[str]
+    log: str
+    own_cluster: bool  # whether the run starts its own cluster, which must be removed after an interruption
+    collections: list[str]
+
+
 def main() -> int:
-    job = json.loads(sys.stdin.readline())
+    job: Job = json.loads(sys.stdin.readline())
     run_id = ""  # read from the plan; the run creates nothing before it prints the plan
     with open(job["log"], "a", encoding="utf-8", buffering=1) as log:
 
@@ -46,7 +56,7 @@ def main() -> int:
     return code
 
 
-def _play(playbook: str, job: dict[str, t.Any], relay: t.Callable[[str], None], cancel: t.Callable[[], bool]) -> int:
+def _play(playbook: str, job: Job, relay: t.Callable[[str], None], cancel: t.Callable[[], bool]) -> int:
     # With confirm, cleanup.yml would also stop another user's run.
     arguments = [*job["arguments"], *(["-ewarren_load_confirm=false"] if playbook == CLEANUP else [])]
     # Not ansible-runner: it always writes the environment and the arguments to a file, secrets included.

@@ -12,6 +12,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 from . import charts_calls, charts_capacity, charts_cluster, charts_processes, flame
 from .series import MALFORMED, Run
@@ -43,7 +44,7 @@ BUILDERS = (
 )
 
 
-def charts(document: dict[str, t.Any], folder: str | os.PathLike[str]) -> list[Chart]:
+def charts(document: Results, folder: str | os.PathLike[str]) -> list[Chart]:
     """Return the charts for which the run in ``folder`` has data. A chart whose data is malformed is skipped."""
     run = Run(document, Path(folder))
     found = []

@@ -50,7 +50,7 @@ def marked(run: Run, title: str, *marks: str) -> str:
     return f"{title} ({', '.join(own)})" if own else title
 
 
-def line(name: str, x: Sequence[float], y: Sequence[float | None], color: str, **style: t.Any) -> Row:
+def line(name: str, x: Sequence[float], y: Sequence[float | None], color: str, **style: object) -> Row:
     """Return a line trace with a gap at each None. ``style`` is added to Plotly's ``line`` attribute."""
     shown = [None if value is None else round(value, 3) for value in y]
     trace: Row = {"type": "scatter", "mode": "lines", "name": label(name), "x": list(x), "y": shown}
@@ -79,28 +79,30 @@ def limit(name: str, value: float, color: str = RED) -> Row:
     }
 
 
-def axis(title: str, **more: t.Any) -> Row:
+def axis(title: str, **more: object) -> Row:
     """Return a Plotly axis with a title."""
     return {"title": {"text": title}, **more}
 
 
-def over_time(run: Run, data: list[Row], yaxis: Row, height: int = 270, **layout: t.Any) -> Row:
+def over_time(
+    run: Run, data: list[Row], yaxis: Row, height: int = 270, *, shapes: Sequence[Row] = (), **layout: object
+) -> Row:
     """Return a figure on the shared time axis, with steps, faults and write outages shaded.
 
     charts.js links the zoom of all figures that set ``meta.time``, and labels as many of ``meta.spans`` as fit.
     """
-    shapes, names = [], []
+    areas, names = [], []
     steps = [span for span in run.spans if span.kind == "step"]
     incidents = [span for span in run.spans if span.kind == "fault" or span.name == "no writes"]
     for index, span in enumerate([*incidents[:50], *steps[:150]]):
         area = {"type": "rect", "yref": "paper", "y0": 0, "y1": 1, "layer": "below", "line": {"width": 0}}
         area |= {"x0": round(span.start, 3), "x1": round(run.end if span.end is None else span.end, 3)}
         if span.kind == "step":
-            shapes.append(area | {"fillcolor": f"rgba(133,142,155,{0.16 if index % 2 else 0.09})"})
+            areas.append(area | {"fillcolor": f"rgba(133,142,155,{0.16 if index % 2 else 0.09})"})
         elif span.end is not None or span.kind != "fault":
-            shapes.append(area | {"fillcolor": "rgba(229,56,59,0.16)"})
+            areas.append(area | {"fillcolor": "rgba(229,56,59,0.16)"})
         if span.kind == "fault":
-            shapes.append(area | {"type": "line", "x1": area["x0"], "line": {"color": RED, "width": 1.5}})
+            areas.append(area | {"type": "line", "x1": area["x0"], "line": {"color": RED, "width": 1.5}})
         names.append({"name": label(span.name, 30), "x0": area["x0"], "x1": area["x1"], "kind": span.kind})
     return {
         "data": data,
@@ -112,6 +114,6 @@ def over_time(run: Run, data: list[Row], yaxis: Row, height: int = 270, **layout
             "yaxis": {"fixedrange": True, "rangemode": "tozero", **yaxis},
             "meta": {"time": True, "spans": names},
             **layout,
-            "shapes": shapes + layout.get("shapes", []),
+            "shapes": [*areas, *shapes],
         },
     }

@@ -162,7 +162,7 @@ def _changes(levels: Points, until: float) -> Points:
     return [(at, level - before) for (_at, before), (at, level) in itertools.pairwise(kept)]
 
 
-def _steps(name: str, points: Points, color: str, **style: t.Any) -> Row:
+def _steps(name: str, points: Points, color: str, **style: object) -> Row:
     return base.line(name, [round(at, 3) for at, _y in points], [y for _at, y in points], color, shape="hv", **style)
 
 

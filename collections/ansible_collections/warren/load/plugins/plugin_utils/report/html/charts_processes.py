@@ -154,7 +154,7 @@ def _by_node(
             if bands
             else "."
         ),
-        base.over_time(run, traces, axis, height, shapes=list(shapes)),
+        base.over_time(run, traces, axis, height, shapes=shapes),
         base.table(["Name", f"Peak ({unit})" if unit else "Peak", "At (s)"], rows),
     )
 

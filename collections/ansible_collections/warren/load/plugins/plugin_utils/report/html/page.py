@@ -24,6 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
 from ansible_collections.warren.load.plugins.module_utils.units import number
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import Objective, Report, content
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 from . import charts, plotly_js
 
@@ -41,7 +42,7 @@ _MIN_SPAN = 0.2  # of the middle value, so that a dot plot does not magnify tiny
 _JSON_ESCAPES = str.maketrans({"<": "\\u003c"})  # only "<" can end a script element
 
 
-def render(document: dict[str, t.Any], folder: Path) -> bytes:
+def render(document: Results, folder: Path) -> bytes:
     """Return the page of the run whose samples are in ``folder``."""
     return report_page(dataclasses.replace(content(document), charts=charts.charts(document, folder)), folder)
 
@@ -112,7 +113,7 @@ def _policy(scripts: t.Sequence[str]) -> str:
     )
 
 
-def _map_strings(value: t.Any, change: t.Callable[[str], str]) -> t.Any:
+def _map_strings(value: object, change: t.Callable[[str], str]) -> object:
     """Return a copy of JSON data with ``change`` applied to each string value."""
     if isinstance(value, dict):
         return {key: _map_strings(entry, change) for key, entry in value.items()}

@@ -24,6 +24,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 from ansible_collections.warren.load.plugins.plugin_utils.results.timeline import offsets
 
 if t.TYPE_CHECKING:
@@ -65,7 +66,7 @@ class Span(t.NamedTuple):
     end: float | None
 
 
-def finite(text: t.Any) -> float:
+def finite(text: str | float) -> float:
     """Convert to float, and raise ValueError for NaN and infinity too."""
     value = float(text)
     if not math.isfinite(value):
@@ -103,7 +104,7 @@ def rows(path: Path, *columns: str) -> Iterator[list[str]]:
 class Run:
     """A stored run. Each file is read once, on first use."""
 
-    def __init__(self, document: Row, folder: Path) -> None:
+    def __init__(self, document: Results, folder: Path) -> None:
         self.document = document
         self.folder = folder
 

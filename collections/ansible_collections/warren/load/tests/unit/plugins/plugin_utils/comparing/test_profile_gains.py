@@ -85,9 +85,9 @@ def write_run(folder, program, source, calls=300, seconds=30, cpu_seconds=None, 
             row = {"process": process, "kind": kind, "pid": 7, "moment": moment, "profile": name, "file": file}
             rows.append({**row, "began": began, "seconds": cpu_seconds if name == "cpu" else 0.1})
     latency = {"started": 1000 + seconds / 2, "ended": 1000 + seconds}
-    (folder / "results.json").write_text(
-        json.dumps({"measurements": {"latency": latency, "profiles": {"captures": rows}}})
-    )
+    document = {"schema": 1, "run": {}, "environment": {}, "findings": [], "judgement": {"objectives": []}}
+    document["measurements"] = {"latency": latency, "profiles": {"captures": rows}}
+    (folder / "results.json").write_text(json.dumps(document))
     return folder
 
 
@@ -239,7 +239,8 @@ def test_cpu_profiles_that_miss_the_latency_step_are_left_out(runs):
     [
         (lambda run: (run / "results.json").unlink(), "results.json is missing or damaged"),
         (lambda run: (run / "results.json").write_text("{"), "results.json is missing or damaged"),
-        (lambda run: (run / "results.json").write_text("[]"), "no profiles were taken"),
+        (lambda run: (run / "results.json").write_text("[]"), "results.json is missing or damaged"),
+        (lambda run: edit(run, lambda it: captures(it).clear()), "no profiles were taken"),
         (lambda run: (run / "profiles/manager-1-load-cpu.pb.gz").unlink(), "load-cpu.pb.gz is missing or damaged"),
         (lambda run: (run / "profiles/manager-1-after-allocs.pb.gz").write_text("x"), "allocs.pb.gz is missing or"),
         (lambda run: (run / "samples/latency-samples.csv.gz").write_text("x"), "samples.csv.gz is damaged"),
