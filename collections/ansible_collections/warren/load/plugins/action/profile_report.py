@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Say what the profiles of all hosts show. Documented in plugins/modules/profile_report.py."""
+"""Analyse the profiles of all hosts. Documented in plugins/modules/profile_report.py."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
 
     def act(self, options: Mapping[str, object], task_vars: dict[str, object]) -> dict[str, object]:
-        """Read, draw, write, print."""
+        """Write the profiles' index and flame graphs, and print a summary."""
         if self._task.check_mode:
             return {"changed": False, "skipped": True}
         given = t.cast("_Options", options)
@@ -68,7 +68,7 @@ class ActionModule(ControllerAction):
 
 
 def _folders(earlier: str, folder: Path) -> list[Path]:
-    """Where earlier profiles may lie: a folder of them, or one of results, whose runs and captures have some."""
+    """Return the folders that may hold earlier profiles. ``earlier`` is a profiles folder or a results directory."""
     if not earlier:
         return []
     base = Path(earlier).expanduser()

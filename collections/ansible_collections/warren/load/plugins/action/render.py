@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Regenerate the reports of a run, or make those of a killed one. Documented in plugins/modules/render.py."""
+"""Regenerate a run's reports, or create them for a killed run. Documented in plugins/modules/render.py."""
 
 from __future__ import annotations
 
@@ -27,15 +27,15 @@ class ActionModule(ReportAction):
     of_killed = True
 
     def act(self, options: Mapping[str, object], task_vars: dict[str, object]) -> dict[str, object]:
-        """Read, render, write, print. A run that failed its objectives is no failed task."""
+        """Write the run's reports and print its summary. Missed objectives do not fail the task."""
         home = str(options["results_dir"] or results_home())
         killed = unfinished.find(Path(home), str(options["run"]))
         if killed:
-            return self._of_killed(killed, task_vars)
+            return self._report_killed_run(killed, task_vars)
         path = find_run(home, str(options["run"]))
         document = load(path)
         with whole(path):
-            # That of the run itself knows more: which tasks failed, and which hosts were away.
+            # Keep the run's original junit.xml, which also lists failed tasks and unreachable hosts.
             made = reports.files(document, path.parent, junit=not (path.parent / "junit.xml").exists())
         files = [] if self._task.check_mode else list(reports.write_all(path.parent, made, write))
         with whole(path):
@@ -51,8 +51,8 @@ class ActionModule(ReportAction):
             "warnings": [MISSING] if MISSING else [],
         }
 
-    def _of_killed(self, folder: Path, task_vars: dict[str, object]) -> dict[str, object]:
-        """Report what is left of it: its journal and samples are fetched from the generator once more."""
+    def _report_killed_run(self, folder: Path, task_vars: dict[str, object]) -> dict[str, object]:
+        """Fetch a killed run's journal and samples from the generator, and write its results and reports."""
         missing = []
         if not self._task.check_mode:
             work_dir = unfinished.told(folder)["work_dir"]

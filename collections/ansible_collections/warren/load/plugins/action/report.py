@@ -47,14 +47,14 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
     write,
 )
 
-WANTED = ("journal.jsonl", "-samples.csv", "-samples.csv.gz")  # ends of names of what phases leave
+WANTED = ("journal.jsonl", "-samples.csv", "-samples.csv.gz")  # suffixes of the files to fetch from the generator
 
 
 class ActionModule(ControllerAction):
     _requires_connection = True
     spec = documented_spec(__name__)
     of_killed = False
-    """Whether the run was killed, so that what was kept of it is wanted for another report."""
+    """Whether a killed run is being reported. Its begun.json is then kept, so that it can be reported again."""
 
     def act(self, options: Mapping[str, object], task_vars: dict[str, object]) -> dict[str, object]:
         return self.report(t.cast("ReportOptions", options), task_vars)
@@ -71,7 +71,7 @@ class ActionModule(ControllerAction):
         if not self._task.check_mode:
             prepare(folder)
             missing = self._fetch(options["work_dir"], folder / "samples")
-            options["files"], damaged = _kept(folder / "samples", secrets)
+            options["files"], damaged = _mask_samples(folder / "samples", secrets)
             options["files"] += [f"profiles/{path.name}" for path in sorted((folder / "profiles").glob("*"))]
             missing += _write_records(options["records"], folder / "steps", secrets)
             options["findings"] = [*options["findings"], *missing, *damaged]
@@ -79,17 +79,17 @@ class ActionModule(ControllerAction):
         junit = self.of_killed or not callback_writes()
         files: list[str] = []
         if not self._task.check_mode:
-            files, problem = _written(document, folder, junit=junit)
+            files, problem = _write_reports(document, folder, junit=junit)
             if not (problem or self.of_killed):
                 unfinished.end(folder)
         if problem:
-            # A run whose results are not all there is none that passed, and says so.
+            # A run must not pass if its results could not all be written, so add a failed phase and write them again.
             options["phases"] = [
                 *options["phases"],
                 {"name": "report", "status": "failed", "duration": None, "error": problem},
             ]
             document = assemble(options, secrets)
-            files, _again = _written(document, folder, junit=junit)
+            files, _again = _write_reports(document, folder, junit=junit)
         try:
             if "junit.xml" in files and not self.of_killed and (newest := pending_junit.path_of(task_vars)):
                 write(newest, (folder / "junit.xml").read_bytes())
@@ -114,7 +114,9 @@ class ActionModule(ControllerAction):
         return {**result, "failed": True, "msg": problem} if problem else result
 
     def _command(self) -> dict[str, object]:
-        """What ansible-playbook was called with; empty under another program."""
+        """Return the playbooks, inventory and settings given to ansible-playbook, or {} if another program runs the
+        task.
+        """
         playbooks = context.CLIARGS.get("args")
         if not isinstance(playbooks, (list, tuple)) or not playbooks:
             return {}
@@ -125,7 +127,7 @@ class ActionModule(ControllerAction):
         }
 
     def _fetch(self, work_dir: str | None, folder: Path, wanted: tuple[str, ...] = WANTED) -> list[str]:
-        """Copy samples and journal from the generator. Returns a sentence about each thing that did not come."""
+        """Copy the samples and the journal from the generator. Return a message if that failed."""
         if not work_dir:
             return []
         shell = self._connection._shell
@@ -137,12 +139,12 @@ class ActionModule(ControllerAction):
                 return [f"Samples and journal were not fetched: {work_dir} cannot be read on the generator."]
             folder.mkdir(exist_ok=True)
             listed = str(listing["stdout"]).splitlines()
-            # A host may list anything.
+            # Do not trust the file names that a remote host lists.
             names = [name for name in listed if name.endswith(wanted) and state_folder.NAME.fullmatch(name)]
             for name in names:
                 fetch(self, shell.join_path(work_dir, name), folder / name)
                 other = name.removesuffix(".gz") if name.endswith(".gz") else f"{name}.gz"
-                if other not in names:  # from a report of the same run when it had been killed, before it went on
+                if other not in names:  # remove a stale copy that was fetched before the run was resumed
                     (folder / other).unlink(missing_ok=True)
         except (AnsibleError, OSError) as error:
             reason = " ".join(str(error).split())
@@ -150,11 +152,11 @@ class ActionModule(ControllerAction):
         return []
 
 
-def _written(document: Results, folder: Path, *, junit: bool) -> tuple[list[str], str]:
-    """Write results.json and all reports. Returns what is there then, and why it is not all."""
+def _write_reports(document: Results, folder: Path, *, junit: bool) -> tuple[list[str], str]:
+    """Write results.json and all reports. Return the names of the files written, and an error message or ""."""
     files: list[str] = []
     try:
-        # The document first: it is what all else can be made from.
+        # Write results.json first, because all reports can be regenerated from it.
         write(folder / "results.json", encode(document))
         files.append("results.json")
         point_latest(folder)
@@ -167,7 +169,7 @@ def _written(document: Results, folder: Path, *, junit: bool) -> tuple[list[str]
 
 
 def _write_records(records: Mapping[str, Record], folder: Path, secrets: Secrets) -> list[str]:
-    """Write what each step returned. Returns a sentence if that failed."""
+    """Write each step's record to its own file. Return a message if that failed."""
     try:
         for key in filter(state_folder.NAME.fullmatch, records):
             prepare(folder)
@@ -177,12 +179,12 @@ def _write_records(records: Mapping[str, Record], folder: Path, secrets: Secrets
     return []
 
 
-def _kept(folder: Path, secrets: Secrets) -> tuple[list[str], list[str]]:
-    """Take secrets out of all samples, whoever fetched them. Returns what is there, and sentences about what is not."""
+def _mask_samples(folder: Path, secrets: Secrets) -> tuple[list[str], list[str]]:
+    """Mask the secrets in all samples files. Return the files that were kept, and a note on each other file."""
     kept: list[str] = []
     notes: list[str] = []
     for path in sorted(folder.iterdir()) if folder.is_dir() else []:
-        why = _made_clear(path, secrets)
+        why = _mask_file(path, secrets)
         if why:
             notes.append(f"{path.name} {why}, and was not kept: it remains in the run's folder on its host.")
         else:
@@ -190,8 +192,8 @@ def _kept(folder: Path, secrets: Secrets) -> tuple[list[str], list[str]]:
     return kept, notes
 
 
-def _made_clear(path: Path, secrets: Secrets) -> str:
-    """Take secrets out of a file that was fetched. Where it cannot be read it is removed, and this says why."""
+def _mask_file(path: Path, secrets: Secrets) -> str:
+    """Mask the secrets in a fetched file. If the file cannot be read, delete it and return the reason."""
     try:
         content = untrusted.read_file(path, SAMPLES)
         without = cleared(path.name, content, secrets)
@@ -204,7 +206,7 @@ def _made_clear(path: Path, secrets: Secrets) -> str:
 
 
 def _controller() -> Controller:
-    """What the results were written on."""
+    """Describe the controller, for the results' ``environment``."""
     return {
         "host": platform.node(),
         "system": platform.platform(),

@@ -32,7 +32,7 @@ from . import probe_services, timing
 from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
 from .load import Batch, Load
 
-MOST_TICKS = 20  # of the scheduler that a table shows
+MOST_TICKS = 20  # the maximum number of scheduler ticks in the report's table
 
 
 def _scheduler_section(document: Results) -> Iterator[Entry]:
@@ -78,7 +78,9 @@ def _scheduler_section(document: Results) -> Iterator[Entry]:
 
 
 def _nodes(placed: dict[str, int], most: int = 3) -> str:
-    """``worker-1 480, worker-2 20 and 3 more``, the fullest first; the number only where there are several."""
+    """Format container counts by node, fullest first: ``worker-1 480, worker-2 20 and 3 more``. A single node has no
+    count.
+    """
     names = sorted(placed, key=lambda name: (-placed[name], name))
     if len(names) == 1:
         return clean(names[0])
@@ -128,7 +130,7 @@ class Await(Phase):
         return options["containers"]
 
     def describe(self, options: Options) -> Lines:
-        if options["phases"] == ["create", self.name]:  # such a run is about the scheduler
+        if options["phases"] == ["create", self.name]:  # a run with only these steps tests the scheduler
             yield from _describe_burst(options)
         yield from probe_services.describe(options, spread=False)
 

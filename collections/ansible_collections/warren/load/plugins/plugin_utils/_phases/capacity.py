@@ -49,8 +49,8 @@ from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
 from .folding import Folding
 from .load import Demand, Load, SettingsError
 
-OVERRUN = 180.0  # seconds after the budget, for calls that are under way and for stopping the added nodes
-MEMORY_SHARE = 0.8  # of a real worker's free memory that containers may take
+OVERRUN = 180.0  # seconds allowed beyond the budget, to finish calls in flight and stop the added nodes
+MEMORY_SHARE = 0.8  # the fraction of a real worker's free memory that containers may use
 MEGABYTE = 1 << 20
 PEAKS = ("manager_rss_max", "worker_rss_max")
 NAMES = {
@@ -185,7 +185,7 @@ class Capacity(Phase):
 def with_samples(
     measurements: Measurements, resources: Measurements, clocks: Mapping[str, tuple[float, float]]
 ) -> Measurements:
-    """Complete the sizes of a search with what the samplers saw on other hosts. Return the changed measurements."""
+    """Add what the samplers on other hosts saw to each size of a search. Return the changed measurements."""
     if "sizes" not in (search := tree_at(measurements, "capacity")):
         return {}
     waits = of_managers(resources, clocks).values()
@@ -221,7 +221,7 @@ def with_samples(
 
 
 def _excused(failure: Failure, starved: float) -> Failure:
-    """A failure of workers is not Warren's if hollow workers waited for a CPU for that share of the time."""
+    """Blame a worker failure on the hollow workers, not Warren, if their CPU wait (``starved``) reached STARVED."""
     if starved < STARVED or failure["of"] != WARREN or failure["cause"] not in OF_WORKERS:
         return failure
     evidence = f"{failure['evidence']}, while hollow workers waited {min(1.0, starved):.0%} of the time for a CPU"
@@ -231,7 +231,7 @@ def _excused(failure: Failure, starved: float) -> Failure:
 def _within(
     resources: Measurements, name: str, window: tuple[float, float], clocks: Mapping[str, tuple[float, float]]
 ) -> Iterator[list[tuple[float, float]]]:
-    """The readings of a series within a window of the generator's clock, for each manager that has some."""
+    """Yield each manager's readings of a counter within a window of the generator's clock."""
     for manager in rows_at(resources, "managers"):
         ahead, within = clocks.get(text_at(manager, "host"), (0.0, 0.0))
         start, end = (moment + (ahead if abs(ahead) > within else 0.0) for moment in window)
@@ -241,7 +241,7 @@ def _within(
 
 
 def outcome(row: Measurements) -> str:
-    """What became of a size, in a few words."""
+    """Summarise a size's outcome for the table, such as ``holds`` or ``fails: memory``."""
     if not row["failures"]:
         return "recovered" if row["recovery"] else "holds"
     root = ranked(row)[0]

@@ -51,7 +51,7 @@ def _rates_section(document: Results) -> Iterator[Entry]:
 
 
 def _generators_section(document: Results) -> Iterator[Entry]:
-    """What each generator sent of a shared schedule."""
+    """Yield a table of what each generator sent, if several shared the schedule of calls."""
     rows = rows_at(document["measurements"], "latency.generators")
     if not rows:
         return
@@ -71,7 +71,7 @@ def _generator(row: Measurements) -> tuple[str, ...]:
 
 
 def _paths(statistic: str) -> tuple[str, ...]:
-    """A closed loop has only the service time."""
+    """Return the paths of a latency statistic: the response time, or else the service time, as in a closed loop."""
     return f"latency.response_time.{statistic}", f"latency.service_time.{statistic}"
 
 

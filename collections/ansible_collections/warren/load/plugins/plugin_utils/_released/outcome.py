@@ -24,7 +24,7 @@ def outcome(
     resources: Told | None = None,
     hollow: Told | None = None,
 ) -> Outcome:
-    """``{measurements, audit, phases, problems}`` from what the modules returned, by phase. See outcome.yml."""
+    """Return ``{measurements, audit, phases, problems}`` for the modules' results, given by phase. See outcome.yml."""
     steps = built_in_steps(scenario)
     records = t.cast("dict[str, Record]", {name: dict(result) for name, result in results.items()})
     found = fold(
@@ -33,7 +33,7 @@ def outcome(
         broken or {},
         Observations(resources=dict(resources or {}), hollow=dict(hollow or {})),
     )
-    for name, result in records.items():  # also of phases that the scenario does not have
+    for name, result in records.items():  # add the phases that are not part of the scenario
         if "measurements" in result and name not in found["measurements"]:
             found["measurements"][name] = result["measurements"]
             found["audit"] |= result.get("audit") or {}

@@ -33,7 +33,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import (
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import SCHEMA, bounded, moment, plain, run_id
 from ansible_collections.warren.load.plugins.plugin_utils.results.timeline import timeline
 
-METHOD = 2  # of measuring: raise it when a value changes its meaning. Results without run.method have method 1.
+# The version of the measuring method: raise it when a value changes its meaning. Results without it have method 1.
+METHOD = 2
 
 
 class JudgeResult(t.TypedDict, total=False):
@@ -62,7 +63,7 @@ class ReportOptions(t.TypedDict):
 
 
 def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Results:
-    """The results document, from the arguments of the module ``report``: plain JSON data without ``secrets``."""
+    """Build the content of results.json from the ``report`` module's arguments, with ``secrets`` masked."""
     run = dict(options["run"])
     run["id"] = run_id(run)
     started, finished = moment(run.get("started")), moment(run.get("finished"))
@@ -84,7 +85,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
         for phase in options["phases"]
         if phase.get("status") == "failed"
     }
-    # A phase that ran out of time on starved hosts is no error, provided that an objective says so.
+    # A phase that timed out on starved hosts is not an error, provided that an objective is invalid for that reason.
     notes = {entry.get("note") for entry in judgements if entry["verdict"] == "invalid"}
     starved = {name: why for name, why in cpu_shortage.by_phase(measurements).items() if why in notes}
     broken = {name: error for name, error in broken.items() if name not in starved}
@@ -106,7 +107,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
         "judgement": {**concluded, "objectives": judgements},
         "files": list(options.get("files") or []),
     }
-    secrets = _present(secrets, [raw, options["findings"]])
+    secrets = _secrets_in(secrets, [raw, options["findings"]])
     document = t.cast("Results", plain(raw, secrets=secrets))
     findings: list[FindingRow] = [
         {"id": found.id, "severity": found.severity, "sentence": found.sentence, "because": found.because}
@@ -133,8 +134,8 @@ def _clock_set_back(seconds: float) -> FindingRow:
     }
 
 
-def _present(secrets: Secrets, value: object) -> Secrets:
-    """Those secrets that are somewhere in ``value``, which is told faster of all of it than of each text."""
+def _secrets_in(secrets: Secrets, value: object) -> Secrets:
+    """Return only the secrets that occur in ``value``. One search of the whole value is faster than one per text."""
     try:
         return secrets.found_in(json.dumps(value, ensure_ascii=False, default=str))
     except (TypeError, ValueError):
@@ -151,5 +152,5 @@ def _timeline(measurements: Measurements, started: datetime.datetime | None) -> 
 
 
 def _reason(judged: JudgeResult) -> str:
-    """Why there is no judgement: what the module said, if it ran and failed."""
+    """Return why there is no judgement: the judge's error message, or that the run ended before judging."""
     return " ".join(str(judged.get("msg") or "the run ended before its objectives could be judged").split())

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Fold the records of a run's steps into its results, whether it finished, was killed or was resumed. Pure.
+"""Fold the records of a run's steps into its results, whether the run finished, was killed or was resumed.
 
 PRIVATE to the collection.
 """
@@ -32,7 +32,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import M
 from ansible_collections.warren.load.plugins.plugin_utils.results.overall_figures import with_probes
 from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import over_rounds
 
-BEFORE = ("lock", "bring-up", "preflight", "plan")  # what a run passes before its steps, in this order
+BEFORE = ("lock", "bring-up", "preflight", "plan")  # the stages that precede a run's steps, in order
 
 
 def fold(
@@ -41,10 +41,10 @@ def fold(
     broken: Mapping[str, str],
     seen: Observations | None = None,
 ) -> Outcome:
-    """``{measurements, audit, phases, problems}`` for the judge and the report.
+    """Combine the steps' records and the observations into the input for the judge and the report.
 
-    ``records``: the result of each step by its key, and those of preflight and cleanup. A step that was not reached
-    has none. ``broken``: error messages by the id of a step, or by whatever else failed, such as bring-up.
+    ``records`` has the result of each step by its key, and those of preflight and cleanup. A step that was not reached
+    has no record. ``broken`` has error messages by step id, or by the name of a failed stage such as bring-up.
     """
     seen = seen or Observations()
     results = by_phase(steps, records)
@@ -105,7 +105,9 @@ def fold(
 
 
 def by_phase(steps: Sequence[StepOutline], records: Mapping[str, Record]) -> dict[str, Record]:
-    """One result for each phase with a module: its steps merged if the phase says how, or else the last one."""
+    """Return one record for each phase with a module: its steps merged if the phase is ``merged``, or else its last
+    step.
+    """
     results = {"preflight": records.get("preflight", {})}
     for name in dict.fromkeys(step["phase"] for step in steps if phase_of(step).module):
         merge = PHASES[name].merged

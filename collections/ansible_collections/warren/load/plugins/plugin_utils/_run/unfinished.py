@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A run that was killed before its results were written: what is known of it, for a report that says so.
+"""Reconstruct the results of a run that was killed before it could write them.
 
-Its plan leaves begun.json in the folder of its results, which goes once they are written. What its phases returned is
-in the journal on the generator, and the calls of the one that was under way are in its samples.
+Every run writes begun.json to its results folder when it starts, and removes the file once the results are written. The
+records of finished steps are in the journal on the generator, and the calls of the interrupted step are in its samples.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ from .assembly import ReportOptions
 from .fold import fold
 
 BEGUN = "begun.json"
-STATUS = "status.json"  # of the engine that was killed
+STATUS = "status.json"  # the last progress report of the killed engine
 
 Document = dict[str, object]
 
@@ -64,7 +64,7 @@ class Begun(t.TypedDict):
 
 
 def begin(folder: Path, told: t.Mapping[str, object]) -> None:
-    """Keep what a report needs to know: ``run``, ``marks``, ``plan``, ``steps``, ``work_dir``. Raises ResultsError."""
+    """Write begun.json with the given ``run``, ``marks``, ``plan``, ``steps`` and ``work_dir``. Raises ResultsError."""
     pid = playbook_pid()
     owner = {"machine": process_table.machine(), "pid": pid, "start": process_table.start_time(pid)}
     prepare(folder)
@@ -72,35 +72,35 @@ def begin(folder: Path, told: t.Mapping[str, object]) -> None:
 
 
 def outline(steps: t.Iterable[StepOutline]) -> list[dict[str, object]]:
-    """What ``steps`` of begin() has to hold of each step."""
+    """Reduce each step to the keys that begun.json stores."""
     return [{name: value for name, value in step.items() if name in StepOutline.__annotations__} for step in steps]
 
 
 def end(folder: Path) -> None:
-    """The run has its results."""
+    """Remove begun.json, because the run's results have been written."""
     (folder / BEGUN).unlink(missing_ok=True)
 
 
 def find(home: Path, wanted: str) -> Path | None:
-    """The folder of the killed run that is meant; None for one with results. ResultsError for one that goes on.
+    """Return the folder of the killed run that ``wanted`` names, or None if it does not name a killed run.
 
-    ``latest`` is a killed run where none has begun after it.
+    ``latest`` names a killed run only if no later run has results. Raises ResultsError if the run is still active.
     """
     if wanted == "latest" and not (home / "latest").exists():
         begun = sorted(path.parent for path in home.glob(f"*/{BEGUN}") if state_folder.NAME.fullmatch(path.parent.name))
-        ended = [folder for folder in begun if not _goes_on(folder)]
+        ended = [folder for folder in begun if not _is_running(folder)]
         newest = max((path.parent.name for path in home.glob("*/results.json")), default="")
         return ended[-1] if ended and ended[-1].name >= newest else None
     folder = Path(os.path.expanduser(wanted)) if "/" in wanted else home / wanted
     if not (folder / BEGUN).is_file():
         return None
-    if _goes_on(folder):
+    if _is_running(folder):
         raise ResultsError(f"Run {folder.resolve().name} is still running: wait until it ends.")
     return folder.resolve()
 
 
 def told(folder: Path) -> Begun:
-    """What begin() kept. Raises ResultsError."""
+    """Read a run's begun.json. Raises ResultsError."""
     path = folder / BEGUN
     try:
         found = untrusted.clean(untrusted.load_json(untrusted.read_file(path), str(path)))
@@ -109,7 +109,7 @@ def told(folder: Path) -> Begun:
         raise ResultsError(f"{path} is damaged ({error}): no further data on this run is available.") from error
 
 
-def _goes_on(folder: Path) -> bool:
+def _is_running(folder: Path) -> bool:
     owner = told(folder).get("owner")
     if not owner or "machine" not in owner:
         return False
@@ -117,21 +117,21 @@ def _goes_on(folder: Path) -> bool:
 
 
 def options(folder: Path) -> ReportOptions:
-    """The arguments of M(report) for a killed run whose journal and samples lie in ``folder``/samples."""
+    """Return the ``report`` module's arguments for a killed run whose journal and samples are in ``folder``/samples."""
     known = told(folder)
     run = known["run"]
     events = list(read(folder / "samples/journal.jsonl"))
     steps, records, began = _replay(known, events)
-    fault_over = _taken(folder / "samples" / FAULT_OVER)
+    fault_over = _read_and_delete(folder / "samples" / FAULT_OVER)
     ended = {key for key, result in records.items() if not result.get("stopped")}
     ended |= {one["key"] for one in steps if fault_over and phase_of(one).injects_fault}
     step = _interrupted(steps, began, ended)
     for one in (one for one in steps if one["key"] in began and one["key"] not in records):
-        if phase_of(one).merged:  # partial counts lack what merging them with those of earlier steps needs
+        if phase_of(one).merged:  # an interrupted step's partial counts cannot be merged with those of earlier steps
             one["merged"] = not any(other["phase"] == one["phase"] and other["key"] in records for other in steps)
         if part := phase_of(one).salvage(Interrupted(one["key"], events[began[one["key"]] :], folder / "samples")):
             records[one["key"]] = {"measurements": part}
-    status = _taken(folder / "samples" / STATUS)
+    status = _read_and_delete(folder / "samples" / STATUS)
     last = max(filter(None, [value_at(status, "updated"), *(value_at(event, "t") for event in events)]), default=None)
     killed = f"the run was killed in phase {step['id']}"
     if status.get("phase") == step["phase"] and step["key"] in began:
@@ -152,7 +152,7 @@ def options(folder: Path) -> ReportOptions:
 
 
 def _replay(known: Begun, events: t.Sequence[Document]) -> tuple[list[StepOutline], dict[str, Record], dict[str, int]]:
-    """The run's steps, the last result of each, and the position of the event with which each last began."""
+    """Return the run's steps, each step's last record, and the journal position at which each step last started."""
     marks = [(place, event) for place, event in enumerate(events) if event.get("event") in (BEGINS, ENDED)]
     # Older releases kept no steps, and named only the phase in the journal. Then each create starts a round.
     starts = {place for place, event in marks if (event["phase"], event["event"]) == (Create.name, BEGINS)}
@@ -166,14 +166,14 @@ def _replay(known: Begun, events: t.Sequence[Document]) -> tuple[list[StepOutlin
         key = str(event.get("step") or (f"{event['phase']}-{rounds}" if repeated else event["phase"]))
         if event["event"] == BEGINS:
             began[key] = place
-            records.pop(key, None)  # the run was killed in it before, and resumed
+            records.pop(key, None)  # a resumed run repeats the step in which it was killed
         elif isinstance(event.get("result"), dict):
             records[key] = t.cast("Record", event["result"])
     return [step.copy() for step in steps], records, began
 
 
 def _interrupted(steps: t.Sequence[StepOutline], began: t.Container[str], ended: t.Container[str]) -> StepOutline:
-    """The step that was running. An engine that loses its playbook ends early, so its step has not ``ended``."""
+    """Return the step that the kill interrupted. ``ended`` omits steps that stopped because the playbook died."""
     if "cleanup" in began:
         return _stage("judge" if "cleanup" in ended else "cleanup")
     last = max((place for place, step in enumerate(steps) if step["key"] in began and not step["beside"]), default=0)
@@ -182,12 +182,12 @@ def _interrupted(steps: t.Sequence[StepOutline], began: t.Container[str], ended:
 
 
 def _stage(name: str) -> StepOutline:
-    """Stand in for a step where the run was killed after its last one."""
+    """Return a placeholder step for a stage after the last step, such as the cleanup."""
     return {"key": name, "id": name, "phase": name, "beside": "", "merged": False, "separate": False}
 
 
-def _taken(path: Path) -> Document:
-    """What a file says that is not kept among the results."""
+def _read_and_delete(path: Path) -> Document:
+    """Read a JSON object from a file and delete the file. Return {} if it is missing or damaged."""
     try:
         found = untrusted.clean(untrusted.load_json(untrusted.read_file(path)))
         path.unlink()

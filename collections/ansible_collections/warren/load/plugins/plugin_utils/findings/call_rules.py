@@ -41,7 +41,8 @@ TIMERS = (
     (METRICS_TICK, "the metrics collector"),
     (HEALTH_CHECK, "container health checks"),
 )
-SLOW_READ, TIMES_SLOWER = 50.0, 5.0  # ms, and factor over the latency phase, from which reads during writes are slow
+# Reads during writes are slow if they exceed both this many ms and this multiple of the idle latency.
+SLOW_READ, TIMES_SLOWER = 50.0, 5.0
 _OMISSION = "A closed loop sends fewer calls while the server stalls, which hides the stall (coordinated omission)."
 
 
@@ -115,7 +116,7 @@ def wrong_replies(evidence: Evidence) -> Iterator[Finding]:
 
 
 def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
-    """Lists that failed while services were created or deleted, or that were much slower then."""
+    """Report list calls that failed, or were much slower, while services were created or deleted."""
     idle = evidence.value("latency.response_time.p50")
     for phase, verb in (("create", "created"), ("settle", "deleted"), ("cleanup", "deleted")):
         calls, median = (
@@ -137,7 +138,7 @@ def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
 
 
 def floor(evidence: Evidence) -> Iterator[Finding]:
-    """A latency that is for the most part that of the generator's own host."""
+    """Warn if most of the measured latency comes from the generator's own host."""
     for name in ("p99", "p50"):
         alone = evidence.value(f"latency.calibration.response_time.{name}")
         response = evidence.value(f"latency.response_time.{name}")
@@ -152,7 +153,7 @@ def floor(evidence: Evidence) -> Iterator[Finding]:
 
 
 def regular_stalls(evidence: Evidence) -> Iterator[Finding]:
-    """Stalls that recur with a fixed period."""
+    """Report stalls that recur with a fixed period."""
     stalls = evidence.get("latency.stalls")
     if not isinstance(stalls, dict):
         return
@@ -168,7 +169,7 @@ def regular_stalls(evidence: Evidence) -> Iterator[Finding]:
 
 
 def _matching_timers(evidence: Evidence, period: float) -> str:
-    """Which timers have that period. That makes them suspects, and no more."""
+    """Return a sentence that names the Warren timers with the given period as possible causes."""
 
     def matches(other: float) -> bool:
         return abs(other - period) < 0.03 * period
@@ -205,7 +206,7 @@ def throughput(evidence: Evidence) -> Iterator[Finding]:
 
 
 def retried(evidence: Evidence) -> Iterator[Finding]:
-    """Calls that failed and were repeated; under a fault of ours that is to be expected."""
+    """Report calls that failed and were retried. This is only a note if the run injected a fault."""
     phases = {str(phase.get("name")): counts_at(phase, "retries") for phase in evidence.phases}
     counts = {name: sum(texts.values()) for name, texts in phases.items() if texts}
     if scrapes := sum(count_at(row, "scrapes_failed") or 0 for row in evidence.table("resources.sampler")):

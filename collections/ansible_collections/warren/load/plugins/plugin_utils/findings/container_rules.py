@@ -74,14 +74,14 @@ def running(evidence: Evidence) -> Iterator[Finding]:
         f"{int(at_end)} of {int(expected)} containers ran{after}{listed(states, 'the others')}",
         because,
     )
-    # Only a worker's log tells why a container does not start.
+    # Only a worker's log shows why a container does not start.
     complaints = {row.get("name"): lookup(row, "log.first_error") for row in evidence.processes("workers")}
     for name, line in [(name, line) for name, line in complaints.items() if line][:MOST_DEATHS]:
         yield Finding(f"not-running-{name}", "problem", f"First error logged by {name}: {line}")
 
 
 def containers_died(evidence: Evidence) -> Iterator[Finding]:
-    """What containerd saw, and Warren may not have said."""
+    """Report containers that died, and deaths that Warren failed to notice."""
     for row in evidence.table("containers.deaths")[:MOST_DEATHS]:
         how = "out of memory" if row["out_of_memory"] else f"with exit code {row['exit_code']}"
         how = "with an unknown exit code" if row["exit_code"] is None else how
@@ -137,7 +137,7 @@ def placement(evidence: Evidence) -> Iterator[Finding]:
 
 
 def _scheduler_period(evidence: Evidence) -> tuple[float, str]:
-    """The scheduler's period in s, and where that figure comes from."""
+    """Return the scheduler's period in seconds, and whether it was measured or assumed."""
     if measured := evidence.scheduler_period:
         return measured, "as measured"
     return SCHEDULER_TICK / evidence.clock_factor, "assumed"
@@ -168,7 +168,7 @@ def scheduling(evidence: Evidence) -> Iterator[Finding]:
 
 
 def burst(evidence: Evidence) -> Iterator[Finding]:
-    """How the scheduler took a burst of creates."""
+    """Report how the scheduler handled a burst of creates."""
     rows = evidence.table("await.scheduler.rows")
     if not only_scheduler(evidence.phases) or not rows:
         return

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is wrong with a cluster: the guide's Troubleshooting, and Warren's own traps that can be seen from outside.
+"""Diagnose a cluster with the guide's Troubleshooting steps, and check for Warren's known pitfalls.
 
-Pure: module `diagnose` hands everything in. PRIVATE to the collection.
+The ``diagnose`` module collects the data; these functions only evaluate it. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -17,20 +17,20 @@ from ansible_collections.warren.load.plugins.module_utils.units import many, som
 
 from .diagnosis_input import ClusterInfo, HostEvidence, Process, Sign
 
-BUSY = 90.0  # percent of a core from which on a manager may be the bottleneck
+BUSY = 90.0  # a manager that uses at least this percentage of a core may be the bottleneck
 DISK_LEFT = 1 << 30  # bytes below which a disk counts as full
-MEMORY = {"manager": 512 << 20, "worker": 256 << 20}  # the guide's critical limits
+MEMORY = {"manager": 512 << 20, "worker": 256 << 20}  # the guide's critical memory limits, in bytes
 HEARTBEAT = 30.0  # seconds without a heartbeat after which Warren marks a node down
-SKEW = 5.0  # s
-LOOP = 60.0  # seconds: of containers so young, MANY_ENDS that have ended are a crash loop
+SKEW = 5.0  # seconds that a heartbeat's timestamp may lie in the future
+LOOP = 60.0  # it is a crash loop if MANY_ENDS containers younger than this many seconds have ended
 MANY_ENDS = 3
-PILE = 10  # stopped containers of a host from which on they are worth a word
-FEW = 5  # names that are listed
+PILE = 10  # report a host with at least this many stopped containers
+FEW = 5  # the maximum number of names in a message
 
 
 @dataclasses.dataclass(frozen=True)
 class Finding:
-    """One thing that is wrong: what, how it is known, what to do; ``check`` names the check that found it."""
+    """A problem that ``check`` found: ``what`` is wrong, ``how`` that is known, and the ``remedy``."""
 
     check: str
     what: str
@@ -40,8 +40,7 @@ class Finding:
 
 @dataclasses.dataclass(frozen=True)
 class Picture:
-    """What is known. ``hosts``: what module `evidence` saw by host, with ``error`` for one that did not answer;
-    ``cluster``: what module `cluster_info` returned, or only ``msg``."""
+    """The data to diagnose: the ``evidence`` module's result for each host, and the result of ``cluster_info``."""
 
     managers: list[str]
     workers: list[str]
@@ -52,14 +51,14 @@ class Picture:
     provider: str = ""
 
     def rows(self, kind: str = "") -> t.Iterator[tuple[str, Process]]:
-        """(host, process) of all processes that were looked for, or of those of a kind."""
+        """Yield (host, process) for every expected process, or only for those of the given kind."""
         for host, seen in self.hosts.items():
             for row in seen.get("processes", []):
                 if not kind or row["kind"] == kind:
                     yield host, row
 
     def signs(self, name: str, kind: str = "") -> list[tuple[str, Sign]]:
-        """The logs that show a sign."""
+        """Return (process name, matching lines) for each log that shows the named symptom."""
         return [(row["name"], row["signs"][name]) for _host, row in self.rows(kind) if name in row.get("signs", {})]
 
 
@@ -70,10 +69,13 @@ def _names(names: t.Iterable[str]) -> str:
     return some(list(dict.fromkeys(names)), FEW)
 
 
-def _alike(check: str, known: t.Mapping[str, str], one: str, several: str, remedy: str) -> t.Iterator[Finding]:
-    """One finding on all that have the same trouble. ``known``: how it is known, by name.
+def _grouped_finding(
+    check: str, known: t.Mapping[str, str], one: str, several: str, remedy: str
+) -> t.Iterator[Finding]:
+    """Yield one finding for all subjects with the same problem. ``known`` maps each subject's name to the evidence.
 
-    ``{who}`` and ``{count}`` in the sentences ``one`` and ``several`` are for the names and for how many there are.
+    ``one`` and ``several`` are message templates, in which ``{who}`` stands for the names and ``{count}`` for their
+    number.
     """
     if not known:
         return
@@ -87,8 +89,8 @@ def _alike(check: str, known: t.Mapping[str, str], one: str, several: str, remed
     )
 
 
-def _last_words(row: Process) -> str:
-    """What the log of a process that ended shows last, or why nothing runs."""
+def _exit_evidence(row: Process) -> str:
+    """Return the last log lines of a process that has exited, or else the reason why it was not found."""
     words = " / ".join(row.get("last_words") or [])
     return (
         f"Last log line: {words}"
@@ -98,7 +100,7 @@ def _last_words(row: Process) -> str:
 
 
 def _quoted(sign: Sign) -> str:
-    """The last line that shows a sign, with its age."""
+    """Format the last log line that shows a symptom, with its age."""
     age = "age unknown" if sign.get("age") is None else f"at least {sign['age']:.0f} s ago"
     return f"{sign['last']} ({age})"
 
@@ -108,7 +110,7 @@ def _is_are(names: t.Sequence[str]) -> str:
 
 
 def hosts_answer(picture: Picture) -> t.Iterator[Finding]:
-    """The guide's "Manager VM not running"."""
+    """Check that all hosts can be reached (the guide's "Manager VM not running")."""
     silent = {host: seen["error"] for host, seen in picture.hosts.items() if seen.get("error")}
     if silent:
         first, reason = min(silent.items())
@@ -126,7 +128,7 @@ def hosts_answer(picture: Picture) -> t.Iterator[Finding]:
 
 
 def managers_run(picture: Picture) -> t.Iterator[Finding]:
-    """The guide's "Warren manager process not running", with the reasons that its log tells."""
+    """Check that the managers run (the guide's "Warren manager process not running"). Their logs give the cause."""
     stopped: dict[str, dict[str, str]] = {}
     for host, row in picture.rows("manager"):
         if row["pid"]:
@@ -147,14 +149,14 @@ def managers_run(picture: Picture) -> t.Iterator[Finding]:
                 "The manager's log has the stack trace. To create a new cluster, run cluster-down -e wipe=true, then "
                 "cluster-up"
             )
-        stopped.setdefault(remedy, {})[host] = _last_words(row)
+        stopped.setdefault(remedy, {})[host] = _exit_evidence(row)
     for remedy, known in stopped.items():
         several = "{count} managers are not running: {who}."
-        yield from _alike("managers", known, "The manager on {who} is not running.", several, f"{remedy}.")
+        yield from _grouped_finding("managers", known, "The manager on {who} is not running.", several, f"{remedy}.")
 
 
 def workers_run(picture: Picture) -> t.Iterator[Finding]:
-    """The guide's "No workers registered": processes, and what the cluster knows of them."""
+    """Check that the workers run and are registered (the guide's "No workers registered")."""
     dead = [host for host in picture.workers for _h, row in picture.rows() if _h == host and not row["pid"]]
     stopped: dict[str, dict[str, str]] = {}
     for name, row in ((host, row) for host, row in picture.rows() if host in dead and row["name"] in dead):
@@ -166,15 +168,15 @@ def workers_run(picture: Picture) -> t.Iterator[Finding]:
             remedy = "The worker has another cluster's certificates: run cluster-down -e wipe=true, then cluster-up"
         elif "not_leader" in signs:
             remedy = "The worker's manager is not the leader: run cluster-up to connect the worker to the leader"
-        stopped.setdefault(remedy, {})[name] = _last_words(row)
+        stopped.setdefault(remedy, {})[name] = _exit_evidence(row)
     for remedy, known in stopped.items():
         several = "{count} workers are not running: {who}."
-        yield from _alike("workers", known, "The worker on {who} is not running.", several, f"{remedy}.")
+        yield from _grouped_finding("workers", known, "The worker on {who} is not running.", several, f"{remedy}.")
     if "node_list" not in picture.cluster:
         return
     nodes = {node["name"]: node["status"] for node in picture.cluster["node_list"]}
     missing = [host for host in picture.workers if host not in nodes and host not in dead]
-    # Where others started Warren, its nodes can have other names than their hosts.
+    # In a cluster that this collection did not start, node names can differ from host names.
     renamed = [name for name, status in nodes.items() if status == "ready" and name not in picture.workers]
     if len(missing) > len(renamed):
         yield Finding(
@@ -194,7 +196,7 @@ def workers_run(picture: Picture) -> t.Iterator[Finding]:
 
 
 def leader_there(picture: Picture) -> t.Iterator[Finding]:
-    """The guide's "hangs during service creation": nobody commits."""
+    """Check that the cluster has a stable leader (the guide's "hangs during service creation")."""
     if picture.cluster.get("msg"):
         yield Finding(
             "leader",
@@ -222,7 +224,7 @@ def leader_there(picture: Picture) -> t.Iterator[Finding]:
             f"{len(answering)} of {len(managers)} managers answer; dead managers still count as Raft voters.",
             "Run cluster-up to rejoin them.",
         )
-    yield from _alike(
+    yield from _grouped_finding(
         "leader",
         {
             name: f"Logged {sign['count']} times: {_quoted(sign)}"
@@ -237,16 +239,16 @@ def leader_there(picture: Picture) -> t.Iterator[Finding]:
 
 
 def managers_keep_up(picture: Picture) -> t.Iterator[Finding]:
-    """The guide's "hangs during service creation": CPU, memory and disk."""
+    """Check the managers' CPU use and the hosts' disk space (the guide's "hangs during service creation")."""
     busy = {row["name"]: share for _host, row in picture.rows("manager") if (share := row.get("cpu_share"))}
-    yield from _alike(
+    yield from _grouped_finding(
         "load",
         {name: f"The process is using {used:.0f} % of a core." for name, used in busy.items() if used >= BUSY},
         "{who} is short of CPU.",
         "{count} managers are short of CPU: {who}.",
         "In v1.6.0 the scheduler's work grows with services times containers: use a smaller load or a faster CPU.",
     )
-    yield from _alike(
+    yield from _grouped_finding(
         "disk",
         {
             host: f"{free / (1 << 20):.0f} MB are left, and {seen.get('disk_used', 0):g} % are used."
@@ -257,7 +259,7 @@ def managers_keep_up(picture: Picture) -> t.Iterator[Finding]:
         "The disks of {count} hosts are nearly full: {who}.",
         "Raft stops when the disk is full: free some space. cluster-down -e wipe=true deletes Warren's data.",
     )
-    yield from _alike(
+    yield from _grouped_finding(
         "disk",
         {name: f"Its log: {_quoted(sign)}" for name, sign in picture.signs("disk")},
         "The disk of {who} was full.",
@@ -267,9 +269,9 @@ def managers_keep_up(picture: Picture) -> t.Iterator[Finding]:
 
 
 def memory_in_limits(picture: Picture) -> t.Iterator[Finding]:
-    """The guide's "High memory usage during test"."""
+    """Check each process's memory against the guide's limits ("High memory usage during test")."""
     for kind, limit in MEMORY.items():
-        yield from _alike(
+        yield from _grouped_finding(
             "memory",
             {
                 row["name"]: f"The process uses {rss / (1 << 20):.0f} MB."
@@ -283,7 +285,7 @@ def memory_in_limits(picture: Picture) -> t.Iterator[Finding]:
 
 
 def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
-    """The guide's "Services created but tasks not scheduled", and what keeps containers from running."""
+    """Check that containers are placed and keep running (the guide's "Services created but tasks not scheduled")."""
     cluster = picture.cluster
     if "node_list" not in cluster:
         return
@@ -342,8 +344,8 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
         ),
         ("start", "cannot start containers", "Test containerd and runc on the host with ctr run"),
     ):
-        # A line that names no container of a present service is an old one.
-        lines = [(name, told["last"], _age(told["last"], ended)) for name, told in picture.signs(sign)]
+        # Ignore log lines that name no container of an existing service: they are from earlier runs.
+        lines = [(name, observed["last"], _age(observed["last"], ended)) for name, observed in picture.signs(sign)]
         seen = [each for each in lines if each[2] is not None]
         if seen:
             explained = True
@@ -365,7 +367,7 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
             "image with ctr run.",
         )
     fine = {each["name"] for each in cluster["node_list"] if each not in late}
-    beats = [(name, told) for name, told in picture.signs("heartbeat") if name not in fine]
+    beats = [(name, observed) for name, observed in picture.signs("heartbeat") if name not in fine]
     if beats:
         yield Finding(
             "workers",
@@ -376,7 +378,7 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
 
 
 def _age(line: str, ended: dict[str, float]) -> float | None:
-    """How old the container is that a line of a log names, in s; None for one that Warren has no record of."""
+    """Return the age in seconds of the container that a log line names, or None if Warren has no record of it."""
     return next((age for container, age in ended.items() if container in line), None)
 
 
@@ -385,10 +387,10 @@ def _many(ended: dict[str, float]) -> str:
 
 
 def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
-    """What containerd runs on the workers' hosts, and what Warren says of it."""
+    """Check that the containers that containerd runs on the workers' hosts match Warren's records."""
     nodes = {node["name"]: node for node in picture.cluster.get("node_list", [])}
     seen = {host: one["containers"] for host, one in picture.hosts.items() if one.get("containers")}
-    yield from _alike(
+    yield from _grouped_finding(
         "containerd",
         {host: f"{one['silent']}." for host, one in seen.items() if one.get("silent")},
         "containerd on {who} does not answer.",
@@ -396,29 +398,29 @@ def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
         "Start containerd on the host. In v1.6.0 the worker keeps running without containerd, and reports stale "
         "container states.",
     )
-    yield from _alike(
+    yield from _grouped_finding(
         "containerd",
         {host: f"ctr printed: {one['unreadable']}" for host, one in seen.items() if one.get("unreadable")},
         "The output of ctr on {who} cannot be parsed.",
         "The output of ctr cannot be parsed on {count} hosts: {who}.",
         "Report this as a bug, with the output of ctr version.",
     )
-    told = {host: one for host, one in seen.items() if "running" in one}
-    yield from _alike(
+    observed = {host: one for host, one in seen.items() if "running" in one}
+    yield from _grouped_finding(
         "containers",
-        {host: f"containerd has {one['stopped']}." for host, one in told.items() if one["stopped"] >= PILE},
+        {host: f"containerd has {one['stopped']}." for host, one in observed.items() if one["stopped"] >= PILE},
         "Stopped containers pile up on {who}.",
         "Stopped containers pile up on {count} hosts: {who}.",
         "v1.6.0 never deletes a container that exited on its own. Many stopped containers suggest an image that exits "
         "early. The playbook `cleanup` removes the containers of load tests.",
     )
     unknown, missing = {}, {}
-    groups = [([host], [nodes[host]]) for host in sorted(told.keys() & nodes.keys())]
-    # Nodes can have other names than their hosts. Then only the sums can be compared.
-    if "node_list" in picture.cluster and (others := sorted(told.keys() - nodes.keys())):
+    groups = [([host], [nodes[host]]) for host in sorted(observed.keys() & nodes.keys())]
+    # If node names differ from host names, only the totals can be compared.
+    if "node_list" in picture.cluster and (others := sorted(observed.keys() - nodes.keys())):
         groups.append((others, [node for name, node in nodes.items() if name not in seen]))
     for hosts, theirs in groups:
-        runs = sum(told[host]["running"] for host in hosts)
+        runs = sum(observed[host]["running"] for host in hosts)
         reported, pending = (
             sum(node["containers"].get(state, 0) for node in theirs) for state in ("running", "pending")
         )
@@ -428,7 +430,7 @@ def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
             unknown[who] = how
         elif len(theirs) <= len(hosts) and any(node["held"] for node in theirs) and runs < reported:
             missing[who] = how
-    yield from _alike(
+    yield from _grouped_finding(
         "orphans",
         unknown,
         "{who} runs containers of which Warren has no record.",
@@ -436,7 +438,7 @@ def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
         "A worker forgets its containers when it restarts. The playbook `cleanup` removes the containers of load "
         "tests; add -e orphans=remove to remove all unknown containers.",
     )
-    yield from _alike(
+    yield from _grouped_finding(
         "containers",
         missing,
         "{who} runs fewer containers than Warren reports.",
@@ -447,9 +449,11 @@ def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
 
 
 def pages_there(picture: Picture) -> t.Iterator[Finding]:
-    """The guide's "Failed to capture profiles", and Warren's fixed ports."""
+    """Check the profiling and metrics ports (the guide's "Failed to capture profiles"), and that workers have
+    containerd.
+    """
     for kind, port in (("manager", 9090), ("worker", 6060)):
-        yield from _alike(
+        yield from _grouped_finding(
             "profiles",
             {
                 row["name"]: f"Result of a request from the same host: {row['page']}"
@@ -462,7 +466,7 @@ def pages_there(picture: Picture) -> t.Iterator[Finding]:
             "cluster-up sets that flag.",
         )
     managing = {host for host, _row in picture.rows("manager")}
-    yield from _alike(
+    yield from _grouped_finding(
         "ports",
         {
             host: "The process that listens on 127.0.0.1 is not the manager."
@@ -484,7 +488,7 @@ def pages_there(picture: Picture) -> t.Iterator[Finding]:
             )
 
 
-# What each must see, of what unseen() tells.
+# Each check by its title, with the kinds of data that it needs. See unseen().
 CHECKS: dict[str, tuple[Check, tuple[str, ...]]] = {
     "Hosts can be reached": (hosts_answer, ()),
     "Managers run": (managers_run, ("hosts",)),
@@ -499,12 +503,12 @@ CHECKS: dict[str, tuple[Check, tuple[str, ...]]] = {
 
 
 def diagnose(picture: Picture) -> dict[str, list[Finding]]:
-    """The findings of each check, by its name."""
+    """Run all checks, and return their findings by the check's title."""
     return {name: list(check(picture)) for name, (check, _needs) in CHECKS.items()}
 
 
 def unseen(picture: Picture) -> dict[str, str]:
-    """Why ``hosts``, ``processes`` or the ``cluster`` could not be looked at, for those that could not."""
+    """Return the reason for each kind of data (``hosts``, ``processes``, ``cluster``) that could not be collected."""
     silent = [host for host, seen in picture.hosts.items() if seen.get("error")]
     ended = [row["name"] for _host, row in picture.rows() if not row["pid"]]
     found = {
@@ -516,7 +520,7 @@ def unseen(picture: Picture) -> dict[str, str]:
 
 
 def text(found: dict[str, list[Finding]], hidden: dict[str, str]) -> str:
-    """What a person reads of what diagnose() found, and of what was hidden from it, as unseen() tells."""
+    """Format the diagnosis for the terminal. ``found`` comes from diagnose(), and ``hidden`` from unseen()."""
     lines = []
     for name, findings in found.items():
         why = [hidden[need] for need in CHECKS[name][1] if need in hidden]
@@ -530,7 +534,7 @@ def text(found: dict[str, list[Finding]], hidden: dict[str, str]) -> str:
 
 
 def journals(picture: Picture) -> list[str]:
-    """A line for each service whose log was read in systemd's journal."""
+    """Return a line for each systemd service whose log was read from the journal."""
     readers: dict[str, list[str]] = {}
     for _host, row in picture.rows():
         if (log_file := row.get("log_file") or "").startswith(journald.PREFIX):

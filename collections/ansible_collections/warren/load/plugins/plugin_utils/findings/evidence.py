@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the rules of findings read, and what they yield."""
+"""The input and the output of the rules that produce findings."""
 
 from __future__ import annotations
 
@@ -26,14 +26,14 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
-MOST_DEATHS = 5  # hosts that are named
+MOST_DEATHS = 5  # the maximum number of hosts that are named in findings of one kind
 
 
 @dataclasses.dataclass(frozen=True)
 class Finding:
-    """``sentence`` is what was seen, ``because`` a possible reason or a remedy (or empty).
+    """An observation (``sentence``), with an optional possible cause or remedy (``because``).
 
-    What this run did not measure is worded as an assumption: "In v1.6.0 ...", "Check whether ...".
+    Anything that the run did not measure is worded as an assumption: "In v1.6.0 ...", "Check whether ...".
     """
 
     id: str
@@ -43,7 +43,7 @@ class Finding:
 
 
 def only_scheduler(phases: t.Iterable[t.Mapping[str, object]]) -> bool:
-    """Whether the steps of a run are a create and an await, so that it is about the scheduler."""
+    """Return whether the run's only steps are a create and an await, which makes it a test of the scheduler."""
     names = [str(phase.get("name")) for phase in phases]
     return names[names.index("create") :][:3] == ["create", "await", "cleanup"] if "create" in names else False
 
@@ -111,7 +111,7 @@ class Evidence:
 
 
 def listed(counts: dict[str, int], what: str = "") -> str:
-    """`` (3 x no leader, 1 x timed out)``, at most three, or nothing."""
+    """Format up to three counts as a suffix such as `` (3 x no leader, 1 x timed out)``, or "" if there are none."""
     if not counts:
         return ""
     shown = [f"{count} {name}" if what else f"{count} x {name}" for name, count in list(counts.items())[:3]]

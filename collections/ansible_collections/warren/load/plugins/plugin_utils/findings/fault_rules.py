@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Findings about what a fault did to the cluster."""
+"""Findings about the effects of a fault on the cluster."""
 
 from __future__ import annotations
 
@@ -57,12 +57,13 @@ def outages(evidence: Evidence) -> Iterator[Finding]:
 
 
 def moved(evidence: Evidence) -> Iterator[Finding]:
-    """A leadership that nobody took away, and went all the same."""
+    """Warn about leader changes that the injected fault does not explain."""
     terms = evidence.table("probe.terms")
     was, rows = evidence.get("failover.was"), evidence.table("faults.faults")
     hit = min((require(one, "start") for one in rows if one.get("target") == was), default=0.0)
     before = [term for term in terms if not was or require(term, "start") <= hit]
-    parts = {"before the fault": before, "after the failover": terms[len(before) :]}  # between them the fault's move
+    # The change between these two parts is the one that the fault caused.
+    parts = {"before the fault": before, "after the failover": terms[len(before) :]}
     if not before or before[-1]["leader"] != was:
         parts = {"though the fault did not hit the leader": terms}
     for words, part in parts.items():
@@ -79,7 +80,7 @@ def moved(evidence: Evidence) -> Iterator[Finding]:
 
 
 def lost(evidence: Evidence) -> Iterator[Finding]:
-    """What a fault did to workers and their containers."""
+    """Report the workers and containers that a fault took down."""
     down, workers = evidence.count("loss.down"), evidence.counted("loss.workers", "worker")
     detection, restored = evidence.read("loss.detection"), evidence.value("loss.restored")
     hit = evidence.rows("loss.targets")

@@ -32,7 +32,7 @@ _WHY_DATABASE = "Leftover container records may explain the growth."
 
 
 def held(evidence: Evidence) -> Iterator[Finding]:
-    """What became of a load that was held."""
+    """Report missing containers and churn problems during the hold phase."""
     if short := evidence.count("hold.short_looks"):
         least = evidence.read("hold.running_least")
         sentence = f"In {short} of {evidence.counted('hold.looks', 'poll')}, some containers were not running"
@@ -60,7 +60,7 @@ def held(evidence: Evidence) -> Iterator[Finding]:
 
 
 def leaked(evidence: Evidence) -> Iterator[Finding]:
-    """What a cluster keeps of services that were deleted."""
+    """Report the records and resources that deleted services leaked."""
     churned, each = evidence.count("leaks.churned"), evidence.value("leaks.container_records")
     if not churned:
         return
@@ -94,7 +94,7 @@ def leaked(evidence: Evidence) -> Iterator[Finding]:
 
 
 def containers_left(evidence: Evidence) -> Iterator[Finding]:
-    """What Warren leaves on the hosts, and who cannot say."""
+    """Report containers left on the hosts, hosts whose containerd did not answer, and images that had to be pulled."""
     running, stopped = evidence.count("containers.left_running"), evidence.count("containers.left_stopped")
     if running or stopped:
         removed = running + stopped - evidence.count("containers.left")
@@ -127,7 +127,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
     if evidence.keep:
         services = evidence.count("create.created") + evidence.count("create.found")
         stayed = many(services - evidence.count("cleanup.services_vanished"), "service")
-        if evidence.get("settle"):  # which deleted them again
+        if evidence.get("settle"):  # the settle step has deleted the created services
             records = evidence.counted("settle.records_left", "container record")
             stayed = f"{evidence.counted('settle.services_left', 'service')} and {records} of deleted services"
         yield Finding("kept", "note", f"{stayed} stayed on the cluster because warren_load_keep is set")
@@ -160,7 +160,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
     if behind := evidence.count("cleanup.containers_left_behind"):
         sentence = f"DeleteService left {many(behind, 'container record')} behind; the run removed {purged}{within}"
         yield Finding("records-purged", "note", sentence)
-    elif purged:  # orphans of earlier steps, or results that lack the count after the delete
+    elif purged:  # orphans of earlier steps, or older results without containers_left_behind
         yield Finding("records-purged", "note", f"The cleanup removed {many(purged, 'container record')}{within}")
     if removed := evidence.count("cleanup.containers_removed_by_warren"):
         sentence = f"Warren itself removed or stopped {many(removed, 'container record')} of the deleted services"

@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 
 from .evidence import Evidence, Finding
 
-# MB/min from which growth of memory is worth a warning: the limits of the objectives that ask for it.
+# Memory growth, in MB/min, that causes a warning: in a normal run, and in a soak. These match the objectives' limits.
 BOUNDED, PLATEAU = 4.0, 1.0
 
 
@@ -28,7 +28,7 @@ def crashes(evidence: Evidence) -> Iterator[Finding]:
     hit = {one.get("target") for one in evidence.table("faults.faults") if one.get("kind") in FATAL}
     for row in evidence.processes():
         if row.get("name") in hit:
-            continue  # that was us
+            continue  # the run's own fault killed this process
         if row.get("restarts"):
             times = "once" if row["restarts"] == 1 else f"{row['restarts']} times"
             yield Finding("process-restarted", "problem", f"{row.get('name')} exited and was restarted {times}")
@@ -41,14 +41,14 @@ def logs(evidence: Evidence) -> Iterator[Finding]:
     kinds = (("error", "warning", ""), ("warning", "note", ""), ("refused", "note", reason))
     for level, severity, because in kinds:
         counts = [(count_at(row, f"log.{level}") or 0, row) for row in evidence.processes()]
-        told = sorted((each for each in counts if each[0]), key=lambda each: -each[0])
-        if not told:
+        logged = sorted((each for each in counts if each[0]), key=lambda each: -each[0])
+        if not logged:
             continue
-        most, row = told[0]
-        lines = many(sum(count for count, _row in told), "refused write" if level == "refused" else level)
+        most, row = logged[0]
+        lines = many(sum(count for count, _row in logged), "refused write" if level == "refused" else level)
         who = f"{row.get('name')} logged {lines}; the first was"
-        if len(told) > 1:
-            who = f"{len(told)} processes logged {lines}; {row.get('name')} logged the most ({most}), starting with"
+        if len(logged) > 1:
+            who = f"{len(logged)} processes logged {lines}; {row.get('name')} logged the most ({most}), starting with"
         yield Finding(f"log-{level}", severity, f"{who}: {lookup(row, f'log.first_{level}')}", because)
     if journaled := [row for row in evidence.processes() if str(lookup(row, "log.place")).startswith("journalctl ")]:
         first = f"For {journaled[0].get('name')}, see {lookup(journaled[0], 'log.place')}"
@@ -74,7 +74,7 @@ def memory(evidence: Evidence) -> Iterator[Finding]:
                 "while the load was steady",
                 "File-backed memory is not counted.",
             )
-    # Where the load is not held, no objective asks for it.
+    # Only runs with a latency or hold step have an objective on memory growth.
     asked = bool({"latency", "hold"} & evidence.measurements.keys())
     if asked and evidence.get("resources.memory_growth") is None:
         for reason, name in list(reasons.items())[:1]:
@@ -86,7 +86,7 @@ def memory(evidence: Evidence) -> Iterator[Finding]:
 
 
 def measuring(evidence: Evidence) -> Iterator[Finding]:
-    """A peak of memory that our own measuring may have caused."""
+    """Warn if the measurement calls themselves may have caused the managers' memory peak."""
     phase, most = evidence.get("resources.peaks.manager.phase"), evidence.value("resources.manager_rss_max")
     if phase not in ("latency", "throughput") or "manager-memory" not in evidence.missed or most is None:
         return
@@ -102,7 +102,7 @@ def measuring(evidence: Evidence) -> Iterator[Finding]:
 
 
 def sampling(evidence: Evidence) -> Iterator[Finding]:
-    """What samplers cost. A slow host takes more of its time for the same work, whoever does it."""
+    """Warn if a sampler used more than 1 % of a core. The limit is scaled up on slow hosts."""
     costly: dict[str, float] = {}
     slowness: list[float] = []
     for row in evidence.table("resources.sampler"):
@@ -132,7 +132,7 @@ def resources(evidence: Evidence) -> Iterator[Finding]:
 
 
 def profiles(evidence: Evidence) -> Iterator[Finding]:
-    """What the functions of Warren hold, see profiles.py."""
+    """Report the findings from the profiles, and the profiles that are missing."""
     for found in evidence.table("profiles.findings"):
         yield Finding(text_at(found, "id"), "note", text_at(found, "sentence"), text_at(found, "because"))
     missing = texts_at(evidence.measurements, "profiles.unavailable")

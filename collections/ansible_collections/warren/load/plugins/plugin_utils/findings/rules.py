@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Findings: sentences that the run has evidence for. Each rule is a pure function of the measurements."""
+"""Derive findings from a run's results. Each rule is a pure function of the measurements."""
 
 from __future__ import annotations
 
@@ -22,11 +22,11 @@ from . import call_rules, container_rules, fault_rules, leftover_rules, resource
 from .evidence import Evidence, Finding
 
 SEVERITIES = ("problem", "warning", "note")
-"""Most serious first: something went wrong; something limits what the numbers mean; something to know."""
+"""The severities, most serious first: a failure, a caveat about the numbers, and plain information."""
 
 
 def find(document: t.Mapping[str, object]) -> list[Finding]:
-    """All findings of a results document, most serious first."""
+    """Apply all rules to a run's results, and return the findings, most serious first."""
     evidence = Evidence(document)
     found = [
         dataclasses.replace(finding, sentence=finding.sentence.rstrip(".") + ".")
@@ -46,7 +46,7 @@ def phases_failed(evidence: Evidence) -> Iterator[Finding]:
 
 
 def unreadable_records(evidence: Evidence) -> Iterator[Finding]:
-    """One finding for each source of records that could not be parsed."""
+    """Report each source that had records that could not be parsed."""
     sources: dict[str, list[Measurements]] = {}
     for part in evidence.measurements.values():
         for row in rows_at(part, "unreadable"):

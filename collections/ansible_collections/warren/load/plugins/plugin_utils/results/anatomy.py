@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Where the time goes between a create and its containers running, step by step, beside Warren's timers. Pure.
+"""Break the time from a create to its running containers into stages, and compare them with Warren's timers.
 
-Each step is a mean over all containers, since means add up. A step whose begin and end were not both seen has bounds
-instead: what it has in common with its neighbours was measured, and of that a timer takes no more than its period.
+Each stage is a mean over all containers, because means can be added. If a stage's start or end was not observed, it
+gets bounds instead: its sum with the neighbouring stages was measured, and a wait for a timer is at most one period.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ Row = Measurements
 Span = tuple[float, float]
 
 STEPS = ("commit", "scheduler tick", "assignment", "worker poll", "start", "heartbeat", "look")
-WORST_RESOLUTION = "create_to_running_resolution_max"  # older results lack it
+WORST_RESOLUTION = "create_to_running_resolution_max"  # older results lack this key
 MEANING = {
     "commit": "the create is sent, committed and acknowledged",
     "scheduler tick": "the service waits for the next scheduler tick",
@@ -38,10 +38,10 @@ MEANING = {
 
 
 def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> list[AnatomyRow]:
-    """Rows ``{step, low, high, timer}`` in s, in the order of STEPS; nothing where no run waited for its containers.
+    """Return a row in seconds for each of STEPS, or [] unless the run waited once for its containers.
 
-    ``low`` and ``high`` bound the mean; both are None where nothing tells. ``timer``: the most that the timer behind
-    a step can take, or None. The scheduler's is measured; those of the workers are assumed to be the stock ones.
+    ``low`` and ``high`` bound the mean, and are None if it is unknown. ``timer`` is the period of the timer that the
+    stage waits for, if any. The scheduler's period is measured; the workers are assumed to use Warren's defaults.
     """
 
     def mean(path: str) -> float | None:
@@ -63,28 +63,28 @@ def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> 
     found: dict[str, Span] = {"commit": (commit, commit)}
     placed = not (waited.get("unscheduled") or waited.get("impossible"))
     if placed:
-        # The leader takes its stamp of a service somewhere within the create.
+        # The leader timestamps a service at an unknown point during the create call.
         between = (scheduling - commit, scheduling)
         placing = value_at(waited, "scheduler.placing")
         if placing is None:
-            found |= _shared(between, {"scheduler tick": period or math.inf, "assignment": math.inf})
+            found |= _split_bounds(between, {"scheduler tick": period or math.inf, "assignment": math.inf})
         else:
-            found |= _shared((between[0] - placing, between[1] - placing), {"scheduler tick": math.inf})
+            found |= _split_bounds((between[0] - placing, between[1] - placing), {"scheduler tick": math.inf})
             found["assignment"] = (placing, placing)
     total = mean("await.create_to_running")
     if placed and waited.get("settled") and total is not None:
         left = (total - scheduling - commit, total - scheduling)
         process = mean("containers.create_to_process")
         if process is not None:
-            apart = _apart(environment)
+            apart = _clock_uncertainty(environment)
             begun = (process - scheduling - commit - apart, process - scheduling + apart)
             reported = (total - process - apart, total - process + apart)
-            found |= _shared(begun, {"worker poll": timers["worker poll"], "start": math.inf})
-            found |= _shared(reported, {name: timers[name] for name in ("heartbeat", "look")})
+            found |= _split_bounds(begun, {"worker poll": timers["worker poll"], "start": math.inf})
+            found |= _split_bounds(reported, {name: timers[name] for name in ("heartbeat", "look")})
         else:
-            hollow = "hollow" in texts_at(run, "marks")  # whose containers have no process to start
+            hollow = "hollow" in texts_at(run, "marks")  # hollow containers have no process to start
             others = [name for name in STEPS[3:] if not (hollow and name == "start")]
-            found |= _shared(left, {name: timers.get(name, math.inf) for name in others})
+            found |= _split_bounds(left, {name: timers.get(name, math.inf) for name in others})
     rows: list[AnatomyRow] = []
     for step in STEPS:
         low, high = (round(end, 6) for end in found[step]) if step in found else (None, None)
@@ -92,14 +92,14 @@ def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> 
     return rows
 
 
-def _apart(environment: Row) -> float:
-    """By how many s the clocks of hosts and generator may still differ: their offset is already taken out."""
+def _clock_uncertainty(environment: Row) -> float:
+    """Return the largest uncertainty, in seconds, of any host's clock offset from the generator."""
     known = offsets(rows_at(environment, "hosts"), str(environment.get("generator")))
     return max((within for _ahead, within in known.values()), default=0.0)
 
 
-def _shared(total: Span, most: t.Mapping[str, float]) -> dict[str, Span]:
-    """Bounds of steps that take so long together, and each no more than so much."""
+def _split_bounds(total: Span, most: t.Mapping[str, float]) -> dict[str, Span]:
+    """Return bounds for each of several stages, given the bounds of their ``total`` and each stage's maximum."""
     low, high = (max(0.0, end) for end in total)
     found = {}
     for name, limit in most.items():

@@ -2,13 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What became of a run's containers on the hosts, beside what Warren says of them: ``measurements.containers``. Pure.
+"""Compare what the hosts saw of a run's containers with Warren's records, for ``measurements.containers``.
 
-For what no host saw, Warren's records are all there is, and the numbers say so.
+If no host was watched, only Warren's records are used, and each number is labelled accordingly.
 
-A container that ends before its service is deleted has died. What a fault, a scale step or a rolling
-update of the run ends is not counted.
-The containers of probe services count only if they are left on a host in the end.
+A container has died if it ends before its service is deleted, unless a fault, a scale step or a rolling update of the
+run ended it. The containers of probe services count only if they are left on a host after the cleanup.
 """
 
 from __future__ import annotations
@@ -32,16 +31,16 @@ from ansible_collections.warren.load.plugins.module_utils.units import number, s
 from .timeline import offsets
 
 Told = t.Mapping[str, object]
-Step = tuple[float, int]  # Unix s, and a count or its change
+Step = tuple[float, int]  # a Unix time, and a count or a change in the count
 
 REPORTED = "as Warren reports"
 STATUS_CHECK = 5.0  # a worker polls the state of its containers at this interval, in seconds
-NOTICED = STATUS_CHECK + HEARTBEAT  # seconds after which a death is in Warren's records, at the latest
+NOTICED = STATUS_CHECK + HEARTBEAT  # the longest time, in seconds, until Warren records a death
 
 
 @dataclasses.dataclass(frozen=True)
 class Life:
-    """A container of the run on its host; Unix times in s, ``end`` None while it runs."""
+    """A container of the run, as its host saw it. Times are in Unix seconds, and ``end`` is None while it runs."""
 
     id: str
     host: str
@@ -54,15 +53,15 @@ class Life:
 
 @dataclasses.dataclass(frozen=True)
 class Duty:
-    """``wanted`` containers of a service are to run from ``since`` until ``until``, in Unix s."""
+    """The period, in Unix seconds, in which ``wanted`` containers of a service should be running."""
 
     wanted: int
     since: float
     until: float
-    rollouts: tuple[tuple[float, float, int], ...] = ()  # began, converged, and the replicas from then on
+    rollouts: tuple[tuple[float, float, int], ...] = ()  # start, end, and the replica count afterwards
 
     def periods(self) -> t.Iterator[tuple[int, float, float]]:
-        """(wanted, since, until) outside of the rollouts, which their own objectives judge."""
+        """Yield (wanted, since, until) for each period between rollouts. Rollouts have separate objectives."""
         wanted, since = self.wanted, self.since
         for began, converged, replicas in self.rollouts:
             yield wanted, since, min(began, self.until)
@@ -80,12 +79,12 @@ def measured(
     generator: str = "",
     workers: t.Iterable[str] = (),
 ) -> Measurements:
-    """``measurements.containers``; nothing of hollow workers alone.
+    """Return ``measurements.containers``, or {} if all workers are hollow.
 
-    ``seen``: what module ``sampler`` returned, host by host. ``run``: ``containers`` of module ``cleanup``.
-    ``removed``: what module ``containers`` returned after the cleanup. ``hollow``: some workers run no containers.
-    ``clocks``: ``environment.hosts``, by which the times of hosts are put on the clock of the ``generator``.
-    ``workers``: the hosts that were to be watched.
+    ``seen`` has the ``sampler`` module's result for each host. ``run`` is the ``containers`` value of the ``cleanup``
+    module. ``removed`` has the results of the ``containers`` module after the cleanup. ``hollow`` is true if some
+    workers run no containers. ``clocks`` is ``environment.hosts``, used to convert times to the clock of the
+    ``generator``. ``workers`` lists the hosts that should have been watched.
     """
     hosts = {_host(result): t.cast("Watch", result["containerd"]) for result in seen if result.get("containerd")}
     if not run or (hollow and not hosts):
@@ -112,10 +111,10 @@ def measured(
         }
         return counts | ({"unreadable": journal} if journal else {})
     ahead = offsets(clocks, generator)
-    # What may be no difference is none: a host may be a part of the generator's own machine.
+    # Ignore an offset within its uncertainty: the host may share the generator's clock.
     shift = dict.fromkeys(hosts, 0.0) | {host: by for host, (by, within) in ahead.items() if abs(by) > within}
     lives = [
-        Life(one, host, service_of[one], _earlier(start, shift[host]), _earlier(end, shift[host]), code, out_of_memory)
+        Life(one, host, service_of[one], _shifted(start, shift[host]), _shifted(end, shift[host]), code, out_of_memory)
         for host, watch in hosts.items()
         for one, start, end, code, out_of_memory in watch["lives"]
         if one in service_of
@@ -124,7 +123,7 @@ def measured(
     deaths = [
         life
         for life in lives
-        if _counts(life.end, services[life.service]["deleted"], measurements)
+        if _is_unexplained(life.end, services[life.service]["deleted"], measurements)
         and not _given_up(life, ended, measurements)
         and life.id not in services[life.service].get("retired", ())
     ]
@@ -138,7 +137,7 @@ def measured(
     no_events = [f"no events from {some(sorted(gone), 1)} at the end"] if gone else []
     missed = [*unwatched, *_unreadable_on(garbled), *no_events, *damaged]
     partial |= garbled | gone
-    # Warren's records stand in for the containers whose end no host can have seen.
+    # Use Warren's records for the containers whose end no host could have seen.
     certain = {life.id for life in lives if life.end is not None or life.host not in partial}
     unseen = service_of.keys() - certain if partial else set()
     filled = [life for life in lives if life.id in certain]
@@ -149,7 +148,7 @@ def measured(
     cleaned = [result for result in removed if not result.get("skipped")]
     silent = _silent(hosts, cleaned)
     used = {life.host: hosts[life.host]["image_at_hand"] for life in lives}
-    told: Measurements = {
+    report: Measurements = {
         "hosts": sorted(hosts),
         "running": _count(running, missed + _unrecovered(measurements)),
         "died": _count(len(deaths) + len(recorded & unseen), missed),
@@ -159,7 +158,7 @@ def measured(
         "silent_hosts": _count(len({row["host"] for row in silent}), unwatched, "nodes"),
         "cold": sorted(host for host, at_hand in used.items() if at_hand is False),
         "warm": sorted(host for host, at_hand in used.items() if at_hand),
-        "create_to_process": _by_clocks(
+        "create_to_process": _with_clock_uncertainty(
             summary(_start_times(lives, services, measurements), "s"),
             max((ahead[host][1] for host in used if host in ahead), default=None),
         ),
@@ -167,14 +166,14 @@ def measured(
     complete = all("left" in result for result in cleaned)
     for name in ("running", "stopped", "left"):
         key = "left" if name == "left" else f"left_{name}"
-        # What one host does not tell may be left there.
-        told[key] = sum(int(require(result, name)) for result in cleaned) if cleaned and complete else None
+        # The total is unknown if any host did not report its leftovers.
+        report[key] = sum(int(require(result, name)) for result in cleaned) if cleaned and complete else None
     skipped = workers - {_host(result) for result in removed}
     lists = [{**row, "host": _host(result)} for result in cleaned for row in rows_at(result, "unreadable")]
     unchecked = [f"{some(sorted(skipped), 1)} not checked"] if skipped else []
-    told["left"] = _count(count_at(told, "left"), unchecked + _unreadable_on({text_at(row, "host") for row in lists}) + damaged)
-    told["unreadable"] = unreadable + lists + journal
-    return told
+    report["left"] = _count(count_at(report, "left"), unchecked + _unreadable_on({text_at(row, "host") for row in lists}) + damaged)
+    report["unreadable"] = unreadable + lists + journal
+    return report
 
 
 def _unreadable_on(hosts: set[str]) -> list[str]:
@@ -182,24 +181,25 @@ def _unreadable_on(hosts: set[str]) -> list[str]:
 
 
 def _saw_all(watch: Watch, first: float) -> bool:
-    """Whether a host's watch had begun at the time ``first`` of its clock, and lasted to the end."""
+    """Return whether a host was watched from the time ``first``, on its own clock, until the end of the run."""
     return watch["since"] is not None and watch["since"] <= first and watch["until"] is None
 
 
 def _count(value: int | None, gaps: list[str], unit: str = "containers", source: str = "") -> int | Measurements | None:
-    """A count, with what it covers if that needs saying. With ``gaps`` it can fail, but not pass."""
+    """Return a count, with its coverage if there are caveats. A count with ``gaps`` can fail an objective but not pass.
+    """
     coverage = ", ".join(filter(None, [source, *gaps]))
     if value is None or not coverage:
         return value
     return {"value": value, "unit": unit, "low": None, "high": None, "n": 1, "coverage": coverage, "complete": not gaps}
 
 
-def _earlier(when: float | None, by: float) -> float | None:
+def _shifted(when: float | None, by: float) -> float | None:
     return None if when is None else when - by
 
 
-def _by_clocks(spread: dict[str, Number], within: float | None) -> dict[str, Number]:
-    """Times between two clocks whose difference is known ``within`` s; None: it is not known."""
+def _with_clock_uncertainty(spread: dict[str, Number], within: float | None) -> dict[str, Number]:
+    """Widen the intervals of durations measured across two clocks by the offset's uncertainty, ``within``, if known."""
     for one in spread.values():
         if one["value"] is not None:
             one["coverage"] = (
@@ -211,12 +211,12 @@ def _by_clocks(spread: dict[str, Number], within: float | None) -> dict[str, Num
 
 
 def _host(result: Told) -> str:
-    """The inventory's name of the host, which the loop was over."""
+    """Return the inventory name of the host that a loop result belongs to."""
     return text_at(result, "item.host")
 
 
-def _fault(measurements: Told) -> tuple[float, float]:
-    """When the first fault began, and when the cluster had recovered; infinite for what did not happen."""
+def _fault_period(measurements: Told) -> tuple[float, float]:
+    """Return when the first fault started and when the cluster recovered. An event that never happened is infinity."""
     faults = rows_at(measurements, "faults.faults")
     recovery = tree_at(measurements, "recovery")
     began = min((require(fault, "start") for fault in faults), default=math.inf)
@@ -224,29 +224,30 @@ def _fault(measurements: Told) -> tuple[float, float]:
 
 
 def _unrecovered(measurements: Told) -> list[str]:
-    """The gap in a run whose cluster never recovered. That is for objective replicas-missing to judge."""
+    """Return the coverage note for a run whose cluster never recovered. The replicas-missing objective judges that."""
     recovery = tree_at(measurements, "recovery")
     return ["only before the fault"] if recovery and not recovery.get("settled") else []
 
 
-def _counts(when: float | None, deleted: float | None, measurements: Told) -> bool:
-    """Whether neither a delete nor a fault of the run explains what happened to a container at that time."""
-    began, over = _fault(measurements)
+def _is_unexplained(when: float | None, deleted: float | None, measurements: Told) -> bool:
+    """Return whether a container event at ``when`` is explained neither by its service's deletion nor by a fault."""
+    began, over = _fault_period(measurements)
     return when is not None and (deleted is None or when < deleted) and not began <= when <= over
 
 
 def _given_up(life: Life, ended: t.Mapping[str, float], measurements: Told) -> bool:
-    """Whether Warren wrote it off during a fault while it still ran: its worker stops it when it comes back."""
-    began, over = _fault(measurements)
+    """Return whether Warren marked a running container as ended during a fault, so that its worker later stopped it."""
+    began, over = _fault_period(measurements)
     return life.id in ended and began <= ended[life.id] <= min(over, life.end or math.inf)
 
 
 def _duties(run: RunContainers, measurements: Told) -> dict[int, Duty]:
-    """By service: what Warren once reported as running is to run from then on, after await, until it is deleted."""
+    """Return each service's Duty by index. It starts once the containers run and await is over, and ends at the delete.
+    """
     awaited = value_at(measurements, "await.last_running") or 0.0
     found = {}
     for index, row in enumerate(run["services"]):
-        until = min(math.nextafter(run["time"], math.inf), row["deleted"] or math.inf)  # the last look counts
+        until = min(math.nextafter(run["time"], math.inf), row["deleted"] or math.inf)  # include the last poll
         most = max((count for at, count in row["running"] if at <= until), default=0)
         if wanted := min(most, row["replicas"] or most):
             since = next(at for at, count in row["running"] if count >= wanted)
@@ -258,7 +259,8 @@ def _duties(run: RunContainers, measurements: Told) -> dict[int, Duty]:
 def _recorded(
     what: str, service_of: dict[str, int], duties: dict[int, Duty], run: RunContainers, measurements: Told
 ) -> set[str]:
-    """The containers whose records ``came`` or ``ended`` after their service was up, and not because of the run."""
+    """Return the containers whose records ``came`` or ``ended`` after their service was up, unless the run caused it.
+    """
     return {
         one
         for one, at in run["records"][what].items()
@@ -266,35 +268,36 @@ def _recorded(
         and at > duties[index].since
         and one not in run["services"][index].get("retired", ())
         and not (what == "came" and any(began <= at <= end for began, end, _replicas in duties[index].rollouts))
-        and _counts(at, run["services"][index]["deleted"], measurements)
+        and _is_unexplained(at, run["services"][index]["deleted"], measurements)
     }
 
 
 def _least_running(
     lives: list[Life] | None, duties: dict[int, Duty], run: RunContainers, measurements: Told, slack: float = 0.0
 ) -> int | None:
-    """All containers of the run, less those that were missing at the worst moment, by Warren or by the hosts.
+    """Return the fewest containers that ran at any moment, according to either Warren or the hosts.
 
-    ``slack``: by how many s the times of ``lives`` may be wrong.
+    ``slack`` is the uncertainty, in seconds, of the times in ``lives``.
     """
     waited = tree_at(measurements, "await")
     expected = count_at(measurements, "await.expected" if "expected" in waited else "recovery.expected")
     if expected is None:
         return None
-    fault = _fault(measurements)
+    fault = _fault_period(measurements)
     missing = _most_missing({index: run["services"][index]["running"] for index in duties}, duties, fault)
     if lives is not None:
         steps: dict[int, list[Step]] = defaultdict(list)
         for life in lives:
             start = -math.inf if life.start is None else life.start
-            # Only what Warren knew when judging began gets the benefit of the doubt; a later replacement does not.
+            # Allow for clock error only if Warren already had the container when the period began, not for
+            # replacements.
             duty = duties.get(life.service)
             for begin in (*(since for _wanted, since, _until in duty.periods()), fault[1]) if duty else ():
                 if run["records"]["came"].get(life.id, math.inf) <= begin < start <= begin + slack:
                     start = begin
             steps[life.service].append((start, 1))
             steps[life.service].append((math.inf if life.end is None else life.end, -1))
-        missing = max(missing, _most_missing({index: _summed(steps[index]) for index in duties}, duties, fault))
+        missing = max(missing, _most_missing({index: _running_totals(steps[index]) for index in duties}, duties, fault))
     if not waited:
         return int(expected - missing)
     came_up = min(expected, sum(duty.wanted for duty in duties.values()))
@@ -303,7 +306,7 @@ def _least_running(
 
 
 def _most_missing(counts: dict[int, list[Step]], duties: dict[int, Duty], fault: tuple[float, float]) -> int:
-    """The most containers that were missing at once outside of the fault. ``counts``: how many ran from when on."""
+    """Return the most containers missing at once outside the fault. ``counts`` has each service's count over time."""
     steps: list[Step] = []
     for index, duty in duties.items():
         for (start, count), (end, _next_count) in pairwise([(-math.inf, 0), *counts[index], (math.inf, 0)]):
@@ -313,20 +316,21 @@ def _most_missing(counts: dict[int, list[Step]], duties: dict[int, Duty], fault:
                 since, until = max(start, first, low), min(end, last, high)
                 if since < until and count < wanted:
                     steps += [(since, wanted - count), (until, count - wanted)]
-    return max((count for _at, count in _summed(steps)), default=0)
+    return max((count for _at, count in _running_totals(steps)), default=0)
 
 
-def _summed(steps: list[Step]) -> list[Step]:
-    """The count from each time on, given its changes."""
+def _running_totals(steps: list[Step]) -> list[Step]:
+    """Convert timed changes of a count into running totals."""
     return list(accumulate(sorted(steps), lambda before, step: (step[0], before[1] + step[1])))
 
 
 def _deaths(
     deaths: list[Life], replaced: t.Mapping[str, float], noticed: t.Mapping[str, float]
 ) -> list[Measurements]:
-    """A row a host and exit code, the most frequent first; ``age`` at death and times ``after`` it are medians in s.
+    """Group deaths by host and exit code, most frequent first. ``age`` and the ``*_after`` values are median seconds.
 
-    ``replaced``: see _replacements(). ``noticed``: when Warren's record said that a container had ended, in Unix s.
+    ``replaced`` comes from _replacements(). ``noticed`` has the Unix time at which Warren recorded each container's
+    end.
     """
     groups: dict[tuple[str, int | None, bool], list[Life]] = defaultdict(list)
     for life in deaths:
@@ -335,7 +339,7 @@ def _deaths(
     for (host, code, out_of_memory), group in groups.items():
         ages = [life.end - life.start for life in group if life.start is not None and life.end is not None]
         waits = [replaced[life.id] for life in group if life.id in replaced]
-        told = [max(0.0, noticed[life.id] - (life.end or 0.0)) for life in group if life.id in noticed]
+        report = [max(0.0, noticed[life.id] - (life.end or 0.0)) for life in group if life.id in noticed]
         rows.append(
             {
                 "host": host,
@@ -343,8 +347,8 @@ def _deaths(
                 "out_of_memory": out_of_memory,
                 "count": len(group),
                 "age": round(median(ages), 3) if ages else None,
-                "noticed": len(told),
-                "noticed_after": round(median(told), 3) if told else None,
+                "noticed": len(report),
+                "noticed_after": round(median(report), 3) if report else None,
                 "replaced": len(waits),
                 "replaced_after": round(median(waits), 3) if waits else None,
             }
@@ -353,17 +357,18 @@ def _deaths(
 
 
 def _replacements(lives: list[Life], services: list[Service]) -> dict[str, float]:
-    """Seconds from the end of a container until another took its place, by id; the first to end is replaced first."""
+    """Return the seconds until each ended container was replaced, by id. Replacements are matched in order of ending.
+    """
     starts: dict[int, list[float]] = defaultdict(list)
     for life in lives:
         starts[life.service].append(life.start or 0.0)
     extra = {index: sorted(each)[services[index]["replicas"] or 0 :] for index, each in starts.items()}
     ended = sorted((life.end, life.id, life.service) for life in lives if life.end is not None)
-    return {one: start - end for end, one, index in ended if (start := _next(extra[index], end)) is not None}
+    return {one: start - end for end, one, index in ended if (start := _pop_next_start(extra[index], end)) is not None}
 
 
-def _next(starts: list[float], end: float) -> float | None:
-    """When the next container of the service began; it is taken, so that it replaces no other one."""
+def _pop_next_start(starts: list[float], end: float) -> float | None:
+    """Remove and return the first start time after ``end``, so that a replacement is matched only once."""
     later = min((start for start in starts if start > end), default=None)
     if later is not None:
         starts.remove(later)
@@ -371,18 +376,18 @@ def _next(starts: list[float], end: float) -> float | None:
 
 
 def _unnoticed(lives: list[Life], deaths: list[Life], run: RunContainers) -> int:
-    """How many containers Warren reported as running, at any look, long after they had ended."""
+    """Count the containers that any poll showed as running more than NOTICED seconds after they had ended."""
     reported = {life.id: run["records"]["ran"].get(life.id, 0.0) for life in deaths}
     reported |= dict.fromkeys(run["running"], run["time"])
     return sum(life.end is not None and life.end < reported.get(life.id, 0.0) - NOTICED for life in lives)
 
 
 def _silent(hosts: dict[str, Watch], cleaned: list[Told]) -> list[Measurements]:
-    """When containerd did not answer, in s (None: to the end), and why."""
+    """Return a row for each time that containerd did not answer. ``seconds`` is None if it never answered again."""
     rows: list[Measurements] = [
         {"host": host, "seconds": None if end is None else round(end - start, 1), "reason": reason}
-        for host, told in hosts.items()
-        for start, end, reason in told["silent"]
+        for host, report in hosts.items()
+        for start, end, reason in report["silent"]
     ]
     known = {row["host"] for row in rows}
     return rows + [
@@ -393,9 +398,10 @@ def _silent(hosts: dict[str, Watch], cleaned: list[Told]) -> list[Measurements]:
 
 
 def _start_times(lives: list[Life], services: list[Service], measurements: Told) -> list[float]:
-    """Seconds from the create of each service until the processes of its containers ran, by the hosts' clocks.
+    """Return, for each container, the seconds from its service's create until its process started.
 
-    What began after all had been seen running replaced another one. Nothing where nobody waited for that.
+    Containers that started after all had been seen running are replacements, and are left out. The list is empty if the
+    run did not wait for its containers.
     """
     since = value_at(measurements, "await.last_running") or 0.0
     return [

@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""``measurements.cost``: the managers' CPU time and allocated bytes for each measured call. Pure.
+"""Compute ``measurements.cost``: the managers' CPU time and allocated bytes per measured call.
 
-PRIVATE to the collection. A counter's growth between its first and last reading among the measured calls is divided by
-the calls that were answered between those same two moments. Whatever else a manager did meanwhile is included.
+PRIVATE to the collection. A counter's growth between its first and last reading during the measured calls is divided by
+the number of calls answered between those readings. The managers' background work is included.
 """
 
 from __future__ import annotations
@@ -24,26 +24,26 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 Span = tuple[float, float]
 Offsets = Mapping[str, tuple[float, float]]
 
-# Measurement -> the sampler's counter, its name in a sentence, the unit, and the factor to that unit.
+# For each measurement: the sampler's counter, its name in messages, the unit, and the factor that converts to it.
 FIGURES = {
     "cpu_per_call": ("cpu", "CPU time", "ms", 1e3),
     "allocated_per_call": ("allocated", "allocation counter", "KB", 1 / 1024),
 }
-FEWEST_CALLS = 100  # between two readings: a call that is under way at one of them is then 1 % at most
-LONGEST_GAP = 2.5  # usual intervals without a reading, at either end of the calls
+FEWEST_CALLS = 100  # between two readings, so that a call in flight at a reading causes at most 1 % error
+LONGEST_GAP = 2.5  # sampling intervals that may pass without a reading at the start or end of the calls
 
 
 class Unknown(Exception):
-    """A figure that cannot be known; str() says why, in half a sentence."""
+    """A figure cannot be computed. The message is a clause that gives the reason."""
 
 
 def measured(steps: Sequence[Measurements], managers: Sequence[Measurements], expected: int, offsets: Offsets) -> Measurements:
-    """Both figures, pooled over the measurements of ``steps``; empty if none of them has ``answers``.
+    """Return both figures, pooled over the measurements of ``steps``, or {} if no step recorded its ``answers``.
 
-    ``managers``: the samplers' rows, of ``expected`` managers. ``offsets``: as timeline.offsets() gives them.
-    The value of a figure that cannot be known is None, and ``unknown`` has the reason under its name.
+    ``managers`` has the samplers' rows, of which there should be ``expected``. ``offsets`` comes from
+    timeline.offsets(). An unknown figure has the value None, and its reason is stored under ``unknown``.
     """
-    if not any("answers" in step for step in steps):  # no calls, those of a killed step, or an older release
+    if not any("answers" in step for step in steps):  # no calls, a killed step, or an older release
         return {}
     recorded = [step.get("answers") for step in steps]
     found: Measurements = {}
@@ -71,9 +71,9 @@ def _answers(recorded: Sequence[object]) -> list[Answers]:
 def _per_call(
     steps: Sequence[Answers], managers: Sequence[Measurements], counter: str, words: str, offsets: Offsets
 ) -> tuple[float, float]:
-    """The sum of the managers' figures, and the fewest calls that one of them rests on."""
+    """Return the cost per call summed over the managers, and the fewest calls behind any manager's figure."""
     windows = _windows(steps)
-    # Each window counts by all of its calls, so that the moments of the readings do not shift the weights.
+    # Weight each window by all its calls, so that the timing of the readings does not affect the weights.
     weights = [sum(step.between(*window) for step in steps) for window in windows]
     total, counted = 0.0, []
     for manager in managers:
@@ -93,7 +93,7 @@ def _per_call(
 
 
 def _windows(steps: Sequence[Answers]) -> list[Span]:
-    """When calls were sent. Steps that ran side by side share a window, or their cost would count twice."""
+    """Return the periods in which calls were sent. Overlapping steps are merged, so that no cost is counted twice."""
     windows: list[Span] = []
     for start, end in sorted((step.start, step.end) for step in steps):
         first, last = windows.pop() if windows and start < windows[-1][1] else (start, end)
@@ -102,7 +102,8 @@ def _windows(steps: Sequence[Answers]) -> list[Span]:
 
 
 def _readings(manager: Measurements, counter: str, words: str, offsets: Offsets) -> tuple[list[list[Span]], float]:
-    """A counter in each life of a manager, on the generator's clock, and by how many s its times may be off."""
+    """Return a counter's readings on the generator's clock, split at restarts, and the times' uncertainty in seconds.
+    """
     try:
         lives = counters.decode(text_at(manager, f"counters.{counter}"))
     except ValueError:
@@ -112,12 +113,12 @@ def _readings(manager: Measurements, counter: str, words: str, offsets: Offsets)
     if manager["host"] not in offsets:
         raise Unknown(f"the clock of {manager['host']} was not compared with the generator's")
     ahead, within = offsets[text_at(manager, "host")]
-    shift = ahead if abs(ahead) > within else 0.0  # the host may be the generator's own machine
+    shift = ahead if abs(ahead) > within else 0.0  # the host may share the generator's clock
     return [[(when - shift, value) for when, value in life] for life in lives], within
 
 
 def _ends(lives: Sequence[Sequence[Span]], window: Span, name: str, words: str) -> tuple[Span, Span]:
-    """The first and the last reading within a window."""
+    """Return the first and last reading within a window. Raises Unknown unless the readings cover the window."""
     start, end = window
     inside = [points for life in lives if (points := [one for one in life if start <= one[0] <= end])]
     if len(inside) > 1:

@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Mark the phases that did not finish while managers or hollow workers had too little CPU. Pure.
+"""Mark the phases that did not finish while managers or hollow workers were starved of CPU.
 
-PRIVATE to the collection. The mark is ``cpu_shortage``, a clause with the evidence. The judge then calls what the phase
-left unfinished invalid: nobody knows whether Warren would have finished with CPUs of its own.
+PRIVATE to the collection. The mark is the key ``cpu_shortage``, whose text gives the evidence. The judge then treats
+the phase's unfinished work as invalid, because Warren might have finished it with enough CPU.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ STARVED = 0.5  # seconds of waiting for a CPU in each second, summed over the th
 
 
 def marked(measurements: Measurements, resources: Measurements, clocks: Mapping[str, tuple[float, float]]) -> Measurements:
-    """A copy with the marks, also in ``steps``. ``clocks``: see timeline.offsets()."""
+    """Return a copy of the measurements with starved phases and steps marked. ``clocks`` is from timeline.offsets()."""
     waits = cpu_waits.of_rows([*rows_at(resources, "managers"), *rows_at(resources, "others")], clocks)
 
     def mark(phase: object) -> object:
@@ -38,7 +38,7 @@ def marked(measurements: Measurements, resources: Measurements, clocks: Mapping[
 
 
 def by_phase(measurements: Measurements) -> dict[str, str]:
-    """The marks, by the name of the phase or step."""
+    """Return the ``cpu_shortage`` text of each marked phase or step, by name."""
     steps = measurements.get("steps")
     phases = {**measurements, **(steps if isinstance(steps, Mapping) else {})}
     return {
@@ -49,7 +49,7 @@ def by_phase(measurements: Measurements) -> dict[str, str]:
 
 
 def _unfinished(phase: Measurements) -> cpu_waits.Span | None:
-    """When an await, a rollout or a cleanup ran, if it ended with work left."""
+    """Return the start and end of an await, rollout or cleanup that left work unfinished, or else None."""
     start, end, duration = phase.get("started", phase.get("first_delete")), phase.get("ended"), phase.get("duration")
     left = phase.get("settled") is False or any(map(phase.get, ("unconverged", "services_left", "containers_left")))
     if not (left and isinstance(duration, (int, float))):

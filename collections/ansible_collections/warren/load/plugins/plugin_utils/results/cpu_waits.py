@@ -1,13 +1,13 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Says how much of a measured time a busy host can explain, from what managers waited for a CPU at that time. Pure.
+"""Estimate how much of a measured time is explained by managers waiting for a CPU during the measurement.
 
-PRIVATE to the collection. The result is ``starved`` in a measured number: the share of it, from 0 to 1, that the judge
-may excuse. A number without it is judged by the run's average (``audit.managers``).
+PRIVATE to the collection. The result is a number's ``starved`` key: the fraction of its value that the judge may
+excuse. For a number without that key, the judge uses the run's average (``audit.managers``).
 
-The tail of a latency comes from a few moments, so only these count. And a wait that is just as long while calls are
-fast does not explain the slow ones: only the excess over it does.
+A latency's tail comes from a few moments, so only the waits at those moments count. Waiting that also occurs while
+calls are fast does not explain the slow calls, so only the excess over that baseline counts.
 """
 
 from __future__ import annotations
@@ -29,10 +29,10 @@ from .sampled import DISTURBED_LIMIT
 TIMED = ("response_time", "service_time", "delete_time", "scheduling_latency", "create_to_running", "rate")
 TAIL = ("p99", "p999", "max")
 WINDOWS = (("started", "ended"), ("first_sent", "last_acknowledged"), ("first_delete", "last_gone"))
-MIN_QUIET, MIN_QUIET_SHARE = 5, 0.2  # samples without a slow call that a baseline needs, and their share of all
+MIN_QUIET, MIN_QUIET_SHARE = 5, 0.2  # a baseline needs this number, and this fraction, of samples without a slow call
 MIN_HEADROOM = 0.5
 READS_PER_CREATE = 10  # a create is assumed to wait for a CPU at most this many times as long as a read takes
-SLACK = 0.05  # seconds by which clocks may differ beyond what is known
+SLACK = 0.05  # seconds by which clocks may differ beyond their measured uncertainty
 
 Span = tuple[float, float]
 
@@ -54,11 +54,13 @@ class _Context(t.TypedDict, total=False):
 
 
 class Waits:
-    """One manager's ``cpu_wait``, on the generator's clock. Its host is ``ahead`` by so many s, to ``within`` s."""
+    """A process's ``cpu_wait`` series on the generator's clock. Its host is ``ahead`` ± ``within`` seconds of that
+    clock.
+    """
 
     def __init__(self, series: str, ahead: float = 0.0, within: float = 0.0) -> None:
         points = [point.split(":") for point in series.split() if not point.startswith("@")]
-        # What may be no difference is none: the host may be the generator's own machine.
+        # Ignore an offset within its uncertainty: the host may share the generator's clock.
         shift = ahead if abs(ahead) > within else 0.0
         self._times = [float(when) - shift for when, _total in points]
         self._totals = [float(total) / 1e3 for _when, total in points]
@@ -66,22 +68,23 @@ class Waits:
         self._slack = SLACK + within
 
     def _slept(self, span: SlowSpan) -> bool:
-        """Whether it wanted no CPU at some time in the span. A starved process always wants one."""
+        """Return whether the process was idle at some point in the span, which rules out CPU starvation."""
         first = bisect.bisect_left(self._asleep, span["start"] + self._slack)
         return first < bisect.bisect_right(self._asleep, span["end"] - self._slack)
 
     def _samples(self, start: float, end: float) -> range:
-        """The samples that overlap a span. Sample i is the time from point i to point i + 1."""
+        """Return the indexes of the samples that overlap a span. Sample i covers the time from point i to point i + 1.
+        """
         first = bisect.bisect_right(self._times, start - self._slack) - 1
         return range(max(0, first), min(len(self._times) - 1, bisect.bisect_left(self._times, end + self._slack)))
 
     def _sum(self, samples: range) -> tuple[float, float]:
-        """Seconds waited, and seconds that passed."""
+        """Return the seconds spent waiting and the seconds elapsed during the samples."""
         first, last = samples.start, samples.stop
         return self._totals[last] - self._totals[first], self._times[last] - self._times[first]
 
     def mean(self, window: Span) -> float | None:
-        """The share of a window in which the manager waited; None if it was not sampled."""
+        """Return the fraction of a window that the process spent waiting for a CPU, or None if it was not sampled."""
         samples = self._samples(*window)
         if not samples:
             return None
@@ -89,12 +92,12 @@ class Waits:
         return waited / passed
 
     def worst(self, until: float, seconds: float) -> float | None:
-        """The largest mean() of any stretch of so many seconds that ends by then."""
+        """Return the largest mean() of any window of ``seconds`` that ends no later than ``until``."""
         ends = [end for end in self._times[1:] if self._times[0] + seconds <= end <= until] or [until]
         return max((share for end in ends if (share := self.mean((end - seconds, end))) is not None), default=None)
 
     def of_tail(self, window: Span, spans: Sequence[SlowSpan]) -> float | None:
-        """The share of the slow calls' time that waiting explains, for the median call of ``spans``."""
+        """Return the fraction of the slow calls' time that CPU waits explain, for the median call in ``spans``."""
         covering = [self._samples(span["start"], span["end"]) for span in spans]
         if not spans or not all(covering):
             return None
@@ -102,13 +105,14 @@ class Waits:
         quiet = [self._sum(range(index, index + 1)) for index in samples if index not in slow]
         baseline = None
         if len(quiet) >= max(MIN_QUIET, MIN_QUIET_SHARE * len(samples)):
-            baseline = statistics.quantiles([waited / passed for waited, passed in quiet])[2]  # so noise is no excess
+            # The upper quartile, to ignore noise.
+            baseline = statistics.quantiles([waited / passed for waited, passed in quiet])[2]
         shares = []
         for span, each in zip(spans, covering, strict=True):
             waited, passed = self._sum(each)
             share = waited / passed
             if baseline is not None:
-                # A thread that waits all the time adds only what the baseline left of it.
+                # Even a thread that waits all the time can add only the fraction that the baseline leaves.
                 length = max(span["end"] - span["start"], 1e-3) * max(MIN_HEADROOM, 1 - baseline)
                 share = (waited - baseline * passed) / length
             shares += [0.0 if self._slept(span) else share] * span.get("calls", 1)
@@ -116,12 +120,12 @@ class Waits:
 
 
 def of_managers(resources: Measurements, clocks: Mapping[str, tuple[float, float]]) -> dict[str, Waits]:
-    """By name, of the managers that have a series. ``clocks``: see timeline.offsets()."""
+    """Return the CPU waits of each manager that has a series, by name. ``clocks`` is from timeline.offsets()."""
     return of_rows(rows_at(resources, "managers"), clocks)
 
 
 def of_rows(rows: Sequence[Measurements], clocks: Mapping[str, tuple[float, float]]) -> dict[str, Waits]:
-    """The same of any processes."""
+    """Return the CPU waits of each process in ``rows`` that has a series, by name."""
     return {
         text_at(row, "name"): Waits(text_at(row, "cpu_wait"), *clocks.get(text_at(row, "host"), (0.0, 0.0)))
         for row in rows
@@ -130,7 +134,8 @@ def of_rows(rows: Sequence[Measurements], clocks: Mapping[str, tuple[float, floa
 
 
 def annotated(measurements: Measurements, waits: Mapping[str, Waits], *, busy: bool) -> Measurements:
-    """A copy with ``starved`` in the times and rates. Unless the host was ``busy`` on average, 0 is left out."""
+    """Return a copy with ``starved`` added to times and rates. A 0 is added only if the host was ``busy`` on average.
+    """
     if not waits:
         return dict(measurements)
     first_sent = value_at(measurements, "create.first_sent")
@@ -176,9 +181,9 @@ def annotated(measurements: Measurements, waits: Mapping[str, Waits], *, busy: b
 
 
 def _of_probe_creates(measurements: Measurements, waits: Mapping[str, Waits]) -> float | None:
-    """The share of the probes' create time that waiting explains; None unless they set the creation rate.
+    """Return the fraction of the probes' create time that CPU waits explain, or None unless probes set the create rate.
 
-    The manager that answered the reads beside them cannot have starved much more than those reads show.
+    The manager that answered reads at the same time cannot have been starved much more than those reads show.
     """
     latency = tree_at(measurements, "latency")
     create, read_time = value_at(latency, "probes.create_time.mean"), value_at(latency, "service_time.mean")
@@ -197,10 +202,11 @@ def _of_probe_creates(measurements: Measurements, waits: Mapping[str, Waits]) ->
 
 
 def _scheduler_work(measurements: Measurements) -> float | None:
-    """Seconds of a scheduling latency that can be work, and not a wait for the next tick; None without probes.
+    """Return how many seconds of a scheduling latency can be work rather than waiting for a tick; None without probes.
 
-    A service waits for at most two passes. A pass scans all services, which the one that placed the load did with half
-    of the containers on average. A stall of the whole manager shows in the calls beside the probes.
+    A service waits for at most two scheduler passes. Each pass scans all services, and the pass that placed the load
+    did so with half of the containers on average. A stall of the whole manager shows in the calls sent during the
+    probes.
     """
     waited = tree_at(measurements, "await")
     placing = max((require(tick, "duration") for tick in rows_at(waited, "scheduler.rows")), default=None)
@@ -229,7 +235,8 @@ def _narrowed(context: _Context, node: Measurements, first_sent: float | None) -
 
 
 def _shares(context: _Context, waits: Mapping[str, Waits]) -> tuple[float | None, float | None]:
-    """The share over the whole window, and that of the slowest calls, of the manager that waited most."""
+    """Return the largest fraction of time that any manager waited: over the whole window, and during the slowest calls.
+    """
     managers = [waits[context["manager"]]] if context.get("manager") in waits else waits.values()
     means = [share for one in managers if (share := one.mean(context["window"])) is not None]
     spans = context.get("spans", ())

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the last runs on the same cluster took, for the plan of the next one."""
+"""Read the durations of recent runs on the same cluster, to estimate the next run's duration."""
 
 from __future__ import annotations
 
@@ -19,20 +19,21 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 
 from .rounds import in_rounds
 
-LOOKED_AT = 20  # runs, the newest first
+LOOKED_AT = 20  # how many of the newest runs are searched
 TAKEN = 3
 
 
 def with_containers(results_dir: str, cluster: str, *, at_hand: bool | None) -> list[dict[str, float]]:
-    """The last runs in which containers of real workers came to run: ``{containers, await, cleanup}``, times in s.
+    """Return ``{containers, await, cleanup}`` for the latest runs that started real containers. Times are in seconds.
 
-    ``at_hand``: those alone that found the image at hand, or that did not; None for both.
+    ``at_hand`` selects the runs in which the image had (True) or had not (False) been pulled already. None selects
+    both.
     """
     found: list[dict[str, float]] = []
     home = run_folder(results_dir, "")
     for name in reversed(runs_in(home)[-LOOKED_AT:]):
         try:
-            document = load(home / name / "results.json", masked=False)  # only numbers are used
+            document = load(home / name / "results.json", masked=False)  # masking is slow, and no text is used
         except ResultsError:
             continue
         row = _row(document, cluster, at_hand)
@@ -44,7 +45,7 @@ def with_containers(results_dir: str, cluster: str, *, at_hand: bool | None) -> 
 
 
 def _row(document: Results, cluster: str, at_hand: bool | None) -> dict[str, float]:
-    """What a run tells; nothing if it was another cluster's, or not all of its containers ran."""
+    """Return a run's container count and durations, or {} if the run does not match or not all its containers ran."""
     measured = document["measurements"]
     hosts, cold = lookup(measured, "containers.hosts"), bool(lookup(measured, "containers.cold"))
     settled = lookup(measured, "await.settled") is True and not in_rounds(measured)

@@ -25,11 +25,12 @@ from ansible_collections.warren.load.plugins.module_utils.units import some
 
 
 class ResultsError(Exception):
-    """Results that cannot be written; str() is one sentence with the remedy."""
+    """Results cannot be read or written. The message is one sentence that includes the remedy."""
 
 @contextlib.contextmanager
 def whole(*paths: Path) -> t.Iterator[None]:
-    """Turns what a damaged results document does to those who read it into one sentence."""
+    """Convert the exceptions that a damaged results file causes in the block into a ResultsError that names ``paths``.
+    """
     try:
         yield
     except (KeyError, TypeError, ValueError, AttributeError, IndexError, ArithmeticError) as error:

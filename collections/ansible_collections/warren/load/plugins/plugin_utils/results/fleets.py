@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Join the stats of all processes with hollow workers into ``measurements.hollow``. Pure. PRIVATE to the collection."""
+"""Merge the stats of all hollow worker processes into ``measurements.hollow``. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ TOTALS = (*COUNTERS, "nodes", "registered", "containers", "states", "rss_bytes")
 
 
 def merged(fleets: Sequence[Mapping[str, object]]) -> Measurements:
-    """The totals of all fleets. Every other value is that of the fleet with the most missed deadlines."""
+    """Sum the counters of all fleets. Other values are taken from the fleet that missed the most deadlines."""
     if not fleets:
         return {}
     worst = max(fleets, key=lambda stats: value_at(stats, "missed_deadlines") or 0.0)
@@ -25,7 +25,7 @@ def merged(fleets: Sequence[Mapping[str, object]]) -> Measurements:
 
 
 def _total(values: Sequence[object]) -> object:
-    """The sum of numbers, or of mappings of numbers key by key."""
+    """Sum numbers, or sum mappings of numbers key by key."""
     if tables := [one for one in values if isinstance(one, Mapping)]:
         names = dict.fromkeys(name for table in tables for name in table)
         return {name: _total([table.get(name) for table in tables]) for name in names}

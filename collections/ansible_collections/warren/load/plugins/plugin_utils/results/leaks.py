@@ -2,15 +2,15 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a cluster keeps of services that were deleted: ``measurements.leaks``, in units for each service. Pure.
+"""Compute ``measurements.leaks``: the resources that a cluster keeps per deleted service.
 
-Records and containers are counted, all of them: their figures have no error. What else a process holds changes by
-itself, too, so its figure is the slope over the rounds, with a 95 % interval; one round gives the difference alone.
+Records and containers are counted in full, so their figures are exact. Other resources also fluctuate, so their figure
+is the slope over the rounds, with a 95 % confidence interval. One round gives only the difference.
 
-A leak is named (``grew``) where such growth is more than chance. The chance that any process of a constant cluster is
-named is held to ``ALARM`` for each thing that is looked at, so the interval which has to lie above 0 is wider, the more
-processes there are. So may its steps from round to round be no more than those of a random walk. And it has to go on: a
-cache that fills grows less and less (``LATE``), which is told as such (``fills``).
+A leak is reported (``grew``) only if the growth is statistically significant. For each resource, the chance of a false
+alarm in any process is limited to ``ALARM``, so the interval that must lie above 0 widens with the number of processes.
+The steps from round to round must also exceed those of a random walk. Finally, the growth must continue (see ``LATE``):
+a cache grows more and more slowly as it fills, which is reported as ``fills``.
 """
 
 from __future__ import annotations
@@ -33,9 +33,10 @@ Points = list[tuple[int, float]]
 
 
 class Thing(t.NamedTuple):
-    """What footprint tells of a process: name, in what unit, what one unit of it is divided by, in what steps it goes.
+    """A resource that the ``footprint`` module measures for each process.
 
-    What goes in steps (numbers, pages of a file) does not vary as a heap does.
+    ``size`` is the divisor that converts a reading to ``unit``. ``grain`` is the step in which the resource changes,
+    such as one file or one page, or 0 if it varies continuously like a heap.
     """
 
     name: str
@@ -56,8 +57,8 @@ HELD = (
     Thing("containers", "containers", 1, 1),
     Thing("containers_known", "containers", 1, 1),
 )
-COUNTED = ("containers", "containers_known")  # without error: each is there for as long as its service's record is
-# What is judged, and of which things: a container that has stopped and is still known is left, too.
+COUNTED = ("containers", "containers_known")  # exact counts: a container exists as long as its record does
+# The resources behind each judged figure. A stopped container that containerd still knows also counts as leaked.
 JUDGED = {
     "heap": ("heap",),
     "goroutines": ("goroutines",),
@@ -65,10 +66,10 @@ JUDGED = {
     "database": ("database",),
     "containers": COUNTED,
 }
-ALARM = 0.01  # the chance that anything of one kind that does not grow is named
-LATE = 0.6  # of the slope of the first half of the rounds that the second half has at least, where it is a leak
-FILLING = (1, 1.5, 2, 3, 4, 6, 10)  # time constants of a cache that may fit into all rounds
-WARM = 4  # rounds from which on the first is left out, in which caches fill
+ALARM = 0.01  # the accepted chance of a false alarm, for each kind of resource
+LATE = 0.6  # a leak's slope in the second half of the rounds is at least this fraction of its slope in the first half
+FILLING = (1, 1.5, 2, 3, 4, 6, 10)  # speeds to try when fitting a filling cache, in time constants per run
+WARM = 4  # with at least this many rounds, the first is left out because caches fill during it
 
 
 def leaks(
@@ -76,10 +77,10 @@ def leaks(
     footprints: t.Sequence[t.Sequence[Measurements]],
     goroutine_stacks: t.Sequence[Row] = (),
 ) -> Row:
-    """``measurements.leaks`` from what each round measured, and from what the hosts said before it and after each.
+    """Return ``measurements.leaks``, or {} if no round deleted a service.
 
-    ``footprints``: for each moment the results of a loop of module ``footprint`` over ``{host, ...}``;
-    ``goroutine_stacks``: what profiles say, see profiles.py. Nothing where no round came to its end.
+    ``rounds`` has the measurements of each settle step. ``footprints`` has the looped results of the ``footprint``
+    module, before the first round and after each round. ``goroutine_stacks`` is the goroutine growth found in profiles.
     """
     churned = [0]
     for one in rounds:
@@ -91,7 +92,7 @@ def leaks(
     found: Row = {
         "rounds": len(rounds),
         "churned": churned[-1],
-        # Of the worst round: the next one deletes them once more.
+        # Use the worst round, because the next round deletes leftover services again.
         "service_records": _exact(max(require(one, "services_left") for one in rounds), churned[-1], "services"),
         "container_records": _exact(require(last, "orphans"), churned[-1], "records"),
         "still_running": last["running"],
@@ -131,7 +132,7 @@ def leaks(
 
 
 def _by_process(results: t.Iterable[Measurements], notes: list[str]) -> dict[tuple[str, str], Row]:
-    """Rows by host and name of a process."""
+    """Return the footprint rows by (host, process name), and append a note for each host that has none."""
     rows: dict[tuple[str, str], Row] = {}
     for result in results:
         if result.get("skipped"):
@@ -149,10 +150,10 @@ def _by_process(results: t.Iterable[Measurements], notes: list[str]) -> dict[tup
 def _expected(
     footprints: t.Sequence[t.Sequence[Measurements]], moments: list[dict[tuple[str, str], Row]]
 ) -> dict[tuple[str, str], str]:
-    """The kind of each process that should have been seen, by host and name."""
+    """Return the kind of each process that should have been measured, by (host, process name)."""
     kinds = {key: text_at(row, "kind") for moment in moments for key, row in moment.items()}
     for result in chain.from_iterable(footprints):
-        # A worker that never shows beside a manager is a part of it (Warren's hybrid mode).
+        # On a manager's host, the worker may be part of the manager's process (Warren's hybrid mode).
         hybrid = any(row["kind"] == "manager" for row in rows_at(result, "rows"))
         for process in rows_at(result, "item.processes"):
             if process["kind"] == "manager" or (process["kind"] == "worker" and not hybrid):
@@ -160,18 +161,18 @@ def _expected(
     return kinds
 
 
-def _gaps(rows: list[Row], expected: dict[tuple[str, str], str], looks: int, *, of_managers: bool) -> Row:
-    """``{coverage, complete}`` where a process is missing from a look; workers count if any of them has the figure."""
+def _gaps(rows: list[Row], expected: dict[tuple[str, str], str], footprints: int, *, of_managers: bool) -> Row:
+    """Return ``{coverage, complete}`` if a process lacks a footprint. Workers count only if any reports the figure."""
     kinds = {row["kind"] for row in rows} | ({"manager"} if of_managers else set())
     wanted = sum(kind in kinds for kind in expected.values())
-    seen = len({(row["host"], row["process"]) for row in rows if len(list_at(row, "points")) == looks})
+    seen = len({(row["host"], row["process"]) for row in rows if len(list_at(row, "points")) == footprints})
     return (
         {} if seen >= wanted else {"coverage": f"{seen} of {many(wanted, 'process', 'processes')}", "complete": False}
     )
 
 
 def _held(processes: t.Mapping[tuple[str, str], list[tuple[int, Row]]]) -> t.Iterator[Row]:
-    """A row for each process and thing that was seen twice or more."""
+    """Yield a row for each process and resource that was measured at least twice."""
     points = {(key, thing): _points(seen, thing) for key, seen in processes.items() for thing in HELD}
     points = {of: found for of, found in points.items() if len(found) > 1 and found[0][0] != found[-1][0]}
     for (key, thing), found in points.items():
@@ -179,11 +180,11 @@ def _held(processes: t.Mapping[tuple[str, str], list[tuple[int, Row]]]) -> t.Ite
         services = used[-1][0] - used[0][0]
         if thing.name in COUNTED:
             figure = _exact(found[-1][1] - found[0][1], found[-1][0] - found[0][0], thing.unit)
-            course = "grows" if require(figure) > 0 else ""
+            trend = "grows" if require(figure) > 0 else ""
         else:
             rise, low, high = _slope(used)
             figure = dict(number(rise, thing.unit, services, low, high))
-            course = _course(used, thing, sum(other is thing for _key, other in points))
+            trend = _trend(used, thing, sum(other is thing for _key, other in points))
         yield {
             "process": key[1],
             "kind": processes[key][0][1]["kind"],
@@ -193,8 +194,8 @@ def _held(processes: t.Mapping[tuple[str, str], list[tuple[int, Row]]]) -> t.Ite
             "after": round(found[-1][1], 3),
             "unit": thing.unit,
             "per_service": figure,
-            "grew": course == "grows",
-            "fills": course == "fills up",
+            "grew": trend == "grows",
+            "fills": trend == "fills up",
             "points": [[x, round(y, 3)] for x, y in found],
         }
 
@@ -207,12 +208,12 @@ def _slope(points: Points, confidence: float = 0.95, grain: float = 0.0) -> tupl
     return slope([x for x, _y in points], [y for _x, y in points], confidence, grain)
 
 
-def _course(points: Points, thing: Thing, series: int) -> str:
-    """``grows`` where that is a leak, ``fills up`` where it grows less and less, else nothing.
+def _trend(points: Points, thing: Thing, series: int) -> str:
+    """Classify a resource's trend as ``grows`` (a leak), ``fills up`` (slowing growth), or "".
 
-    ``series``: how many processes are looked at.
+    ``series`` is the number of processes that are tested for this resource.
     """
-    # Two rounds in which a cache fills evenly are a line: a third has to say whether it ends.
+    # Over two rounds a filling cache can look linear; only a third round shows whether it levels off.
     if len(points) < 3 + (not thing.grain):
         return ""
     sure = 1 - 2 * ALARM / series
@@ -226,7 +227,7 @@ def _course(points: Points, thing: Thing, series: int) -> str:
 
 
 def _levels_off(points: Points) -> bool:
-    """Whether the curve of a cache that fills fits better than a line, by more than chance (an F test)."""
+    """Return whether the curve of a filling cache fits significantly better than a line (an F test)."""
     freedom = len(points) - 3
     sizes = [size for _services, size in points]
 
@@ -240,9 +241,9 @@ def _levels_off(points: Points) -> bool:
 
 
 def _drifts(points: Points, confidence: float, grain: float) -> bool:
-    """Whether the steps from round to round are more than those of a random walk, which has a slope by chance.
+    """Return whether the steps between rounds have a significantly positive mean, which a random walk's steps do not.
 
-    What varies around a constant passes a line through it as chance; what keeps each of its steps does not.
+    The slope test rejects noise around a constant, but not a random walk, which can have a slope by chance.
     """
     steps = [(y - before) / (x - last) for (last, before), (x, y) in pairwise(points)]
     mean = math.fsum(steps) / len(steps)
@@ -254,10 +255,10 @@ def _drifts(points: Points, confidence: float, grain: float) -> bool:
 
 
 def _worst(rows: list[Row]) -> Row | None:
-    """The growth of the process that grew most, and how far that of any may go.
+    """Return the largest growth of any process, with bounds, or None if no process has an interval (one round).
 
-    ``low`` is above 0 only where a leak is named. None where no process has an interval, as after one round. What fills
-    up counts in ``high`` alone: it is no leak, but it can hide one.
+    ``low`` is above 0 only if a leak is reported. A filling cache counts only in ``high``: it is not a leak, but it can
+    hide one.
     """
     figures = [tree_at(row, "per_service") for row in rows]
     lows = [

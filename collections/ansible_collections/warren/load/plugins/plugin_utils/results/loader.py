@@ -29,10 +29,10 @@ from .model import Results
 SCHEMA = 1
 
 def load(path: Path, *, masked: bool = True) -> Results:
-    """A results document from a file. Raises ResultsError for what is none that this version reads.
+    """Load a results.json. Raises ResultsError if it is unreadable, incomplete or of another schema.
 
-    An older version, or a person, may have left secrets in it. Masking them takes most of the time; a caller that turns
-    it off has to mask and clean every text that it shows.
+    An older version, or a manual edit, may have left secrets in the file. Masking them takes most of the time. A caller
+    that passes ``masked=False`` must mask and clean every text that it shows.
     """
     try:
         document = untrusted.load_json(untrusted.read_file(path), str(path))
@@ -74,7 +74,7 @@ def _completed(stored: Results) -> Results:
     return stored
 
 def moment(value: object) -> datetime.datetime | None:
-    """A time from ISO 8601 text or seconds since 1970; None for what is neither."""
+    """Parse a timestamp given as ISO 8601 text or Unix seconds. Return None if it is neither."""
     try:
         if isinstance(value, (int, float)) and not isinstance(value, bool):
             return datetime.datetime.fromtimestamp(float(value), datetime.UTC)

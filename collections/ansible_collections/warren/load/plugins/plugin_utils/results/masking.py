@@ -24,11 +24,11 @@ from ansible_collections.warren.load.plugins.module_utils.node import state_fold
 from ansible_collections.warren.load.plugins.module_utils.units import some
 
 
-_LONG_TEXT = 2000  # characters of one text in it
+_LONG_TEXT = 2000  # longer texts are truncated to this many characters
 
-SAMPLES = 256 * untrusted.MEGABYTE  # bytes of one file of samples, unpacked: a million calls take 40 MB
+SAMPLES = 256 * untrusted.MEGABYTE  # the largest unpacked samples file, in bytes; a million calls take 40 MB
 
-# The fields of the document that hold a digest, which somebody compares.
+# The keys whose values are digests. They look like secrets, but must stay unmasked so that runs can be compared.
 _DIGESTS = ("sha256", "pin", "binary_sha256", "services_file", "scenario_file", "objectives_file")
 
 _DIGEST = re.compile(r"[0-9a-f]{64}")
@@ -44,9 +44,9 @@ def plain(value: Mapping[str, object], key: str = "", secrets: Secrets = NOTHING
 @t.overload
 def plain(value: object, key: str = "", secrets: Secrets = NOTHING_KNOWN) -> object: ...
 def plain(value: object, key: str = "", secrets: Secrets = NOTHING_KNOWN) -> object:
-    """A copy that is JSON and holds no secret: tagged types become plain, NaN becomes null, long texts are cut.
+    """Return a JSON-safe copy without secrets. Ansible's tags are dropped, NaN becomes None, and long texts are cut.
 
-    Texts are masked, those that are counted by a mapping too; fields, names and ids are not, nor are digests.
+    Free text is masked, also where it is a dictionary key. Field names, names, ids and digests are not masked.
     """
     if is_secret(key) and not isinstance(value, (dict, list, bool)):
         return None if value is None else REMOVED
@@ -70,9 +70,9 @@ def _field(name: str, secrets: Secrets) -> str:
     return name if _NAME.fullmatch(name) else secrets.out_of(name)
 
 def cleared(name: str, content: bytes, secrets: Secrets) -> bytes:
-    """The content of a file of samples, or of the journal, without secrets; the very same where there are none.
+    """Return the content of a samples file or journal with secrets masked. It is unchanged if there are none.
 
-    Raises untrusted.TooLarge, zlib.error or EOFError for what cannot be read.
+    Raises untrusted.TooLarge, zlib.error or EOFError if the content cannot be unpacked.
     """
     packed = name.endswith(".gz")
     text = (untrusted.unpack(content, name, SAMPLES) if packed else content).decode("utf-8", "replace")
@@ -86,7 +86,7 @@ def cleared(name: str, content: bytes, secrets: Secrets) -> bytes:
     return gzip.compress(found, mtime=0) if packed else found
 
 def _event(line: str, secrets: Secrets) -> str:
-    """A line of the journal, which stays JSON."""
+    """Mask the secrets in a journal line, keeping it valid JSON."""
     without = secrets.out_of(line)
     if without == line:
         return line
@@ -96,6 +96,6 @@ def _event(line: str, secrets: Secrets) -> str:
         return without
 
 def encode(document: Mapping[str, object]) -> bytes:
-    """The bytes of a JSON document: stable, readable, strict."""
+    """Encode a document as indented, strict JSON in UTF-8."""
     return (json.dumps(document, indent=1, ensure_ascii=False, allow_nan=False) + "\n").encode("utf-8", "replace")
 

@@ -17,10 +17,10 @@ class Measure:
     unit: str
     higher_is_better: bool = dataclasses.field(default=False, compare=False)
     primary: bool = dataclasses.field(default=False, compare=False)
-    """Whether the verdict "no change" depends on it."""
+    """Whether the verdict "no change" depends on this measure."""
     gauged: bool = dataclasses.field(default=False, compare=False)
-    """Whether it is corrected for the speed of the host."""
+    """Whether the value is corrected for the speed of the host."""
     paths: tuple[str, ...] = dataclasses.field(default=(), compare=False)
-    """Where the measurements have it. The first path with a value is used."""
+    """The paths to try in the measurements. The first path with a value is used."""
     row: int = dataclasses.field(default=1000, compare=False)
     """Tables are sorted by this number."""

@@ -23,9 +23,9 @@ from .rounds import rank, with_gaps
 
 
 def with_probes(measurements: Measurements, steps: Iterable[Measurements]) -> Measurements:
-    """``create`` and ``await`` of the measurements with their ``overall_*`` keys; nothing if no step had probes.
+    """Return the ``create`` and ``await`` measurements with ``overall_*`` keys added, or {} if no probes were sent.
 
-    ``steps``: the measurements of every step that may create probe services.
+    ``steps`` has the measurements of every step that may create probe services.
     """
     probed = [found for step in steps if (found := tree_at(step.get("planned") or step, "probes"))]
     probed = [one for one in probed if one["sent"]]

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measurements for the targets that Warren publishes outside its load guide. Pure. PRIVATE to the collection."""
+"""Derive the measurements for the targets that Warren publishes outside its load guide. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import many
 
 
 def measured(measurements: Measurements) -> dict[str, Measurements]:
-    """``measurements.published``: those of the values that the run has evidence for."""
+    """Return ``measurements.published``, with only the values that the run has evidence for."""
     resources = tree_at(measurements, "resources")
     managers = rows_at(resources, "managers")
     found = {
@@ -33,7 +33,7 @@ def measured(measurements: Measurements) -> dict[str, Measurements]:
 
 
 def _busiest_worker(awaited: Measurements) -> Measurements | None:
-    """The share of the run's containers on the worker that has the most."""
+    """Return the percentage of the run's containers that were placed on the fullest worker."""
     counts = list(counts_at(awaited, "placement").values())
     if not counts:
         return None
@@ -45,7 +45,7 @@ def _busiest_worker(awaited: Measurements) -> Measurements | None:
 
 
 def _request_rate(throughput: Measurements) -> Measurements | None:
-    """The highest rate of correct answers. It is a lower bound unless the server was the limit."""
+    """Return the highest rate of correct answers, marked as a lower bound unless the server was the bottleneck."""
     rate = tree_at(throughput, "highest_rate")
     if rate.get("value") is None:
         return None
@@ -56,7 +56,7 @@ def _request_rate(throughput: Measurements) -> Measurements | None:
 
 
 def _cpu(processes: Sequence[Measurements], watched: Measurements) -> Measurements | None:
-    """The mean CPU use of the busiest process. ``watched``: a total that says whether all of them were seen."""
+    """Return the mean CPU use of the busiest process. ``watched`` is a figure that says whether all were sampled."""
     shares = [value for row in processes if (value := value_at(row, "cpu_share")) is not None]
     if not shares:
         return None
@@ -66,16 +66,18 @@ def _cpu(processes: Sequence[Measurements], watched: Measurements) -> Measuremen
 
 
 def _slowest_p99(managers: Sequence[Measurements], metric: str, *noun: str) -> Measurements | None:
-    """The highest p99 that a manager's own histogram shows for the time of the run."""
+    """Return the highest p99 that any manager's own histogram shows for the duration of the run."""
     known = [found for row in managers if (found := _p99(tree_at(row, "metrics"), metric, *noun))]
     return max(known, key=require, default=None)
 
 
 def _p99(metrics: Measurements, metric: str, *noun: str) -> Measurements | None:
-    """Interpolated as Prometheus does. Its interval is the bucket; past the last bucket it is a lower bound."""
+    """Interpolate a histogram's p99 as Prometheus does. The bucket is its interval; the last bucket gives a lower
+    bound.
+    """
     series = {name: values for name, values in metrics.items() if name.startswith(f"{metric}_")}
     if any(require(values, "end") < require(values, "max") for values in series.values()):
-        return None  # the process restarted, and its counters with it
+        return None  # the process restarted, which reset its counters
     gained = {name: require(values, "end") - require(values, "start") for name, values in series.items()}
     pattern = re.compile(rf'{metric}_bucket\{{le="(\+Inf|\d+(?:\.\d*)?(?:e[+-]?\d+)?)"\}}')
     buckets = sorted((float(match[1]), count) for name, count in gained.items() if (match := pattern.fullmatch(name)))

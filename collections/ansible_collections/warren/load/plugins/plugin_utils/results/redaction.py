@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which values Ansible knows to be secret, for the masker: those of variables, arguments and facts of all hosts."""
+"""Collect the secrets in the variables, module arguments and facts of all hosts, so that they can be masked."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ if t.TYPE_CHECKING:
 
 __all__ = ["REMOVED", "Gathered", "Secrets", "is_secret", "known_to", "masked_verdict", "values_in"]
 
-DEPTH = 8  # levels of a variable that are searched
+DEPTH = 8  # how many levels of a nested variable are searched
 REPEATED = ("hostvars", "vars", "groups")  # Ansible's views of other variables and of the inventory
 
 _is_secret = functools.lru_cache(maxsize=16384)(is_secret)
@@ -34,43 +34,43 @@ _is_secret = functools.lru_cache(maxsize=16384)(is_secret)
 def values_in(
     variables: t.Mapping[str, object], template: t.Callable[[object], object] = lambda value: value
 ) -> list[str]:
-    """The values of all variables and nested keys whose names say that they are secret.
+    """Return the values of all variables and nested keys whose names look secret.
 
-    Only these are templated, since others may run lookups. ``template`` may fail: then there is no value.
+    Only those values are templated, because other variables may run lookups. A value that fails to template is skipped.
     """
     found: list[str] = []
-    for value in _named({name: variables[name] for name in variables if name not in REPEATED}, DEPTH):
+    for value in _secret_values({name: variables[name] for name in variables if name not in REPEATED}, DEPTH):
         with contextlib.suppress(Exception):
-            _texts(template(value), found)
+            _collect_texts(template(value), found)
     return found
 
 
-def _named(value: dict[str, object] | t.Sequence[object], depth: int) -> t.Iterator[object]:
-    """What a dictionary or list holds under secret names."""
+def _secret_values(value: dict[str, object] | t.Sequence[object], depth: int) -> t.Iterator[object]:
+    """Yield the values that a nested dictionary or list stores under secret-looking keys."""
     for name, entry in value.items() if isinstance(value, dict) else enumerate(value):
         if isinstance(name, str) and _is_secret(name):
             yield entry
         elif depth and isinstance(entry, (dict, list, tuple)):
-            yield from _named(entry, depth - 1)
+            yield from _secret_values(entry, depth - 1)
 
 
-def _texts(value: object, found: list[str]) -> None:
+def _collect_texts(value: object, found: list[str]) -> None:
     if isinstance(value, dict):
         for entry in value.values():
-            _texts(entry, found)
+            _collect_texts(entry, found)
     elif isinstance(value, (list, tuple)):
         for entry in value:
-            _texts(entry, found)
+            _collect_texts(entry, found)
     elif isinstance(value, str) or (isinstance(value, int) and is_distinct(str(value))):
         found.append(str(value))
 
 
 def known_to(task_vars: t.Mapping[str, object], template: t.Callable[[object], object]) -> Secrets:
-    """What a task knows to be secret: its own variables, those of every host, and the controller's environment."""
-    return Secrets({*values_in(task_vars, template), *_everywhere(task_vars)}, _names(task_vars))
+    """Return the secrets in a task's variables, in the variables of every host, and in the controller's environment."""
+    return Secrets({*values_in(task_vars, template), *_of_all_hosts(task_vars)}, _names(task_vars))
 
 
-def _everywhere(task_vars: t.Mapping[str, object]) -> t.Iterator[str]:
+def _of_all_hosts(task_vars: t.Mapping[str, object]) -> t.Iterator[str]:
     yield from values_in(os.environ)
     hosts = _hostvars(task_vars)
     for host in hosts:
@@ -78,7 +78,7 @@ def _everywhere(task_vars: t.Mapping[str, object]) -> t.Iterator[str]:
 
 
 def _names(task_vars: t.Mapping[str, object]) -> set[str]:
-    """What hosts and groups are called, which no text can do without."""
+    """Return the names of all hosts and groups, which must never be masked."""
     return {str(name) for name in (*_hostvars(task_vars), *tree_at(task_vars, "groups"))}
 
 
@@ -88,17 +88,17 @@ def _hostvars(task_vars: t.Mapping[str, object]) -> t.Mapping[str, t.Mapping[str
 
 
 def masked_verdict(result: CallbackTaskResult) -> str:
-    """The verdict line of a task that prints it, if Ansible has masked a part of it. Otherwise empty.
+    """Return a task's verdict line if Ansible has masked part of it, or else "".
 
-    ansible-core 2.22 masks every vaulted value, even "pass" or "load", in results and in Display. Scripts read this
-    line and it holds no secret, so callbacks print it themselves.
+    ansible-core 2.22 masks every vaulted value, even "pass" or "load", in results and in Display. Scripts read the
+    verdict line and it holds no secret, so callbacks print it themselves.
     """
     line = str(getattr(result.task, "args", {}).get("msg"))
     return line if re.fullmatch(r"warren\.load verdict: [a-z]+", line) and result.result.get("msg") != line else ""
 
 
 class Gathered:
-    """What a callback has learned to be secret, while the playbook goes on."""
+    """The secrets that a callback has collected so far during a playbook."""
 
     def __init__(self) -> None:
         self._values: set[str] = set()
@@ -107,7 +107,7 @@ class Gathered:
         self._secrets = Secrets()
 
     def learn(self, play: Play | None, result: CallbackTaskResult) -> None:
-        """Before what a task said is shown: the variables of its host and, once a task, of all others."""
+        """Collect secrets before a task's result is shown: from its host, and once per task from all other hosts."""
         if play is None:
             return
         variables = play.get_variable_manager().get_vars(play=play, host=result.host, task=result.task)
@@ -117,12 +117,12 @@ class Gathered:
         found.update(values_in(arguments if isinstance(arguments, dict) else {}))
         if ansible_compat.task_id(result.task) not in self._tasks:
             self._tasks.add(ansible_compat.task_id(result.task))
-            found.update(_everywhere(variables))
+            found.update(_of_all_hosts(variables))
             self._names |= _names(variables)
         if not found <= self._values:
             self._values |= found
             self._secrets = Secrets(self._values, self._names)
 
     def out_of(self, text: str) -> str:
-        """A text without what was learned, and without what looks secret."""
+        """Mask the collected secrets in a text, and anything else that looks like a secret."""
         return self._secrets.out_of(text)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Adds up the reply checks of all steps into ``measurements.replies``. Pure. PRIVATE to the collection."""
+"""Add up the reply checks of all steps into ``measurements.replies``. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ MAX_EXAMPLES = 5
 
 
 def measured(records: Iterable[Record]) -> Measurements:
-    """The totals over the results of all steps and rounds; empty if none of them checks replies."""
+    """Return the totals over all steps and rounds, or {} if no step checked replies."""
     parts = [part for record in records for part in _summaries(record.get("measurements"))]
     if not parts:
         return {}
@@ -33,7 +33,7 @@ def measured(records: Iterable[Record]) -> Measurements:
 
 
 def _summaries(measurements: object) -> Iterator[Measurements]:
-    """Every ReplyChecks.summary() within the measurements of one step."""
+    """Yield every ReplyChecks.summary() in a step's measurements."""
     for key, value in measurements.items() if isinstance(measurements, Mapping) else ():
         if key == "replies" and isinstance(value, dict):
             yield value

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a phase that ran in each round of a load returned, as if it were one phase, so that all rounds are judged. Pure.
+"""Merge the records of a phase that ran in several rounds, so that all rounds are judged.
 
-Counts are added up, spreads are those of the worst round, and details are those of the last.
+Counts are added up, distributions come from the worst round, and other details come from the last round.
 """
 
 from __future__ import annotations
@@ -29,14 +29,14 @@ ADDED = (
 COUNTS = ("causes", "states", "placement")
 SPREADS = ("send_lag", "service_time", "response_time", "scheduling_latency", "create_to_running")
 RESOLUTIONS = ("create_to_running_resolution", "create_to_running_resolution_max")
-MOMENTS = ("first_sent", "last_acknowledged", "started")  # kept of each round, in round_times
+MOMENTS = ("first_sent", "last_acknowledged", "started")  # timestamps that round_times keeps for each round
 MOST_SENTENCES = 20
 
 
 def over_rounds(results: t.Sequence[Record]) -> Record:
-    """One result of a phase from that of each round; nothing of none.
+    """Merge the records of a phase's rounds into one. Return {} if no round has measurements.
 
-    Of a round that broke there is none: the run has failed then, and says why.
+    A round that raised an error has no measurements and is skipped; the run reports that error separately.
     """
     measured = [result.copy() for result in results if "measurements" in result]
     if len(measured) < 2:
@@ -46,21 +46,21 @@ def over_rounds(results: t.Sequence[Record]) -> Record:
         **measured[-1],
         "measurements": _measurements([one["measurements"] for one in measured]),
         "stopped": "; ".join(early),
-        "problems": _told([one.get("problems") or [] for one in measured]),
+        "problems": _numbered([one.get("problems") or [] for one in measured]),
         "retries": dict(sum((Counter(one.get("retries") or {}) for one in measured), Counter()).most_common()),
     }
 
 
 def in_rounds(measurements: object) -> bool:
-    """Whether the creates and containers of these measurements are those of several rounds."""
+    """Return whether the measurements of creates and containers cover several rounds."""
     found = measurements if isinstance(measurements, dict) else {}
     return "settle" in found or (isinstance(found.get("create"), dict) and "round_times" in found["create"])
 
 
-def _told(sentences: list[list[str]]) -> list[str]:
-    """The sentences of all rounds, each with its round."""
-    told = [f"Round {place}: {text}" for place, texts in enumerate(sentences, 1) for text in texts]
-    return told[:MOST_SENTENCES]
+def _numbered(sentences: list[list[str]]) -> list[str]:
+    """Join the sentences of all rounds into one list, each prefixed with its round's number."""
+    numbered = [f"Round {place}: {text}" for place, texts in enumerate(sentences, 1) for text in texts]
+    return numbered[:MOST_SENTENCES]
 
 
 def _measurements(rounds: list[Row]) -> Row:
@@ -84,7 +84,7 @@ def _measurements(rounds: list[Row]) -> Row:
             found[name] = max(resolutions, key=rank)
     if "settled" in found:
         found["settled"] = all(one["settled"] for one in rounds)
-        found["missing"] = _told([texts_at(one, "missing") for one in rounds])
+        found["missing"] = _numbered([texts_at(one, "missing") for one in rounds])
         found["last_running"] = None  # the time since the first create would span several rounds
         duration = value_at(found, "duration")
         found["poll_share"] = 100 * require(found, "poll_time") / duration if duration else None
@@ -127,7 +127,7 @@ def _worst(spreads: list[Row]) -> Row:
 
 
 def with_gaps(figure: Row, others: t.Iterable[Row]) -> Row:
-    """A copy of a figure that stands for others too: incomplete if any of them is, and a lower bound if any is."""
+    """Return a copy of ``figure`` that is marked incomplete, or as a lower bound, if any of ``others`` is."""
     figure = dict(figure)
     for one in others:
         if one.get("complete") is False:

@@ -25,20 +25,20 @@ from ansible_collections.warren.load.plugins.module_utils.units import some
 from .errors import ResultsError
 
 def run_id(run: Mapping[str, object]) -> str:
-    """The id of a run, which names its folder. Raises ResultsError for what cannot be one."""
+    """Return a run's id, which is also its folder's name. Raises ResultsError if it is not a valid name."""
     found = str(run.get("id") or "")
     if not state_folder.NAME.fullmatch(found):
         raise ResultsError(f"run.id is {run.get('id')!r}: give the id of the run, such as 20261123-120102-4f1a.")
     return found
 
 def run_folder(results_dir: str, run_id: str) -> Path:
-    """The folder of a run's results; it need not exist."""
+    """Return the absolute path of a run's results folder, which may not exist yet."""
     return Path(os.path.abspath(os.path.expanduser(results_dir))) / run_id
 
 def find_run(results_dir: str, wanted: str) -> Path:
-    """The results.json of a run: by its id, as ``latest`` or ``previous`` (the one before the latest), or by a path.
+    """Find a run's results.json by run id, by path, or as ``latest`` or ``previous`` (the run before the latest).
 
-    Raises ResultsError with one sentence that lists what is there.
+    Raises ResultsError with a message that lists the available runs.
     """
     home = run_folder(results_dir, "")
     runs = runs_in(home)
@@ -62,11 +62,11 @@ def find_run(results_dir: str, wanted: str) -> Path:
     if runs:
         shown = ", ".join(reversed(runs[-5:]))
         there = f"the folder has {shown}" + (f" and {len(runs) - 5} older" if len(runs) > 5 else "")
-    told = "no results before the latest run" if wanted == "previous" else f"no results of the run '{wanted}'"
-    raise ResultsError(f"There are {told} in {home}: {there}; give a run id, `latest`, `previous`, or a path.")
+    missing = "no results before the latest run" if wanted == "previous" else f"no results of the run '{wanted}'"
+    raise ResultsError(f"There are {missing} in {home}: {there}; give a run id, `latest`, `previous`, or a path.")
 
 def runs_in(home: Path) -> list[str]:
-    """The ids of all runs with results in a folder, oldest first: an id begins with the time."""
+    """Return the ids of the runs with results in a folder. Ids start with a timestamp, so the oldest comes first."""
     try:
         return sorted(
             entry.name
@@ -77,7 +77,7 @@ def runs_in(home: Path) -> list[str]:
         return []
 
 def prepare(folder: Path) -> None:
-    """Make the folder of a run, or say in a sentence why not."""
+    """Create a results folder. Raises ResultsError."""
     try:
         folder.mkdir(parents=True, exist_ok=True)
     except OSError as error:
@@ -87,7 +87,7 @@ def prepare(folder: Path) -> None:
         ) from error
 
 def write(path: Path, content: bytes) -> None:
-    """Write a file as a whole or not at all. Raises ResultsError."""
+    """Write a file atomically. Raises ResultsError."""
     try:
         write_whole(path, content)
     except OSError as error:
@@ -96,8 +96,10 @@ def write(path: Path, content: bytes) -> None:
         ) from error
 
 def part_with_earlier(home: Path, *, junit: bool) -> list[str]:
-    """Remove what would stand for a run that begins and then ends without results: ``latest``, and with ``junit`` the
-    junit.xml of an earlier run. Returns what was removed. Raises ResultsError where ``latest`` is no link of ours.
+    """Remove the ``latest`` link and, if ``junit`` is set, the earlier junit.xml. Return the removed names.
+
+    If the new run ends without results, these files could otherwise be mistaken for its results. Raises ResultsError if
+    ``latest`` is not a symbolic link.
     """
     latest = home / "latest"
     if latest.exists() and not latest.is_symlink():
@@ -120,7 +122,7 @@ def part_with_earlier(home: Path, *, junit: bool) -> list[str]:
     return removed
 
 def point_latest(folder: Path, name: str = "latest") -> bool:
-    """Let ``name`` beside the folder point at it. False where it cannot (a file of that name, no symbolic links)."""
+    """Point the symbolic link ``name``, next to the folder, at the folder. Return False if that is not possible."""
     latest = folder.parent / name
     part = folder.parent / f".latest.{os.getpid()}"
     try:

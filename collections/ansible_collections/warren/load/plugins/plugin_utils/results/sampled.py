@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Joins what the samplers of all hosts saw into ``measurements.resources``. Pure."""
+"""Merge the results of the samplers on all hosts into ``measurements.resources``."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import many, som
 
 from .rollouts import rollouts
 
-SLACK = 3.0  # seconds between two samples, or two hosts' clocks, that make no difference
+SLACK = 3.0  # seconds of tolerance for the sampling interval and for clock differences
 
 BEGINS = {
     "create": ("create", "first_sent"),
@@ -30,10 +30,10 @@ BEGINS = {
     "throughput": ("throughput", "started"),
     "cleanup": ("cleanup", "first_delete"),
 }
-"""Phase -> where the measurements say when it began."""
-PEAKS = ("rss", "cpu_share", "goroutines")  # what a process's row has the moment of, in <name>_peak_at
+"""For each phase, the measurement and the key that hold its start time."""
+PEAKS = ("rss", "cpu_share", "goroutines")  # the resources whose peak time a process's row has, in <name>_peak_at
 
-DISTURBED_LIMIT = 200.0  # ms of each second that a manager may wait for a CPU because of other programs
+DISTURBED_LIMIT = 200.0  # ms per second that a manager may wait for a CPU before the host counts as busy
 
 Row = Measurements
 
@@ -58,11 +58,11 @@ def merged(
         return {}
     for result in asked:
         host, notes = _host(result), texts_at(result, "unavailable")
-        wanted += [row for row in _own(result) if IN_MANAGER.format(row["name"]) not in notes]
-        was_sampling = bool(result.get("started") and _own(result))
+        wanted += [row for row in _warren_processes(result) if IN_MANAGER.format(row["name"]) not in notes]
+        was_sampling = bool(result.get("started") and _warren_processes(result))
         if "rows" not in result:
             unavailable.append(_unanswered(result))
-            lost += _own(result)
+            lost += _warren_processes(result)
             interrupted = interrupted or was_sampling
             continue
         interrupted = interrupted or (was_sampling and not result["sampler"])
@@ -74,7 +74,7 @@ def merged(
             found["sampler"].append({**sampler, "host": host or sampler["host"]})
     resources: Measurements = {**found, "unavailable": unavailable, "unreadable": unreadable}
     own = found["managers"] + found["workers"]
-    share = _watched(found["sampler"], load)
+    share = _sampled_fraction(found["sampler"], load)
     expected = {
         kind: max(least, len(found[f"{kind}s"]), sum(row["kind"] == kind for row in wanted))
         for kind, least in (("manager", managers), ("worker", 0))
@@ -110,7 +110,7 @@ def _mark_gaps(resources: Measurements, lost: list[Row]) -> None:
 
     def affected(rows: list[Row], *kinds: str) -> bool:
         return any(
-            gap["host"] in ("", row["host"]) and gap["process"] in ("", row["name"]) and _kind(gap, row) in kinds
+            gap["host"] in ("", row["host"]) and gap["process"] in ("", row["name"]) and _affected_data(gap, row) in kinds
             for gap in rows_at(resources, "unreadable")
             for row in rows
         )
@@ -133,11 +133,11 @@ def _mark_gaps(resources: Measurements, lost: list[Row]) -> None:
                 resources[name] = number | {"coverage": "not every log was read in full", "complete": False}
 
 
-def _kind(gap: Row, row: Row) -> str:
-    """What a process lacks because of an unreadable record: part of its ``log``, ``metrics`` or ``samples``."""
+def _affected_data(gap: Row, row: Row) -> str:
+    """Return which data of a process an unreadable record belongs to: ``log``, ``metrics`` or ``samples``."""
     if gap["source"] == LOG:
         return "log"
-    # If the process itself cannot be seen, its page is all there is.
+    # If the process cannot be observed directly, all its samples come from its metrics page.
     return "metrics" if gap["source"] in (PAGE, FILES["metrics"]) and row.get("source") != "metrics" else "samples"
 
 
@@ -146,7 +146,7 @@ def _host(result: t.Mapping[str, object]) -> str:
     return text_at(result, "item.host")
 
 
-def _own(result: t.Mapping[str, object]) -> list[Row]:
+def _warren_processes(result: t.Mapping[str, object]) -> list[Row]:
     """Return the managers and workers that a sampler was asked to watch."""
     return [process for process in rows_at(result, "item.processes") if process["kind"] != "other"]
 
@@ -160,7 +160,7 @@ def _unanswered(result: t.Mapping[str, object]) -> str:
 
 
 def _largest(rows: list[Row], expected: int, kind: str, share: float | None) -> Measurements | None:
-    """The largest peak of memory, with its moment in ``at``; None where no process was seen."""
+    """Return the largest memory peak of any process, with its time in ``at``, or None if no process was sampled."""
     if not rows:
         return None
     most = max(rows, key=lambda row: require(row, "rss_peak"))
@@ -169,20 +169,20 @@ def _largest(rows: list[Row], expected: int, kind: str, share: float | None) -> 
 
 
 def _coverage(seen: int, expected: int, what: str, share: float | None) -> Measurements:
-    """What was seen of what there was: ``{coverage, complete}`` of a number."""
+    """Return a number's ``coverage`` and ``complete`` keys, given how many processes and how much load were sampled."""
     text = f"{seen} of {many(expected, what, 'processes' if what == 'process' else '')}"
     if share is not None and share < 1:
         text += f", {100 * share:.0f} % of the load"
     return {"coverage": text, "complete": seen >= expected and (share is None or share >= 1)}
 
 
-def _watched(samplers: list[Row], load: t.Sequence[float | None]) -> float | None:
-    """For how much of the load (0 to 1) the samplers of all hosts looked; None where that is not known."""
+def _sampled_fraction(samplers: list[Row], load: t.Sequence[float | None]) -> float | None:
+    """Return the fraction of the load's duration during which all samplers ran, or None if that is unknown."""
     begin, end = load
     spans = [(require(row, "began"), require(row, "ended")) for row in samplers if row.get("began") is not None]
     if begin is None or not spans:
         return None
-    # A load that is kept has no end. Then a sampler should have run until it was collected.
+    # A load that is kept has no end time, so the samplers should have run until they were collected.
     collected = [require(row, "ended") + require(row, "missed") for row in samplers if row.get("missed")]
     until = end if end is not None else max([begin, *collected])
     first, last = max(span[0] for span in spans), min(span[1] for span in spans)
@@ -192,7 +192,7 @@ def _watched(samplers: list[Row], load: t.Sequence[float | None]) -> float | Non
 
 
 def _of_containers(rows: list[Row]) -> Measurements | None:
-    """The peak of what the containers of all workers took, shims included; None where none were seen."""
+    """Return the peak memory of all workers' containers, including their shims, or None if none were sampled."""
     seen = [tree_at(row, "containers") for row in rows if row.get("containers")]
     if not seen:
         return None
@@ -233,7 +233,7 @@ def _words(name: str) -> str:
 
 
 def located(resources: Measurements, measurements: Measurements) -> Measurements:
-    """``resources``, with the phase of each peak: in ``peaks`` that of the most memory, and in each process its own."""
+    """Return a copy of ``resources`` with the phase in which each peak occurred, overall and for each process."""
     peaks: Measurements = {}
     found: Measurements = {**resources, "peaks": peaks}
     for kind in ("manager", "worker"):
@@ -251,7 +251,8 @@ def located(resources: Measurements, measurements: Measurements) -> Measurements
 
 
 def _without_series(row: Row) -> Row:
-    """The series are too long for the results; samples/ has the counters that they are made of."""
+    """Return a process's row without its time series, which are too long for results.json. samples/ has the raw data.
+    """
     return {key: value for key, value in row.items() if key not in ("cpu_wait", "counters")}
 
 
@@ -276,9 +277,9 @@ def _phase_at(moment: float | None, measurements: Measurements) -> Measurements 
 
 
 def disturbance(resources: Measurements) -> Measurements:
-    """The managers' part of the audit; empty unless others kept one from a CPU for so long that it matters.
+    """Return the audit's ``managers`` section, or {} unless a manager waited for a CPU beyond DISTURBED_LIMIT.
 
-    Others are the programs of its host, and the machines that share its hypervisor (steal time).
+    The wait includes time taken by other programs on the host and by other virtual machines (steal time).
     """
     rows = rows_at(resources, "managers")
     stolen = {text_at(row, "name"): value_at(row, "stolen") or 0.0 for row in rows}

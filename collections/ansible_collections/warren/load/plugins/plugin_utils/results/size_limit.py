@@ -26,17 +26,16 @@ from .errors import ResultsError
 from .masking import encode
 from .model import FindingRow, Results, Truncation
 
-LIMIT = 1_000_000  # bytes of results.json
+LIMIT = 1_000_000  # the maximum size of results.json, in bytes
 
-_CUT_LEAST = 40  # entries: a shorter list or mapping of measurements is not cut, nor a shorter mapping of anything
+_CUT_LEAST = 40  # mappings, and lists of measurements, with at most this many entries are not cut
 _Container = dict[str, object] | list[object]
 
 
 def bounded(document: Results, limit: int = LIMIT) -> Results:
-    """The document, with its longest lists and mappings cut until it fits, and with a finding that says what was cut.
+    """Cut the document's longest lists and mappings until it fits ``limit``, and add a finding about the cuts.
 
-    Measurements are cut first; the rest only if that is not enough. ``truncated`` holds for each cut
-    ``{path, kept, of}``.
+    Measurements are cut first, and other parts only if that is not enough. ``truncated`` lists each cut.
     """
     if len(encode(document)) <= limit:
         return document
@@ -67,28 +66,28 @@ def bounded(document: Results, limit: int = LIMIT) -> Results:
     return document
 
 def _with_cuts(document: Results, cuts: dict[str, Truncation]) -> Results:
-    """The document with what was cut of it, in ``truncated`` and in a finding."""
+    """Return the document with the cuts listed under ``truncated`` and in a finding."""
     if not cuts:
         return document
-    told = [f"{cut['path']} ({cut['kept']} of {cut['of']} entries kept)" for cut in cuts.values()]
+    described = [f"{cut['path']} ({cut['kept']} of {cut['of']} entries kept)" for cut in cuts.values()]
     finding: FindingRow = {
         "id": "truncated",
         "severity": "warning",
-        "sentence": f"The results were too large for one document, and were truncated: {some(told)}.",
+        "sentence": f"The results were too large for one document, and were truncated: {some(described)}.",
         "because": "results.json is limited to 1 MB, and its key `truncated` lists what was cut. The complete "
         "series are in samples/.",
     }
     return {**document, "findings": [finding, *document["findings"]], "truncated": list(cuts.values())[:50]}
 
 def _containers(value: object, path: str) -> Iterator[tuple[str, _Container]]:
-    """Every list and mapping with its path."""
+    """Yield the path and the value of every nested list and mapping."""
     if isinstance(value, (dict, list)):
         yield path, value
         for name, entry in value.items() if isinstance(value, dict) else enumerate(value):
             yield from _containers(entry, f"{path}.{name}")
 
 def _cut(value: _Container, kept: int) -> None:
-    """Keep the first entries of a list or mapping."""
+    """Truncate a list or mapping in place to its first ``kept`` entries."""
     if isinstance(value, list):
         del value[kept:]
     else:

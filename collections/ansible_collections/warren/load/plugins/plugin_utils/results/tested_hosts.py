@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the hosts of a test said of themselves, put together for preflight and report. Pure."""
+"""Combine the ``host_info`` results of all hosts, for the preflight checks and the report."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ import typing as t
 
 Answer = t.Mapping[str, object]
 
-INTERNAL = ("machine", "disk_path")  # of no use to whoever reads the results
+INTERNAL = ("machine", "disk_path")  # host keys that are left out of the results
 
 
 class TestedHosts(t.TypedDict):
@@ -23,10 +23,10 @@ class TestedHosts(t.TypedDict):
 
 
 def tested_hosts(answers: t.Mapping[str, Answer]) -> TestedHosts:
-    """``{reports, hosts, program}`` from what module ``host_info`` returned on each host, by its name.
+    """Combine the results of the ``host_info`` module, given by host name.
 
-    ``reports``: the answers of those that were asked. ``hosts``: ``environment.hosts`` of the results, with the names
-    of what else is on the same machine. ``program``: what the first manager runs, empty where that is not known.
+    ``reports`` has the results that were not skipped. ``hosts`` is ``environment.hosts``, where each host lists the
+    other hosts and processes on its machine. ``program`` is the first manager's program, or {} if it is unknown.
     """
     reports = [{"name": name, **answer} for name, answer in answers.items() if answer and "skipped" not in answer]
     known = [report for report in reports if "host" in report]

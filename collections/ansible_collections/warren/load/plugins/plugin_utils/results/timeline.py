@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Faults, phases, outages, leaders, nodes and replicas on one clock: the generator's, in seconds since a run began.
+"""Put faults, phases, outages, leaders, nodes and replicas on one timeline, using the generator's clock.
 
-Faults happen on hosts with clocks of their own. What such a clock is ahead of the generator's is known within an
-interval (``environment.hosts[].clock_offset``); its middle is taken off, and half its width is said.
+Faults are timed by the clocks of their hosts. Each host's offset is known as an interval
+(``environment.hosts[].clock_offset``): its midpoint is subtracted, and half its width is reported as the uncertainty.
 """
 
 from __future__ import annotations
@@ -27,15 +27,15 @@ if t.TYPE_CHECKING:
 
     Row = Mapping[str, object]
 
-BEFORE = 0.5  # seconds by which an outage may seem to end before its fault, where the host's clock was not compared
-SOON = 2.0  # seconds: an outage that begins later than this after the loss of a manager is not that loss's
+BEFORE = 0.5  # seconds by which an outage may seem to end before its fault, if the host's clock offset is unknown
+SOON = 2.0  # an outage that starts more than this many seconds after a manager's loss has another cause
 
 
 def offsets(hosts: Iterable[Row], generator: str) -> dict[str, tuple[float, float]]:
     """Return each host's clock offset from the generator and its uncertainty, in seconds. See ``environment.hosts``."""
     known = {str(host.get("name")): offset for host in hosts if (offset := read(host, "clock_offset"))}
     base = known.get(generator, Value(0.0))
-    return {name: (offset.value - base.value, _half(offset) + _half(base)) for name, offset in known.items()}
+    return {name: (offset.value - base.value, _half_width(offset) + _half_width(base)) for name, offset in known.items()}
 
 
 def on_one_clock(faults: Sequence[Row], ahead: Mapping[str, tuple[float, float]]) -> list[Fault]:
@@ -60,16 +60,16 @@ def on_one_clock(faults: Sequence[Row], ahead: Mapping[str, tuple[float, float]]
 
 
 def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
-    """``timeline`` of the results: ``{zero, intervals}``, see docs/results.schema.json.
+    """Return the results' ``timeline``. Events that were not measured are left out.
 
-    ``zero`` is the run's begin in Unix s; ``faults`` are on_one_clock()'s; ``measured`` are the measurements of the
-    run, of which what was not measured is left out.
+    ``zero`` is the run's start in Unix seconds, ``faults`` comes from on_one_clock(), and ``measured`` is the run's
+    measurements.
     """
     intervals = [_interval(zero, "fault", text_at(fault, "kind"), text_at(fault, "target"), fault) for fault in faults]
     for phase, (start, end) in _BOUNDS.items():
-        told = tree_at(measured, phase)
-        if told.get(start) is not None:
-            row = {"start": told[start], "end": told.get(end)}
+        of_phase = tree_at(measured, phase)
+        if of_phase.get(start) is not None:
+            row = {"start": of_phase[start], "end": of_phase.get(end)}
             intervals.append(_interval(zero, "phase", phase, None, row))
     if probe := t.cast("Probe | None", measured.get("probe")):
         intervals += [_interval(zero, "outage", "writes", None, one) for one in probe["writes"]["outages"]]
@@ -87,7 +87,7 @@ def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
     return {"zero": round(zero, 4), "intervals": sorted(intervals, key=lambda one: (one["start"], one["kind"]))}
 
 
-# Where a phase says when it began and ended.
+# For each phase, the keys of its measurements that hold its start and end times.
 _BOUNDS = {
     "create": ("first_sent", "last_acknowledged"),
     "probe": ("started", "ended"),
@@ -97,7 +97,7 @@ _BOUNDS = {
 
 
 def _down(changes: Sequence[NodeChange]) -> Iterator[tuple[str, Period]]:
-    """Each time that a node was down, in the order in which it ended; ``end`` None where it stayed so."""
+    """Yield each period in which a node was down, in order of recovery. ``end`` is None if the node stayed down."""
     since: dict[str, float] = {}
     for change in changes:
         name = str(change["node"])
@@ -110,18 +110,18 @@ def _down(changes: Sequence[NodeChange]) -> Iterator[tuple[str, Period]]:
 
 
 def failover(fault: Fault, probe: Probe, role: str = "") -> Measurements:
-    """What the loss of a manager cost, as ``measurements.failover``: ``fault`` is one of on_one_clock()'s rows.
+    """Return ``measurements.failover``: the effects of losing a manager. ``fault`` is a row from on_one_clock().
 
-    ``election`` is the time until another manager named a new leader, ``first_write`` the time until that one
-    acknowledged one, ``write_outage`` the longest that the fault caused and ``later_outage`` the longest of the others
-    after it; each value None where it never was. ``wrong_target`` is 1 where the leader was meant (``role``), and
-    another one was hit, as the leadership had just moved.
+    ``election`` is the time until another manager named a new leader, and ``first_write`` the time until that leader
+    acknowledged a write. ``write_outage`` is the longest outage that the fault caused, and ``later_outage`` the longest
+    unrelated one after it. A value is None if the event never happened. ``wrong_target`` is 1 if ``role`` is the leader
+    but another manager was hit because the leadership had just moved.
     """
     was, since = str(fault["target"]), float(fault["start"])
     seen = elected(((view["time"], view["manager"], view["leader"]) for view in probe["views"]), was, since)
     after = [term for term in probe["terms"] if term["leader"] != was and term["end"] >= since]
     worst = float(probe["resolution"]["value"] or 0.0) / 1e3
-    caused, later = _caused(fault, probe["writes"]["outages"], worst)
+    caused, later = _split_outages(fault, probe["writes"]["outages"], worst)
     longest = max(caused, key=lambda one: one["seconds"], default=None)
     finest = worst if longest is None else float(longest.get("within") or worst)
     others = [manager for manager in probe["managers"] if manager["name"] != was]
@@ -130,10 +130,10 @@ def failover(fault: Fault, probe: Probe, role: str = "") -> Measurements:
     outage = longest["seconds"] if longest else 0.0
     return {
         "was": was,
-        "wrong_target": int(_led(probe, since) not in ("", was)) if role == "leader" else None,
+        "wrong_target": int(_leader_at(probe, since) not in ("", was)) if role == "leader" else None,
         "leader": seen[1] if seen else None,
-        "election": _measured(election, finest, fault.get("uncertainty")),
-        "first_write": _measured(first, finest, fault.get("uncertainty")),
+        "election": _duration_with_bounds(election, finest, fault.get("uncertainty")),
+        "first_write": _duration_with_bounds(first, finest, fault.get("uncertainty")),
         "write_outage": number(outage, "s", len(caused), max(0.0, outage - 2 * finest), outage),
         "later_outage": number(max((one["seconds"] for one in later), default=None), "s", len(later)),
         "recovered": all(one["end"] is not None for one in probe["writes"]["outages"]),
@@ -149,8 +149,10 @@ def failover(fault: Fault, probe: Probe, role: str = "") -> Measurements:
     }
 
 
-def _caused(fault: Fault, outages: Sequence[Outage], finest: float) -> tuple[list[Outage], list[Outage]]:
-    """Outages that the fault caused, and those that came later: who is silent is missed at once, or not at all."""
+def _split_outages(fault: Fault, outages: Sequence[Outage], finest: float) -> tuple[list[Outage], list[Outage]]:
+    """Split outages into those that the fault caused and later ones. A silenced manager causes an outage at once or
+    never.
+    """
     since, within = float(fault["start"]), fault.get("uncertainty")
     begin = since - (BEFORE if within is None else within + finest)
     last = since + SOON if fault["kind"] in SILENCING else float("inf") if fault["end"] is None else fault["end"]
@@ -158,8 +160,8 @@ def _caused(fault: Fault, outages: Sequence[Outage], finest: float) -> tuple[lis
     return [one for one in after if one["start"] <= last], [one for one in after if one["start"] > last]
 
 
-def _led(probe: Probe, moment: float) -> str:
-    """Who led at that moment, by the last word on it: a write's acknowledgement, or what a manager said; or empty."""
+def _leader_at(probe: Probe, moment: float) -> str:
+    """Return the leader at a given time, from the latest acknowledged write or manager's view, or "" if unknown."""
     claims = [
         *((min(term["end"], moment), term["leader"]) for term in probe["terms"] if term["start"] <= moment),
         *((view["time"], view["leader"]) for view in probe["views"] if view["time"] <= moment and view["leader"]),
@@ -181,7 +183,7 @@ def measured(
     probed = [text_at(manager, "name") for manager in rows_at(probe, "managers")]
     if hit := next((row for row in rows if row["target"] in probed), None):
         polls = t.cast("Probe", probe)
-        if refined := _seen(hit, polls):
+        if refined := _refined_start(hit, polls):
             hit["start"], hit["uncertainty"] = refined
         found["failover"] = failover(hit, polls, role)
     if rows and recovery:
@@ -190,13 +192,11 @@ def measured(
 
 
 def loss(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str] = ()) -> Measurements:
-    """What faults cost workers and containers, as ``measurements.loss``: ``faults`` are on_one_clock()'s rows.
+    """Return ``measurements.loss``: the effects of faults on workers and containers. ``faults`` is from on_one_clock().
 
-    ``undetected`` counts those that are none of ``managers``, were silent for NODE_DOWN_WITHIN and yet were never taken
-    for down; None where no worker was silent for so long.
-
-    Times count from the first fault, ``detection`` of a worker that was hit from its own. Known within recovery's
-    ``resolution``; None where it never was.
+    ``undetected`` counts the workers that were silent for NODE_DOWN_WITHIN but never marked down; it is None if no
+    worker was silent that long. Times count from the first fault, except that a targeted worker's ``detection`` counts
+    from its own fault. They are accurate to the recovery step's ``resolution``, and None if the event never happened.
     """
     began = min(float(fault["start"]) for fault in faults)
     down: dict[str, float] = {}
@@ -239,10 +239,10 @@ def loss(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str] = 
     }
 
 
-def _seen(fault: Fault, probe: Probe) -> tuple[float, float] | None:
-    """``start`` and ``uncertainty`` of a fault that silences a manager, as its last answer tells them, where finer.
+def _refined_start(fault: Fault, probe: Probe) -> tuple[float, float] | None:
+    """Return a more precise (start, uncertainty) for a fault that silences a manager, or None if the probes give none.
 
-    Whoever answers is not killed yet, and the next probe was not answered.
+    The fault must have started between the manager's last answer and the first probe that it did not answer.
     """
     within = fault["uncertainty"]
     if fault["kind"] not in SILENCING or within == 0.0:
@@ -250,7 +250,7 @@ def _seen(fault: Fault, probe: Probe) -> tuple[float, float] | None:
     manager = next(one for one in probe["managers"] if one["name"] == fault["target"])
     found = sorted(manager["outages"], key=lambda one: abs(one["start"] - fault["start"]))
     if within is None and fault["kind"] in FATAL:
-        found = [one for one in found if one["end"] is None]  # who is killed does not answer again
+        found = [one for one in found if one["end"] is None]  # a killed manager never answers again
     for one in found[:1]:
         finest = float(one.get("within") or require(probe, "resolution") / 1e3)
         if within is None:
@@ -275,12 +275,12 @@ def _interval(zero: float, kind: str, what: str, target: str | None, row: Row) -
     return found
 
 
-def _measured(seconds: float | None, finest: float, uncertainty: float | None) -> Number:
+def _duration_with_bounds(seconds: float | None, finest: float, uncertainty: float | None) -> Number:
     if seconds is None:
         return number(None, "s", 0)
     within = uncertainty or 0.0
     return number(seconds, "s", 1, max(0.0, seconds - finest - within), seconds + within)
 
 
-def _half(offset: Value) -> float:
+def _half_width(offset: Value) -> float:
     return 0.0 if offset.low is None or offset.high is None else (offset.high - offset.low) / 2
