@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs the commands of docs/aws.md through to a verdict, with the real Warren and the shipped inventory.
+"""Runs the commands of docs/clouds.md#aws through to a verdict, with the real Warren and the shipped inventory.
 
 The API is moto, and the instances are SSH hosts in network namespaces. Every command differs from the guide in this:
 
@@ -52,7 +52,7 @@ pytestmark = [
 def recipe(number: int) -> dict[str, list[str]]:
     """The commands of one of the guide's recipes, in order, by playbook. Each recipe starts with hosts-up."""
     recipes: list[dict[str, list[str]]] = []
-    for command in documented.commands(documented.DOCS / "aws.md", "ansible-playbook -i"):
+    for command in documented.commands(documented.DOCS / "clouds.md#aws", "ansible-playbook -i"):
         playbook = Path(command[3]).stem
         if playbook == "hosts-up":
             recipes.append({})

@@ -2,6 +2,8 @@
 
 for argv in commands(README, "inventories/lima"):
     argv = adapted(argv, {"/usr/local/bin/warren": binary}, workers=1)
+
+As in a link, `DOCS / "clouds.md#aws"` selects one `##` section of a page.
 """
 
 from __future__ import annotations
@@ -44,11 +46,22 @@ def adapted(argv: Sequence[str], replace: Mapping[str, object] | None = None, **
     return words + [word for name, value in sizes.items() for word in ("-e", f"{name}={value}")]
 
 
+def _text(page: Path) -> str:
+    """The page, or the section that its anchor names."""
+    name, _hash, anchor = page.name.partition("#")
+    text = page.with_name(name).read_text(encoding="utf-8")
+    if not anchor:
+        return text
+    sections = {part.partition("\n")[0].lower().replace(" ", "-"): part for part in text.split("\n## ")[1:]}
+    assert anchor in sections, f"{name} has no section {anchor}"
+    return sections[anchor]
+
+
 def _code_lines(page: Path) -> Iterator[str]:
     """Lines of indented code blocks and of fenced shell blocks."""
     fence: str | None = None
     block_may_start = True
-    for line in page.read_text(encoding="utf-8").splitlines():
+    for line in _text(page).splitlines():
         if line.startswith("```"):
             fence = line[3:].strip() if fence is None else None
         elif fence is not None:

@@ -290,11 +290,11 @@ def test_every_boot_schedules_the_same_shutdown(booted, minutes, tmp_path):
     assert subprocess.check_output(command, env={"PATH": str(tmp_path)}, text=True) == f"-P +{minutes}\n"
 
 
-@pytest.mark.parametrize(("guide", "provider"), [("aws", "aws"), ("hetzner", "hetzner"), ("google", "google")])
+@pytest.mark.parametrize(("guide", "provider"), [("aws", "aws"), ("hetzner", "hetzner"), ("google-cloud", "google")])
 def test_the_commands_of_the_guides_are_valid_for_warren_1_6(guide, provider, tmp_path):
     paths = {"/builds/warren": fake_warren(tmp_path / "warren")}
     counts, loads = {"manager": 1, "worker": 1, "generator": 1}, 0  # the gcloud loop
-    for command in documented.commands(documented.DOCS / f"{guide}.md", "ansible-playbook -i"):
+    for command in documented.commands(documented.DOCS / f"clouds.md#{guide}", "ansible-playbook -i"):
         words = documented.adapted(command, paths)
         playbook = Path(words[3]).stem
         assert (documented.REPOSITORY / words[3]).is_file()
