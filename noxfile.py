@@ -236,7 +236,7 @@ long_part("runs", f"{TESTS}/integration", *(f"--ignore={path}" for path in NAMED
 
 @nox.session(python=False)
 def confusion(session: nox.Session) -> None:
-    """How often verdicts are right, with and without defects. Writes the table of docs/trust.md."""
+    """How often verdicts are right, with and without defects. Updates docs/trust.md."""
     environment = {"PYTHONPATH": os.path.abspath("collections")}
     session.run("python", "-m", "ansible_collections.warren.load.tests.confusion", *session.posargs, env=environment)
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How often verdicts are right: runs every case with fresh seeds, and writes the table of docs/trust.md.
+"""How often verdicts are right: runs every case with fresh seeds, prints a table, and sums it up in docs/trust.md.
 
     python -m ansible_collections.warren.load.tests.confusion [--clean 300] [--defect 150] [--folder .cache/confusion]
 
@@ -25,8 +25,8 @@ from pathlib import Path
 from .cases import CASES, judged
 
 COLLECTION = Path(__file__).parents[2]
-TABLE = COLLECTION / "docs/trust.md"
-MARK = "<!-- table -->"
+PAGE = COLLECTION / "docs/trust.md"
+MARK = "<!-- error rates -->"
 ALARMS, MISSES = 0.01, 0.02  # goals: shares of clean runs and of runs with a defect that may be judged wrongly
 AT_ONCE = 10  # runs that a process does before it reports
 
@@ -84,8 +84,38 @@ def table(done: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[str, bool]:
     return "\n".join(lines), good
 
 
+def summary(done: t.Sequence[t.Mapping[str, t.Any]]) -> str:
+    """Sum up the table for the manual: the totals, each case with a wrong verdict, and the precision."""
+    runs = Counter((one["case"], one["scale"]) for one in done)
+    wrong = Counter((one["case"], one["scale"]) for one in done if one["wrong"])
+    healthy = {case.name for case in CASES if case.clean}
+
+    def total(counts: Counter[tuple[str, str]], *, clean: bool) -> int:
+        return sum(count for (name, _scale), count in counts.items() if (name in healthy) == clean)
+
+    cases = [
+        f'"{name}" at scale `{scale}` ({count} of {runs[name, scale]})'
+        for (name, scale), count in sorted(wrong.items())
+    ]
+    fewest = min(runs.values())
+    return (
+        f"In {len(runs)} combinations of case and scale, the verdict was wrong in "
+        f"{total(wrong, clean=True)} of {total(runs, clean=True)} runs without a defect, and in "
+        f"{total(wrong, clean=False)} of {total(runs, clean=False)} runs with one"
+        f"{': ' if cases else ''}{', '.join(cases)}.\n"
+        f"Each combination ran at least {fewest} times, so one without a wrong verdict may still have an error rate "
+        f"of up to {100 * bounds(0, fewest)[1]:.1f} % (95 % interval)."
+    )
+
+
+def with_summary(page: str, text: str) -> str:
+    """Return the page with ``text`` between its two marks."""
+    before, _old, after = page.split(f"{MARK}\n")
+    return f"{before}{MARK}\n{text}\n{MARK}\n{after}"
+
+
 def main() -> int:
-    """Run what is missing, print the table, and write it into the document; 1 where a goal is missed."""
+    """Run what is missing, print the table, and update the manual. Return 1 if a goal is missed."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--clean", type=int, default=300, help="runs of each case without a defect")
     parser.add_argument("--defect", type=int, default=150, help="runs of each defect")
@@ -112,9 +142,7 @@ def main() -> int:
     sys.stdout.write(f"{text}\n\n{'All goals are met.' if good else 'A goal is missed.'}\n")
     for case, scale, what in sorted({(one["case"], one["scale"], one["wrong"]) for one in done if one["wrong"]}):
         sys.stdout.write(f"{case}, {scale}: {what}\n")
-    before, _mark, rest = TABLE.read_text(encoding="utf-8").partition(f"{MARK}\n")
-    after = rest.partition(f"{MARK}\n")[2]
-    TABLE.write_text(f"{before}{MARK}\n{text}\n{MARK}\n{after}", encoding="utf-8")
+    PAGE.write_text(with_summary(PAGE.read_text(encoding="utf-8"), summary(done)), encoding="utf-8")
     return 0 if good else 1
 
 

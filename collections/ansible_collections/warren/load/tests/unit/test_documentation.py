@@ -15,6 +15,8 @@ from pathlib import Path
 import pytest
 import yaml
 
+from ansible_collections.warren.load.tests.confusion.__main__ import PAGE, summary, with_summary
+
 COLLECTION = Path(__file__).resolve().parents[2]
 PREFIX = "warren.load."
 KINDS = {
@@ -171,3 +173,20 @@ def test_the_readme_of_each_role_names_its_entry_points(shown):
         text = (COLLECTION / "roles" / name.removeprefix(PREFIX) / "README.md").read_text(encoding="utf-8")
         missing = sorted(entry for entry in page["entry_points"] if f"`{entry}`" not in text)
         assert missing == [] or list(page["entry_points"]) == ["main"], f"{name}: {missing}"
+
+
+def test_the_error_rates_name_only_the_cases_with_wrong_verdicts():
+    done = [{"case": case, "scale": "small", "wrong": ""} for case in ("nothing", "a lost write") for _run in range(50)]
+    assert "0 of 50 runs without a defect, and in 0 of 50 runs with one.\n" in summary(done)
+    text = summary([*done, {"case": "a lost write", "scale": "small", "wrong": "lost-writes: pass"}])
+    assert (
+        '0 of 50 runs without a defect, and in 1 of 51 runs with one: "a lost write" at scale `small` (1 of 51).'
+        in text
+    )
+    assert "up to 7.1 %" in text
+
+
+def test_new_error_rates_replace_the_old_ones():
+    page = PAGE.read_text(encoding="utf-8")
+    (old,) = re.findall(r"In \d+ combinations .*\n.*", page)
+    assert with_summary(page, "New rates.") == page.replace(old, "New rates.")
