@@ -130,18 +130,16 @@ def _paths(path: str, shape: schema.Shape) -> t.Iterator[tuple[str, str, str]]:
 
 
 def measurements() -> str:
-    """A table for each key of the measurements, with the numbers that an objective can name."""
-    sections = []
+    """The numbers that an objective can name. Paths with the same names below them share a row."""
+    below: dict[str, dict[str, list[str]]] = {}
     for key, shape in schema.MEASUREMENTS.of.items():
-        below: dict[str, dict[str, list[str]]] = {}
         for parent, name, unit in _paths(key, shape):
             below.setdefault(parent, {}).setdefault(unit, []).append(f"`{name.replace(':', '.')}`")
-        rows = [
-            [f"`{parent}`", "; ".join(f"{', '.join(names)} ({unit})" for unit, names in units.items())]
-            for parent, units in below.items()
-        ]
-        sections += [f"## {key}\n\n{table(['below', 'names (unit)'], rows)}"] if rows else []
-    return "\n\n".join(sections)
+    parents: dict[str, list[str]] = {}
+    for parent, units in sorted(below.items()):
+        cell = "; ".join(f"{', '.join(names)} ({unit})" for unit, names in units.items())
+        parents.setdefault(cell, []).append(f"`{parent}`")
+    return table(["below", "names (unit)"], [[", ".join(paths), cell] for cell, paths in parents.items()])
 
 
 TABLES: dict[Path, dict[str, t.Callable[[], str]]] = {
