@@ -421,7 +421,7 @@ argument_specs:
           - Heap sampling rate of the managers and workers that the playbooks start. Go samples one allocation per this
             many bytes. V(0) keeps the default of Go, 512 KB.
           - V(4096) finds much smaller leaks than the default, but costs CPU, so do not use it to measure latency.
-            V(65536) is a compromise that costs little. C(docs/figures.md) has the measured costs.
+            V(65536) is a compromise that costs little. C(docs/profiles.md) has the measured costs.
           - If the playbook C(leak_detection) starts the sandbox itself, it uses V(4096). The setting has no effect on a cluster that is already running.
             Integer, 0 or more.
         type: raw
