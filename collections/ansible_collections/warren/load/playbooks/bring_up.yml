@@ -1,5 +1,5 @@
 ---
-# Starts what is not running of a cluster that is ours to start: the sandbox's, or one with warren_load_binary. Others are left alone.
+# Starts the missing nodes of the sandbox, or of a cluster with warren_load_binary. Other clusters are left alone.
 # In a load test (bring_up_run) an error is kept for the verdict, so that what was started is stopped again.
 - name: Prepare the generator
   hosts: generators[0]
@@ -191,7 +191,7 @@
   vars:
     bring_up_cluster: "{{ lookup('warren.load.cluster') }}"
     bring_up_wanted: "{{ not bring_up_restore | default(false) or lookup('warren.load._run', 'restores') }}"
-    # One that a run started for itself ends with it.
+    # A fleet that a run started for itself stops when that run ends.
     bring_up_fleet_leaves: >-
       {{ ([hollow_workers_start | default({})] + (hollow_workers_start | default({})).results | default([])) | selectattr('labels', 'defined')
          | selectattr('labels.run', 'equalto', 'yes') | list | length > 0 }}
@@ -217,7 +217,7 @@
 
     - name: Start the missing fleet
       block:
-        # In the sandbox it came with the managers.
+        # A simulated sandbox installed the simulator together with its managers.
         - name: Install the simulator for hollow workers
           ansible.builtin.import_role:
             name: warren.load.simulator

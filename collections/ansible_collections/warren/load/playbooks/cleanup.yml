@@ -33,12 +33,12 @@
       ansible.builtin.meta: end_play
       when: hostvars[load_cluster.generator].cluster_claimed.in_use is defined
 
-    # In the sandbox all that runs beside the managers belongs to the generator.
+    # In the sandbox, the generator owns all samplers and faults.
     - name: Skip hosts that take no part in runs
       ansible.builtin.meta: end_host
       when: inventory_hostname not in load_cluster.samplers | map(attribute='host')
 
-    # Before anything is stopped: a paused process does not obey, and a host that is cut off does not answer.
+    # This comes first, because a paused process ignores SIGTERM and a disconnected host does not answer.
     - name: Undo the faults of earlier runs
       ansible.builtin.import_role:
         name: warren.load.load
@@ -74,7 +74,7 @@
           ansible.builtin.debug:
             msg: "{{ inventory_hostname }} was not cleaned. The cleanup continues without it."
 
-# First, since a sandbox that only a run wanted goes with all that is in it.
+# This comes first, because stopping a run's own sandbox removes its services too.
 - name: Stop the nodes that earlier runs started
   ansible.builtin.import_playbook: take_down.yml
   vars: {take_down_left: true}
@@ -104,7 +104,7 @@
           ansible.builtin.set_fact:
             cleanup_trouble: "{{ (ansible_failed_result | default({})).msg | default('unknown', true) }}"
 
-# After the cluster, since Warren starts containers as long as it has their services.
+# This follows the cluster's cleanup, because Warren restarts containers while their services exist.
 - name: Clean the workers' hosts
   hosts: "{{ groups['workers'] | default([]) }}"
   strategy: ansible.builtin.linear

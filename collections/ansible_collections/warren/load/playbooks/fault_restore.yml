@@ -1,5 +1,5 @@
 ---
-# Restores the nodes that a fault took from a cluster that stays: managers join again with a clean directory, workers start again.
+# Restores the nodes that a fault killed, if the cluster stays up: managers rejoin with an empty directory, and workers restart.
 - name: Find out what must be restored
   hosts: generators[0]
   strategy: ansible.builtin.linear

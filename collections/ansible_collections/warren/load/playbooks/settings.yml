@@ -43,7 +43,7 @@
       changed_when: false
       when: groups['generators'] | default([]) | length == 0
 
-    # What a group says of all hosts is not meant for this machine: nothing that the generator does needs root.
+    # A group's ansible_become is meant for the cluster's hosts. The generator never needs root.
     - name: Keep a local generator from becoming root
       ansible.builtin.add_host:
         name: "{{ settings_generator }}"
@@ -78,7 +78,7 @@
         settings_cluster: "{{ lookup('warren.load.cluster') }}"
         settings_left_out: "{{ [settings_cluster.generator] | union(settings_cluster.manager_hosts) | difference(ansible_play_hosts_all) }}"
 
-# A user who cannot become root reads one sentence here, and not one from each module that then fails.
+# Gives a user who cannot become root one error message, instead of one from each module.
 - name: Check the logins
   hosts: "{{ lookup('warren.load.cluster').logins }}"
   strategy: ansible.builtin.linear

@@ -1,5 +1,5 @@
 ---
-# The end of playbooks that stop nodes. They give it their tags.
+# The last play of the playbooks that stop nodes. It inherits their tags.
 - name: Report what could not be stopped
   hosts: localhost
   strategy: ansible.builtin.linear

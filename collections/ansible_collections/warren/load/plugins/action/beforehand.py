@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What can be refused before anything is touched. Documented in plugins/modules/beforehand.py."""
+"""Check the disks and the objectives file before a run. Documented in plugins/modules/beforehand.py."""
 
 from __future__ import annotations
 
@@ -21,19 +21,19 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings import object
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import replaced
 
 MEGABYTE = 1 << 20
-FILES = 200  # that a run makes at most, but for profiles and the data of real managers
+FILES = 200  # the most files that a run creates, apart from profiles and the data of real managers
 
 
 def place(option: str, path: str, needed: int, hold: float = 0.0) -> tuple[int, str]:
-    """(MB free, "") where ``needed`` MB can be written at ``path``, which need not exist yet; else a sentence too.
+    """Return the free MB at ``path``, and an error message unless ``needed`` MB can be written there.
 
-    ``hold``: for how many seconds the load is held, which is most of what it needs.
+    ``path`` need not exist yet. ``hold`` is the seconds for which the load is held, which takes most of the space.
     """
     folder = os.path.abspath(path)
     while not os.path.lexists(folder) and os.path.dirname(folder) != folder:
         folder = os.path.dirname(folder)
     try:
-        # A file without a name, gone at once: what permissions say is not all there is to it.
+        # Write a temporary file, because permissions alone do not prove that a folder is writable.
         with tempfile.TemporaryFile(dir=folder):
             pass
         free = shutil.disk_usage(folder).free // MEGABYTE
@@ -66,7 +66,7 @@ class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
-        """Look at the controller's files, and fail with all that is wrong with them."""
+        """Check the controller's files, and report all problems at once."""
         needed = room(options["services"], options["replicas"], options["calls"])
         hold = options["hold"]
         churned = replaced(options["services"], options["churn"], hold, options["churn_interval"])
@@ -83,7 +83,7 @@ class ActionModule(ControllerAction):
         return {"changed": False, "needed": needed, "free": free}
 
     def _objectives(self, path: str) -> str:
-        """Why the file cannot be used, as a sentence; what is in it is for the module judge to check."""
+        """Return why the objectives file cannot be read, or an empty string. Module judge checks its content."""
         try:
             objectives_file.load(path, self._loader.get_text_file_contents)
         except ObjectiveError as error:

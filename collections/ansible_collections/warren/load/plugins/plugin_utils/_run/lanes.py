@@ -23,7 +23,7 @@ POLL = 0.1
 
 
 class Lanes:
-    """A lane's file has as its time the moment until which others wait for that lane."""
+    """Events and timeouts of the lanes. The mtime of a lane's file is the time until which others wait for it."""
 
     def __init__(self, folder: Path, own: str, pause: Callable[[float], None] = time.sleep) -> None:
         folder.mkdir(exist_ok=True)
@@ -33,14 +33,14 @@ class Lanes:
         self._set_limit(time.monotonic() + seconds + GRACE)
 
     def close(self) -> None:
-        """This lane runs no more steps."""
+        """Tell the other lanes that this one runs no more steps."""
         self._set_limit(0.0)
 
     def signal(self, event: str) -> None:
         (self._folder / event).touch()
 
     def file(self, name: str) -> Path:
-        """A file that all lanes can read."""
+        """Return the path of a file that all lanes can read."""
         return self._folder / name
 
     def post(self, event: str, content: dict[str, t.Any]) -> None:

@@ -70,7 +70,7 @@ class Clock(t.NamedTuple):
 
 
 def measure_clock(read: Callable[[], float | None], now: Callable[[], float] = time.time) -> Clock:
-    """The host read its clock after the question left and before the answer came. All readings must agree on that."""
+    """Bound a host's clock offset: each reading was taken between the request and the reply."""
     found: Clock | None = None
     for _reading in range(CLOCK_READINGS):
         asked, theirs, answered = now(), read(), now()
@@ -83,7 +83,7 @@ def measure_clock(read: Callable[[], float | None], now: Callable[[], float] = t
 
 
 def reason(error: object) -> str:
-    """An error as a clause for a sentence."""
+    """Return an error's text on one line, without a final period."""
     return untrusted.line(" ".join(str(error).split())).rstrip(".")
 
 
@@ -122,7 +122,7 @@ class First(_Relay):
         self._started: dict[int, Clock] = {}
 
     def polled(self, asks: Mapping[str, t.Any]) -> None:
-        """Answer the engine if the other generators are far enough. If this raises, the next poll tries again."""
+        """Answer the engine once the other generators are ready. If this raises, the next poll tries again."""
         stage = str(asks.get("stage"))
         if stage in self._answered:
             return
@@ -133,7 +133,7 @@ class First(_Relay):
             self._collect(overdue=overdue)
 
     def close(self) -> None:
-        """The step is over, so nobody may wait for its plan or its start any longer."""
+        """End the step, so that no generator keeps waiting for its plan or its start."""
         for event in map(self._event, ("plan", "start")):
             if self._lanes.read(event) is None:
                 self._lanes.post(event, {})
@@ -194,7 +194,7 @@ class Other(_Relay):
         return self._lanes.read(self._event("plan")) or {}
 
     def arguments(self, plan: Data, shares_host_with: Sequence[str]) -> Data:
-        """Copy what proves the managers to the host, and return the module's arguments."""
+        """Copy the CA and the pinned certificate to the host, and return the module's arguments."""
         found = plan | {"shares_host_with": list(shares_host_with)}
         for name in TRUST:
             if (file := self._lanes.file(self._event(name))).exists():

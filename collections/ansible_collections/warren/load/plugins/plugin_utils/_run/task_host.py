@@ -44,7 +44,7 @@ class TaskHost:
         self._run(f"umask 077; printf %s {shlex.quote(text)} >{part} && mv {part} {shlex.quote(path)}")
 
     def put(self, source: Path, path: str) -> None:
-        """Through a temporary folder: the user who logs in may not be the one that the task runs as."""
+        """Copy a file through a temporary folder, because the task may run as another user than the login."""
         action = self._action
         folder = action._make_tmp_path()
         try:

@@ -91,7 +91,7 @@ def _repeats(entries: list[files.Entry]) -> bool:
 
 
 def _fault_objectives(rows: list[t.Any]) -> set[str]:
-    """The sets of objectives that look for lost writes."""
+    """Return the scenarios whose objectives check for lost writes."""
     return {name for row in rows if row["path"].startswith("audit_writes.") for name in row.get("scenarios", ())}
 
 
@@ -115,7 +115,7 @@ def _objectives(scenario: Scenario, built_in: list[t.Any]) -> list[dict[str, t.A
             }
             row = defaults | row
         elif str(given.get("id")) in known:
-            row.setdefault("scenarios", [scenario.judge_as])  # to name an objective is to ask for it
+            row.setdefault("scenarios", [scenario.judge_as])  # a scenario that names an objective enables it
         changes.append(row)
         try:
             merge(built_in, changes)
