@@ -159,3 +159,11 @@ def test_the_chosen_ports_yield_to_typed_ones(derive):
     facts = {"localhost": {"bring_up_port_base": 17100}}
     assert derive(facts=facts)["managers"][0]["api_address"] == "127.0.0.1:17100"
     assert derive(facts=facts, port_base=18000)["managers"][0]["api_address"] == "127.0.0.1:18000"
+
+
+def test_a_downloaded_program_is_found_by_its_architectures_digest(derive, tmp_path):
+    copy = tmp_path / "state/programs" / DIGEST[:16] / "warren"
+    copy.parent.mkdir(parents=True)
+    copy.write_bytes(CONTENT["containers"])
+    found = derive(scale="medium", binary="https://example.com/warren-{arch}", binary_sha256={"amd64": DIGEST})
+    assert found["manager_hosts"] == ["manager-1"]
