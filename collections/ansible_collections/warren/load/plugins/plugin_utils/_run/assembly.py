@@ -12,6 +12,7 @@ from collections.abc import Mapping
 
 from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING_KNOWN, Secrets
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import conclude
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_shortage
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import anatomy
@@ -23,7 +24,6 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import (
     Audit,
     FindingRow,
-    Judgement,
     Measurements,
     PhaseRow,
     Record,

@@ -12,6 +12,7 @@ import re
 import typing as t
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.module_utils.units import convert
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
@@ -20,7 +21,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     value_of,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import Judgement, Results
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator

@@ -13,13 +13,14 @@ import dataclasses
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import VERDICTS, audit_reasons
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.module_utils.units import convert, number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Report
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import SIGNS, program_text, value_text
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import Value, lookup, read, value_of
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import Judgement, Results
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 from .conditions import differences
 

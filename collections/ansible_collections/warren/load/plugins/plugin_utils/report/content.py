@@ -9,18 +9,13 @@ from __future__ import annotations
 import datetime
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils._phases import standalone_phase
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import MEANING
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import require, rows_at
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import (
-    AnatomyRow,
-    FindingRow,
-    Judgement,
-    Results,
-    RunInfo,
-)
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import AnatomyRow, FindingRow, Results, RunInfo
 
 from . import wording
 from .command import command

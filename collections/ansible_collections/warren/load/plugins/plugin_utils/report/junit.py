@@ -23,9 +23,10 @@ from pathlib import Path
 
 from ansible import constants as C  # noqa: N812, Ansible's own name for it
 
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at, tree_at
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import Judgement, Results
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 from .model import Case as Case  # noqa: PLC0414, released under this name
 from .model import Suite

@@ -10,8 +10,9 @@ import dataclasses
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import Judgement, Results
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 from .model import Finding, Problem
 from .wording import limit_text, value_text

@@ -6,11 +6,12 @@
 
 from __future__ import annotations
 
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.module_utils.units import dimension, many, number, quantity, some
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import highest_rate_text, rate_text, shown  # noqa: F401, released under this name
 from ansible_collections.warren.load.plugins.plugin_utils._phases import standalone_phase
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import Environment, Host, Judgement, Results
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Environment, Host, Results
 
 MARK_SENTENCES = {
     "simulator": "The managers are simulated: latency and memory are not those of Warren.",

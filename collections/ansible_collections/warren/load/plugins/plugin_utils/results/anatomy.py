@@ -10,14 +10,19 @@ gets bounds instead: its sum with the neighbouring stages was measured, and a wa
 
 from __future__ import annotations
 
-from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
-from .model import AnatomyRow, Measurements
-
 import math
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, WORKER_POLL
 
+from .measurement import (
+    rows_at,
+    texts_at,
+    tree_at,
+    value_at,
+    value_of,
+)
+from .model import AnatomyRow, Measurements
 from .rounds import in_rounds
 from .timeline import offsets
 

@@ -12,11 +12,6 @@ run ended it. The containers of probe services count only if they are left on a 
 
 from __future__ import annotations
 
-from .container_records import RunContainers, Service, Watch
-
-from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
-from .model import Measurements
-
 import dataclasses
 import math
 import typing as t
@@ -28,6 +23,16 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import HEAR
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, summary
 from ansible_collections.warren.load.plugins.module_utils.units import number, some
 
+from .container_records import RunContainers, Service, Watch
+from .measurement import (
+    count_at,
+    require,
+    rows_at,
+    text_at,
+    tree_at,
+    value_at,
+)
+from .model import Measurements
 from .timeline import offsets
 
 Told = t.Mapping[str, object]
@@ -171,7 +176,9 @@ def measured(
     skipped = workers - {_host(result) for result in removed}
     lists = [{**row, "host": _host(result)} for result in cleaned for row in rows_at(result, "unreadable")]
     unchecked = [f"{some(sorted(skipped), 1)} not checked"] if skipped else []
-    report["left"] = _count(count_at(report, "left"), unchecked + _unreadable_on({text_at(row, "host") for row in lists}) + damaged)
+    report["left"] = _count(
+        count_at(report, "left"), unchecked + _unreadable_on({text_at(row, "host") for row in lists}) + damaged
+    )
     report["unreadable"] = unreadable + lists + journal
     return report
 
@@ -186,8 +193,7 @@ def _saw_all(watch: Watch, first: float) -> bool:
 
 
 def _count(value: int | None, gaps: list[str], unit: str = "containers", source: str = "") -> int | Measurements | None:
-    """Return a count, with its coverage if there are caveats. A count with ``gaps`` can fail an objective but not pass.
-    """
+    """Return a count and its coverage. A count with ``gaps`` can fail an objective but not pass it."""
     coverage = ", ".join(filter(None, [source, *gaps]))
     if value is None or not coverage:
         return value
@@ -242,8 +248,7 @@ def _given_up(life: Life, ended: t.Mapping[str, float], measurements: Told) -> b
 
 
 def _duties(run: RunContainers, measurements: Told) -> dict[int, Duty]:
-    """Return each service's Duty by index. It starts once the containers run and await is over, and ends at the delete.
-    """
+    """Return each service's Duty by index. It lasts from the end of await until the service is deleted."""
     awaited = value_at(measurements, "await.last_running") or 0.0
     found = {}
     for index, row in enumerate(run["services"]):
@@ -259,8 +264,7 @@ def _duties(run: RunContainers, measurements: Told) -> dict[int, Duty]:
 def _recorded(
     what: str, service_of: dict[str, int], duties: dict[int, Duty], run: RunContainers, measurements: Told
 ) -> set[str]:
-    """Return the containers whose records ``came`` or ``ended`` after their service was up, unless the run caused it.
-    """
+    """Return the containers whose records ``came`` or ``ended`` after their service was up, not by the run."""
     return {
         one
         for one, at in run["records"][what].items()
@@ -324,9 +328,7 @@ def _running_totals(steps: list[Step]) -> list[Step]:
     return list(accumulate(sorted(steps), lambda before, step: (step[0], before[1] + step[1])))
 
 
-def _deaths(
-    deaths: list[Life], replaced: t.Mapping[str, float], noticed: t.Mapping[str, float]
-) -> list[Measurements]:
+def _deaths(deaths: list[Life], replaced: t.Mapping[str, float], noticed: t.Mapping[str, float]) -> list[Measurements]:
     """Group deaths by host and exit code, most frequent first. ``age`` and the ``*_after`` values are median seconds.
 
     ``replaced`` comes from _replacements(). ``noticed`` has the Unix time at which Warren recorded each container's
@@ -357,8 +359,7 @@ def _deaths(
 
 
 def _replacements(lives: list[Life], services: list[Service]) -> dict[str, float]:
-    """Return the seconds until each ended container was replaced, by id. Replacements are matched in order of ending.
-    """
+    """Return the seconds until each ended container was replaced, by id. The earliest are matched first."""
     starts: dict[int, list[float]] = defaultdict(list)
     for life in lives:
         starts[life.service].append(life.start or 0.0)

@@ -42,4 +42,3 @@ class Watch(t.TypedDict):
     silent: list[tuple[float, float | None, str]]  # start, end and reason of each time that containerd did not answer
     image_at_hand: bool | None
     unreadable: t.NotRequired[list[Measurements]]
-

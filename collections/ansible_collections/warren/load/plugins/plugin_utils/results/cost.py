@@ -9,17 +9,19 @@ the number of calls answered between those readings. The managers' background wo
 
 from __future__ import annotations
 
-from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
-from .model import Measurements
-
 import itertools
 import statistics
-import typing as t
 from collections.abc import Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.engine.answers import Answers
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
+
+from .measurement import (
+    text_at,
+    tree_at,
+)
+from .model import Measurements
 
 Span = tuple[float, float]
 Offsets = Mapping[str, tuple[float, float]]
@@ -37,7 +39,9 @@ class Unknown(Exception):
     """A figure cannot be computed. The message is a clause that gives the reason."""
 
 
-def measured(steps: Sequence[Measurements], managers: Sequence[Measurements], expected: int, offsets: Offsets) -> Measurements:
+def measured(
+    steps: Sequence[Measurements], managers: Sequence[Measurements], expected: int, offsets: Offsets
+) -> Measurements:
     """Return both figures, pooled over the measurements of ``steps``, or {} if no step recorded its ``answers``.
 
     ``managers`` has the samplers' rows, of which there should be ``expected``. ``offsets`` comes from
@@ -80,7 +84,9 @@ def _per_call(
         lives, margin = _readings(manager, counter, words, offsets)
         calls = 0.0
         for (start, end), weight in zip(windows, weights, strict=True):
-            (first, before), (last, after) = _ends(lives, (start + margin, end - margin), text_at(manager, "name"), words)
+            (first, before), (last, after) = _ends(
+                lives, (start + margin, end - margin), text_at(manager, "name"), words
+            )
             answered = sum(step.between(first, last) for step in steps)
             if answered < FEWEST_CALLS:
                 raise Unknown(f"fewer than {FEWEST_CALLS} calls were answered between two readings of the {words}")
@@ -102,8 +108,7 @@ def _windows(steps: Sequence[Answers]) -> list[Span]:
 
 
 def _readings(manager: Measurements, counter: str, words: str, offsets: Offsets) -> tuple[list[list[Span]], float]:
-    """Return a counter's readings on the generator's clock, split at restarts, and the times' uncertainty in seconds.
-    """
+    """Return a counter's readings on the generator's clock, split at restarts, and their uncertainty in seconds."""
     try:
         lives = counters.decode(text_at(manager, f"counters.{counter}"))
     except ValueError:

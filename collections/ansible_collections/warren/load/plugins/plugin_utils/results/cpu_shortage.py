@@ -9,21 +9,24 @@ the phase's unfinished work as invalid, because Warren might have finished it wi
 
 from __future__ import annotations
 
-from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
-from .model import Measurements
-
-import typing as t
 from collections.abc import Mapping
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import NODE_DOWN_AFTER
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from . import cpu_waits
+from .measurement import (
+    rows_at,
+    tree_at,
+)
+from .model import Measurements
 
 STARVED = 0.5  # seconds of waiting for a CPU in each second, summed over the threads of a process
 
 
-def marked(measurements: Measurements, resources: Measurements, clocks: Mapping[str, tuple[float, float]]) -> Measurements:
+def marked(
+    measurements: Measurements, resources: Measurements, clocks: Mapping[str, tuple[float, float]]
+) -> Measurements:
     """Return a copy of the measurements with starved phases and steps marked. ``clocks`` is from timeline.offsets()."""
     waits = cpu_waits.of_rows([*rows_at(resources, "managers"), *rows_at(resources, "others")], clocks)
 

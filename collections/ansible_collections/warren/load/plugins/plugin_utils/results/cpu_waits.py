@@ -12,10 +12,6 @@ calls are fast does not explain the slow calls, so only the excess over that bas
 
 from __future__ import annotations
 
-from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
-from .model import Measurements
-
-
 import bisect
 import math
 import statistics
@@ -24,6 +20,16 @@ from collections.abc import Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.phases.methods import WRITES
 
+from .measurement import (
+    lookup,
+    require,
+    rows_at,
+    text_at,
+    texts_at,
+    tree_at,
+    value_at,
+)
+from .model import Measurements
 from .sampled import DISTURBED_LIMIT
 
 TIMED = ("response_time", "service_time", "delete_time", "scheduling_latency", "create_to_running", "rate")
@@ -73,8 +79,7 @@ class Waits:
         return first < bisect.bisect_right(self._asleep, span["end"] - self._slack)
 
     def _samples(self, start: float, end: float) -> range:
-        """Return the indexes of the samples that overlap a span. Sample i covers the time from point i to point i + 1.
-        """
+        """Return the indexes of the samples that overlap a span. Sample i lasts from point i to point i + 1."""
         first = bisect.bisect_right(self._times, start - self._slack) - 1
         return range(max(0, first), min(len(self._times) - 1, bisect.bisect_left(self._times, end + self._slack)))
 
@@ -134,8 +139,7 @@ def of_rows(rows: Sequence[Measurements], clocks: Mapping[str, tuple[float, floa
 
 
 def annotated(measurements: Measurements, waits: Mapping[str, Waits], *, busy: bool) -> Measurements:
-    """Return a copy with ``starved`` added to times and rates. A 0 is added only if the host was ``busy`` on average.
-    """
+    """Return a copy with ``starved`` added to times and rates. It is 0 only on a host that was ``busy``."""
     if not waits:
         return dict(measurements)
     first_sent = value_at(measurements, "create.first_sent")
@@ -235,8 +239,7 @@ def _narrowed(context: _Context, node: Measurements, first_sent: float | None) -
 
 
 def _shares(context: _Context, waits: Mapping[str, Waits]) -> tuple[float | None, float | None]:
-    """Return the largest fraction of time that any manager waited: over the whole window, and during the slowest calls.
-    """
+    """Return the largest fraction of time that any manager waited, overall and during the slowest calls."""
     managers = [waits[context["manager"]]] if context.get("manager") in waits else waits.values()
     means = [share for one in managers if (share := one.mean(context["window"])) is not None]
     spans = context.get("spans", ())

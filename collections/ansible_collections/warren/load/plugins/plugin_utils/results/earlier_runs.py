@@ -8,16 +8,13 @@ from __future__ import annotations
 
 from .errors import ResultsError
 from .loader import load
-from .run_folders import run_folder, runs_in
-
-from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
+from .measurement import (
+    lookup,
+    value_at,
+)
 from .model import Results
-
-import typing as t
-
-from ansible_collections.warren.load.plugins.module_utils import untrusted
-
 from .rounds import in_rounds
+from .run_folders import run_folder, runs_in
 
 LOOKED_AT = 20  # how many of the newest runs are searched
 TAKEN = 3

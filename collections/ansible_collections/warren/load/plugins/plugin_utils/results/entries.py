@@ -9,9 +9,7 @@ from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Table
 
-from .measurement import count_at as count_at
 from .measurement import Value, read
-from .measurement import value_at as value_at
 
 Entry = str | Fact | Table | Note
 """An entry of a section. A plain string is the section's title."""
@@ -31,4 +29,3 @@ def percentiles(name: str, spread: object, wanted: str = "p50 p95 p99") -> Itera
     ]
     if parts:
         yield fact(name, ", ".join(parts))
-

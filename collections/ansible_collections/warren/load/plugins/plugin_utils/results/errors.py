@@ -6,34 +6,19 @@
 from __future__ import annotations
 
 import contextlib
-import copy
-import datetime
-import gzip
-import json
-import math
-import os
-import re
 import typing as t
-from collections.abc import Iterator, Mapping
 from pathlib import Path
-
-from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.module_utils.files import write_whole
-from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING_KNOWN, REMOVED, Secrets, is_secret
-from ansible_collections.warren.load.plugins.module_utils.node import state_folder
-from ansible_collections.warren.load.plugins.module_utils.units import some
 
 
 class ResultsError(Exception):
     """Results cannot be read or written. The message is one sentence that includes the remedy."""
 
+
 @contextlib.contextmanager
 def whole(*paths: Path) -> t.Iterator[None]:
-    """Convert the exceptions that a damaged results file causes in the block into a ResultsError that names ``paths``.
-    """
+    """Convert the exceptions that a damaged results file causes into a ResultsError that names ``paths``."""
     try:
         yield
     except (KeyError, TypeError, ValueError, AttributeError, IndexError, ArithmeticError) as error:
         names = " or ".join(str(path) for path in paths)
         raise ResultsError(f"{names} is damaged ({type(error).__name__}: {error}): name another run.") from error
-

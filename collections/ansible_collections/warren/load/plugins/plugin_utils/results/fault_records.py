@@ -91,4 +91,3 @@ class Recovery(t.TypedDict):
     last_replaced: float | None
     restored_at: float | None
     why: str
-

@@ -5,13 +5,14 @@
 
 from __future__ import annotations
 
-from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
-from .model import Measurements
-
-import typing as t
 from collections.abc import Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.fleet_stats import COUNTERS
+
+from .measurement import (
+    value_at,
+)
+from .model import Measurements
 
 TOTALS = (*COUNTERS, "nodes", "registered", "containers", "states", "rss_bytes")
 

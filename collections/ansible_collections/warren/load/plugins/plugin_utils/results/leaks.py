@@ -15,9 +15,6 @@ a cache grows more and more slowly as it fills, which is reported as ``fills``.
 
 from __future__ import annotations
 
-from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
-from .model import Measurements
-
 import math
 import statistics
 import typing as t
@@ -27,6 +24,18 @@ from ansible_collections.warren.load.plugins.module_utils.node.footprint import 
 from ansible_collections.warren.load.plugins.module_utils.stats.slopes import quantile, slope
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 from ansible_collections.warren.load.plugins.module_utils.units import many
+
+from .measurement import (
+    list_at,
+    read,
+    require,
+    rows_at,
+    text_at,
+    texts_at,
+    tree_at,
+    value_at,
+)
+from .model import Measurements
 
 Row = Measurements
 Points = list[tuple[int, float]]
@@ -109,9 +118,7 @@ def leaks(
     for key in dict.fromkeys(key for moment in moments for key in moment):
         seen = [(total, moment[key]) for total, moment in zip(churned, moments, strict=False) if key in moment]
         if len({(row["pid"], row["start"]) for _total, row in seen}) > 1:
-            unavailable.append(
-                f"{key[1]} cannot be checked for leaks: it was restarted between the measurements."
-            )
+            unavailable.append(f"{key[1]} cannot be checked for leaks: it was restarted between the measurements.")
         else:
             processes[key] = seen
     found["held"] = held = list(_held(processes))

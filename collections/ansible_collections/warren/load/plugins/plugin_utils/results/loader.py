@@ -5,28 +5,19 @@
 
 from __future__ import annotations
 
-import contextlib
-import copy
 import datetime
-import gzip
-import json
-import math
-import os
 import re
 import typing as t
-from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.module_utils.files import write_whole
-from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING_KNOWN, REMOVED, Secrets, is_secret
-from ansible_collections.warren.load.plugins.module_utils.node import state_folder
-from ansible_collections.warren.load.plugins.module_utils.units import some
+
 from .errors import ResultsError
 from .masking import plain
 from .model import Results
 
 SCHEMA = 1
+
 
 def load(path: Path, *, masked: bool = True) -> Results:
     """Load a results.json. Raises ResultsError if it is unreadable, incomplete or of another schema.
@@ -73,6 +64,7 @@ def _completed(stored: Results) -> Results:
     stored["environment"].setdefault("hosts", [])
     return stored
 
+
 def moment(value: object) -> datetime.datetime | None:
     """Parse a timestamp given as ISO 8601 text or Unix seconds. Return None if it is neither."""
     try:
@@ -85,4 +77,3 @@ def moment(value: object) -> datetime.datetime | None:
     except (ValueError, OverflowError, OSError):
         return None
     return found if found.tzinfo else found.replace(tzinfo=datetime.UTC)
-

@@ -5,24 +5,15 @@
 
 from __future__ import annotations
 
-import contextlib
-import copy
-import datetime
 import gzip
 import json
 import math
-import os
 import re
 import typing as t
-from collections.abc import Iterator, Mapping
-from pathlib import Path
+from collections.abc import Mapping
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.module_utils.files import write_whole
 from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING_KNOWN, REMOVED, Secrets, is_secret
-from ansible_collections.warren.load.plugins.module_utils.node import state_folder
-from ansible_collections.warren.load.plugins.module_utils.units import some
-
 
 _LONG_TEXT = 2000  # longer texts are truncated to this many characters
 
@@ -36,6 +27,7 @@ _DIGEST = re.compile(r"[0-9a-f]{64}")
 _NAMES = ("id", "name", "host", "node", "process", "phase", "run_id", "scale", "scenario", "kind")
 
 _NAME = re.compile(r"[a-z0-9][a-z0-9_.-]{0,39}")
+
 
 @t.overload
 def plain(value: str, key: str = "", secrets: Secrets = NOTHING_KNOWN) -> str: ...
@@ -66,8 +58,10 @@ def plain(value: object, key: str = "", secrets: Secrets = NOTHING_KNOWN) -> obj
     text = secrets.out_of(text)
     return text if len(text) <= _LONG_TEXT else text[: _LONG_TEXT - 1] + "…"
 
+
 def _field(name: str, secrets: Secrets) -> str:
     return name if _NAME.fullmatch(name) else secrets.out_of(name)
+
 
 def cleared(name: str, content: bytes, secrets: Secrets) -> bytes:
     """Return the content of a samples file or journal with secrets masked. It is unchanged if there are none.
@@ -85,6 +79,7 @@ def cleared(name: str, content: bytes, secrets: Secrets) -> bytes:
     found = without.encode("utf-8", "replace")
     return gzip.compress(found, mtime=0) if packed else found
 
+
 def _event(line: str, secrets: Secrets) -> str:
     """Mask the secrets in a journal line, keeping it valid JSON."""
     without = secrets.out_of(line)
@@ -95,7 +90,7 @@ def _event(line: str, secrets: Secrets) -> str:
     except ValueError:
         return without
 
+
 def encode(document: Mapping[str, object]) -> bytes:
     """Encode a document as indented, strict JSON in UTF-8."""
     return (json.dumps(document, indent=1, ensure_ascii=False, allow_nan=False) + "\n").encode("utf-8", "replace")
-

@@ -87,7 +87,7 @@ def require(tree: object, path: str = "") -> float:
     """Return a number that every release records. Raise ValueError if it is missing or invalid."""
     found = read(tree, path)
     if isinstance(found, Missing):
-        raise ValueError(found.reason)  # noqa: TRY004
+        raise ValueError(found.reason)
     return found.value
 
 
@@ -139,4 +139,3 @@ def _finite(raw: object) -> float | None:
         return float(raw) if math.isfinite(raw) else None
     except OverflowError:
         return None
-

@@ -10,8 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.objectives.model import Conclusion
-from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement as Judgement
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import Conclusion, Judgement
 
 Measurements = dict[str, object]
 """A tree of measurements, whose keys depend on the phases. Read it with the functions in measurement.py."""
@@ -221,4 +220,3 @@ class Outcome(t.TypedDict):
     audit: Audit
     phases: list[PhaseRow]
     problems: list[str]
-

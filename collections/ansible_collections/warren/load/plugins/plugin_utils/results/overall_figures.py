@@ -8,18 +8,23 @@ The worse figure counts. Pooling the samples would let thousands of containers o
 
 from __future__ import annotations
 
-from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
-from .model import Measurements
-
 import copy
 import typing as t
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 
 from ansible_collections.warren.load.plugins.module_utils.phases.await_report import by_ticks
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, number
 
+from .measurement import (
+    count_at,
+    read,
+    require,
+    text_at,
+    tree_at,
+    value_at,
+)
+from .model import Measurements
 from .rounds import rank, with_gaps
-
 
 
 def with_probes(measurements: Measurements, steps: Iterable[Measurements]) -> Measurements:

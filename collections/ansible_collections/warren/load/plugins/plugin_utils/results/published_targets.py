@@ -5,16 +5,22 @@
 
 from __future__ import annotations
 
-from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
-from .model import Measurements
-
 import math
 import re
-import typing as t
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
+from .measurement import (
+    count_at,
+    counts_at,
+    require,
+    rows_at,
+    text_at,
+    tree_at,
+    value_at,
+)
+from .model import Measurements
 
 
 def measured(measurements: Measurements) -> dict[str, Measurements]:

@@ -6,8 +6,6 @@
 
 from __future__ import annotations
 
-from .measurement import tree_at
-
 import contextlib
 import functools
 import os
@@ -18,6 +16,8 @@ from ansible.template import Templar
 
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, Secrets, is_distinct, is_secret
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+
+from .measurement import tree_at
 
 if t.TYPE_CHECKING:
     from ansible.executor.task_result import CallbackTaskResult

@@ -5,14 +5,15 @@
 
 from __future__ import annotations
 
-from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
-from .model import Measurements, Record
-
-import typing as t
 from collections.abc import Iterable, Iterator, Mapping
 
-MAX_EXAMPLES = 5
+from .measurement import (
+    count_at,
+    texts_at,
+)
+from .model import Measurements, Record
 
+MAX_EXAMPLES = 5
 
 
 def measured(records: Iterable[Record]) -> Measurements:
@@ -20,7 +21,9 @@ def measured(records: Iterable[Record]) -> Measurements:
     parts = [part for record in records for part in _summaries(record.get("measurements"))]
     if not parts:
         return {}
-    answered, checked, wrong = (sum(count_at(part, key) or 0 for part in parts) for key in ("answered", "checked", "wrong"))
+    answered, checked, wrong = (
+        sum(count_at(part, key) or 0 for part in parts) for key in ("answered", "checked", "wrong")
+    )
     examples = list(dict.fromkeys(text for part in parts for text in texts_at(part, "examples")))[:MAX_EXAMPLES]
     coverage = f"{checked} checked" if checked == answered else f"{checked} of {answered} checked"
     count = {"value": wrong, "unit": "calls", "low": None, "high": None, "n": checked, "coverage": coverage}

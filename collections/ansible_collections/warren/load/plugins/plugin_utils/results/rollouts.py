@@ -45,4 +45,3 @@ def _rollouts_in(tree: Measurements) -> dict[str, Measurements]:
         for key, one in tree.items()
         if isinstance(one, dict) and lookup(one, "fewest_available.low") is not None and "causes" in one
     }
-

@@ -9,15 +9,23 @@ Counts are added up, distributions come from the worst round, and other details 
 
 from __future__ import annotations
 
-from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
-from .model import Measurements, Record
-
-from .model import Record
-
 import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
+
+from .measurement import (
+    count_at,
+    counts_at,
+    lookup,
+    read,
+    require,
+    text_at,
+    texts_at,
+    tree_at,
+    value_at,
+)
+from .model import Measurements, Record
 
 Row = Measurements
 

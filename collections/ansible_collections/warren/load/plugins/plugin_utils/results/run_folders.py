@@ -5,24 +5,15 @@
 
 from __future__ import annotations
 
-import contextlib
-import copy
-import datetime
-import gzip
-import json
-import math
 import os
-import re
-import typing as t
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
-from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING_KNOWN, REMOVED, Secrets, is_secret
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
-from ansible_collections.warren.load.plugins.module_utils.units import some
+
 from .errors import ResultsError
+
 
 def run_id(run: Mapping[str, object]) -> str:
     """Return a run's id, which is also its folder's name. Raises ResultsError if it is not a valid name."""
@@ -31,9 +22,11 @@ def run_id(run: Mapping[str, object]) -> str:
         raise ResultsError(f"run.id is {run.get('id')!r}: give the id of the run, such as 20261123-120102-4f1a.")
     return found
 
+
 def run_folder(results_dir: str, run_id: str) -> Path:
     """Return the absolute path of a run's results folder, which may not exist yet."""
     return Path(os.path.abspath(os.path.expanduser(results_dir))) / run_id
+
 
 def find_run(results_dir: str, wanted: str) -> Path:
     """Find a run's results.json by run id, by path, or as ``latest`` or ``previous`` (the run before the latest).
@@ -65,6 +58,7 @@ def find_run(results_dir: str, wanted: str) -> Path:
     missing = "no results before the latest run" if wanted == "previous" else f"no results of the run '{wanted}'"
     raise ResultsError(f"There are {missing} in {home}: {there}; give a run id, `latest`, `previous`, or a path.")
 
+
 def runs_in(home: Path) -> list[str]:
     """Return the ids of the runs with results in a folder. Ids start with a timestamp, so the oldest comes first."""
     try:
@@ -76,6 +70,7 @@ def runs_in(home: Path) -> list[str]:
     except OSError:
         return []
 
+
 def prepare(folder: Path) -> None:
     """Create a results folder. Raises ResultsError."""
     try:
@@ -86,6 +81,7 @@ def prepare(folder: Path) -> None:
             "folder that can be written."
         ) from error
 
+
 def write(path: Path, content: bytes) -> None:
     """Write a file atomically. Raises ResultsError."""
     try:
@@ -94,6 +90,7 @@ def write(path: Path, content: bytes) -> None:
         raise ResultsError(
             f"{path} cannot be written ({error.strerror}): free space or set warren_load_results_dir."
         ) from error
+
 
 def part_with_earlier(home: Path, *, junit: bool) -> list[str]:
     """Remove the ``latest`` link and, if ``junit`` is set, the earlier junit.xml. Return the removed names.
@@ -121,6 +118,7 @@ def part_with_earlier(home: Path, *, junit: bool) -> list[str]:
             ) from error
     return removed
 
+
 def point_latest(folder: Path, name: str = "latest") -> bool:
     """Point the symbolic link ``name``, next to the folder, at the folder. Return False if that is not possible."""
     latest = folder.parent / name
@@ -133,4 +131,3 @@ def point_latest(folder: Path, name: str = "latest") -> bool:
     except OSError:
         return False
     return True
-

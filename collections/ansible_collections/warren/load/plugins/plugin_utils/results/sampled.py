@@ -6,17 +6,23 @@
 
 from __future__ import annotations
 
-from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
-from .model import Measurements
-
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import FILES
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import IN_MANAGER
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import LOG
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import FILES, IN_MANAGER, LOG
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import PAGE
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 
+from .measurement import (
+    lookup,
+    read,
+    require,
+    rows_at,
+    text_at,
+    texts_at,
+    tree_at,
+    value_at,
+)
+from .model import Measurements
 from .rollouts import rollouts
 
 SLACK = 3.0  # seconds of tolerance for the sampling interval and for clock differences
@@ -110,7 +116,9 @@ def _mark_gaps(resources: Measurements, lost: list[Row]) -> None:
 
     def affected(rows: list[Row], *kinds: str) -> bool:
         return any(
-            gap["host"] in ("", row["host"]) and gap["process"] in ("", row["name"]) and _affected_data(gap, row) in kinds
+            gap["host"] in ("", row["host"])
+            and gap["process"] in ("", row["name"])
+            and _affected_data(gap, row) in kinds
             for gap in rows_at(resources, "unreadable")
             for row in rows
         )
@@ -251,8 +259,7 @@ def located(resources: Measurements, measurements: Measurements) -> Measurements
 
 
 def _without_series(row: Row) -> Row:
-    """Return a process's row without its time series, which are too long for results.json. samples/ has the raw data.
-    """
+    """Return a process's row without its time series, which are too long for results.json."""
     return {key: value for key, value in row.items() if key not in ("cpu_wait", "counters")}
 
 

@@ -5,23 +5,11 @@
 
 from __future__ import annotations
 
-import contextlib
 import copy
-import datetime
-import gzip
-import json
-import math
-import os
-import re
-import typing as t
-from collections.abc import Iterator, Mapping
-from pathlib import Path
+from collections.abc import Iterator
 
-from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.module_utils.files import write_whole
-from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING_KNOWN, REMOVED, Secrets, is_secret
-from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.module_utils.units import some
+
 from .errors import ResultsError
 from .masking import encode
 from .model import FindingRow, Results, Truncation
@@ -65,6 +53,7 @@ def bounded(document: Results, limit: int = LIMIT) -> Results:
         )
     return document
 
+
 def _with_cuts(document: Results, cuts: dict[str, Truncation]) -> Results:
     """Return the document with the cuts listed under ``truncated`` and in a finding."""
     if not cuts:
@@ -79,12 +68,14 @@ def _with_cuts(document: Results, cuts: dict[str, Truncation]) -> Results:
     }
     return {**document, "findings": [finding, *document["findings"]], "truncated": list(cuts.values())[:50]}
 
+
 def _containers(value: object, path: str) -> Iterator[tuple[str, _Container]]:
     """Yield the path and the value of every nested list and mapping."""
     if isinstance(value, (dict, list)):
         yield path, value
         for name, entry in value.items() if isinstance(value, dict) else enumerate(value):
             yield from _containers(entry, f"{path}.{name}")
+
 
 def _cut(value: _Container, kept: int) -> None:
     """Truncate a list or mapping in place to its first ``kept`` entries."""
@@ -93,4 +84,3 @@ def _cut(value: _Container, kept: int) -> None:
     else:
         for name in list(value)[kept:]:
             del value[name]
-

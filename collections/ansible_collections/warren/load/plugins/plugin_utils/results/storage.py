@@ -11,4 +11,24 @@ from .masking import SAMPLES, cleared, encode, plain
 from .run_folders import find_run, part_with_earlier, point_latest, prepare, run_folder, run_id, runs_in, write
 from .size_limit import LIMIT, bounded
 
-__all__ = ["ResultsError", "whole", "SCHEMA", "load", "moment", "SAMPLES", "cleared", "encode", "plain", "find_run", "part_with_earlier", "point_latest", "prepare", "run_folder", "run_id", "runs_in", "write", "LIMIT", "bounded"]
+__all__ = [
+    "LIMIT",
+    "SAMPLES",
+    "SCHEMA",
+    "ResultsError",
+    "bounded",
+    "cleared",
+    "encode",
+    "find_run",
+    "load",
+    "moment",
+    "part_with_earlier",
+    "plain",
+    "point_latest",
+    "prepare",
+    "run_folder",
+    "run_id",
+    "runs_in",
+    "whole",
+    "write",
+]

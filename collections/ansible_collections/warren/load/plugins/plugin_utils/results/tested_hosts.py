@@ -6,10 +6,14 @@
 
 from __future__ import annotations
 
-from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
-from .model import Host, Measurements
-
 import typing as t
+
+from .measurement import (
+    lookup,
+    rows_at,
+    tree_at,
+)
+from .model import Measurements
 
 Answer = t.Mapping[str, object]
 

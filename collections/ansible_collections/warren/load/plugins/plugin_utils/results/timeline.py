@@ -10,17 +10,24 @@ Faults are timed by the clocks of their hosts. Each host's offset is known as an
 
 from __future__ import annotations
 
-from .fault_records import Fault, NodeChange, Outage, Period, Probe, Recovery
-
-from .measurement import Measurement, Value, count_at, counts_at, list_at, lookup, read, require, rows_at, text_at, texts_at, tree_at, value_at, value_of
-from .model import Interval, Measurements, Timeline
-
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import NODE_DOWN_WITHIN
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, SILENCING
 from ansible_collections.warren.load.plugins.module_utils.stats.outages import elected
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, number
+
+from .fault_records import Fault, NodeChange, Outage, Period, Probe, Recovery
+from .measurement import (
+    Value,
+    read,
+    require,
+    rows_at,
+    text_at,
+    tree_at,
+    value_at,
+)
+from .model import Interval, Measurements, Timeline
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -35,7 +42,9 @@ def offsets(hosts: Iterable[Row], generator: str) -> dict[str, tuple[float, floa
     """Return each host's clock offset from the generator and its uncertainty, in seconds. See ``environment.hosts``."""
     known = {str(host.get("name")): offset for host in hosts if (offset := read(host, "clock_offset"))}
     base = known.get(generator, Value(0.0))
-    return {name: (offset.value - base.value, _half_width(offset) + _half_width(base)) for name, offset in known.items()}
+    return {
+        name: (offset.value - base.value, _half_width(offset) + _half_width(base)) for name, offset in known.items()
+    }
 
 
 def on_one_clock(faults: Sequence[Row], ahead: Mapping[str, tuple[float, float]]) -> list[Fault]:

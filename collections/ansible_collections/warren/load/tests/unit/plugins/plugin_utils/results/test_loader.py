@@ -48,4 +48,3 @@ def test_required_keys_are_filled_in(tmp_path):
 )
 def test_the_types_have_the_keys_of_the_schema(typed, described):
     assert set(typed.__annotations__) == set(described["properties"])
-

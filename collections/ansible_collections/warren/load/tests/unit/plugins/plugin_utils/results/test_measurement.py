@@ -9,7 +9,17 @@ import math
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import Invalid, Missing, Value, count_at, counts_at, read, require, rows_at, value_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    Invalid,
+    Missing,
+    Value,
+    count_at,
+    counts_at,
+    read,
+    require,
+    rows_at,
+    value_at,
+)
 
 
 @pytest.mark.parametrize("stored", [0, 0.0, {"value": 0}])
@@ -46,4 +56,3 @@ def test_counts_and_rows_leave_out_what_is_not_one():
     assert counts_at({"a": {"x.y": 0, "b": None, "c": {"value": 2}}}, "a") == {"x.y": 0, "c": 2}
     assert count_at({"a": 1, "b": 2}, "a", "b", "c") == 3
     assert rows_at({"a": [{"b": 1}, None]}, "a") == [{"b": 1}]
-
