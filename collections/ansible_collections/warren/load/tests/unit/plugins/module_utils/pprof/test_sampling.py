@@ -235,7 +235,7 @@ def test_a_leak_hides_where_the_same_function_replaces_what_it_holds():
     assert found_leaks(math.ceil(smallest(FINE)), FINE, 40, kept=4000) < 0.5
 
 
-# Three rounds of 50 services, each of which leaves one object: what docs/profiles.md says of it.
+# Three rounds of 50 services, each of which leaves one object: what docs/soak.md says of it.
 @pytest.mark.parametrize(
     ("size", "period", "least", "most"),
     [(64, FINE, 0, 0.05), (256, FINE, 0, 0.5), (512, FINE, 0.8, 1), (1024, FINE, 1, 1), (4096, COARSE, 0, 0.02)],
