@@ -8,11 +8,11 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Callable
 
-from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, TASKS
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Options
 from ansible_collections.warren.load.plugins.plugin_utils._run import faults, notes
 from ansible_collections.warren.load.plugins.plugin_utils._run.outcome import Outcome
-from ansible_collections.warren.load.plugins.plugin_utils._run.run import Run
+from ansible_collections.warren.load.plugins.plugin_utils._run.run import COMPANIONS, Run
 from ansible_collections.warren.load.plugins.plugin_utils._run.state import Result
 
 # Variable: the attribute that has its value.
@@ -69,7 +69,9 @@ def _last_record(run: Run, phase: str) -> Result:
 
 
 def _planned(run: Run) -> Result:
-    return {"plan": run.state.plan, **(run.state.identity or {})} if run.state.plan else {}
+    return (
+        {"plan": run.state.plan, "lines": run.state.plan_lines, **(run.state.identity or {})} if run.state.plan else {}
+    )
 
 
 DERIVED: dict[str, Callable[[Run], object]] = {
@@ -85,6 +87,12 @@ DERIVED: dict[str, Callable[[Run], object]] = {
     "judged": lambda run: run.state.judgement,
     "report": lambda run: run.state.report,
     "restores": lambda run: run.state.restores,
+    "step_result": lambda run: next(reversed(Outcome(run).step_records.values()), {}),
+    "companions": lambda run: bool(run.schedule.companions and run.variables.group(COMPANIONS)),
+    "generator": lambda run: {"run_id": run.id, "error": run.state.generators.get(run.host, "")},
+    "fault_asked": lambda run: _loop(
+        [answer | {"item": {"name": name}} for name, answer in run.state.fault_support.get(run.host, {}).items()]
+    ),
     "sharers": lambda run: run.generators[1:],
     "host": lambda run: run.state.inspected.get(run.host, {}),
     "pulled": lambda run: _started(run, "pulls"),
@@ -109,7 +117,7 @@ def value(run: Run, name: str) -> object:
     """Return the value of the variable load_NAME."""
     if name in DERIVED:
         return DERIVED[name](run)
-    if name in PHASES:
+    if name in (*PHASES, TASKS):
         return _last_record(run, name)
     if name in OF_OUTCOME:
         return getattr(Outcome(run), OF_OUTCOME[name])

@@ -72,7 +72,7 @@ def _unused(run: Run, scenario: Scenario) -> list[str]:
     warnings = list(selection.unused(scenario, typed, from_file=not run.variables.get("load_scenario")))
     with contextlib.suppress(ObjectiveError):  # reported later, together with other problems
         changes = run.objective_changes or []
-        rows = run.state.objectives = merged(run.objectives, changes)
+        rows = merged(run.objectives, changes)
         changes = [*run.scenario["objectives"], *changes]
         warnings += objectives_file.unused(changes, rows, run.settings["scale"], run.scenario["judge_as"])
         if path := run.settings["services_file"]:

@@ -35,7 +35,7 @@ def ask(run: Run, host: Host) -> None:
 
 def refusals(run: Run) -> list[str]:
     answers = (answer for of_host in run.state.fault_support.values() for answer in of_host.values())
-    return [answer["reason"] for answer in answers if answer.get("reason")]
+    return [answer["reason"] for answer in answers if answer.get("reason")] if run.fault else []
 
 
 def refusal(run: Run) -> str:
@@ -101,7 +101,7 @@ def inject(run: Run, host: Host) -> None:
 def announce(run: Run, host: Host) -> None:
     """Tell the user and phase `recovery` which node was hit. The time of the file is that of the fault."""
     fault = _current(run)[1]
-    host.append(f"{run.work_dir}/hit-{fault['target']}", "")
+    host.files().write(f"{run.work_dir}/hit-{fault['target']}", "")
     host.say(" ".join([f"Injected fault {run.settings['fault']['kind']} on {fault['target']}.", *fault["notes"]]))
 
 

@@ -9,17 +9,17 @@ import collections
 import datetime
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import RunOptions
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, plain, run_folder
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import Plan, Profiling
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.schedule import Schedule
 
 from . import faults, generators, notes, planning
 from .host import Host, StageError, required
-from .run import Run
+from .run import Run, merged
 from .state import Identity, Lifetime
 
 
@@ -45,8 +45,7 @@ def prepare(run: Run, host: Host) -> None:
             _plan(run)
         except (ObjectiveError, ResultsError) as problem:
             raise StageError(str(problem)) from problem
-    with run.phase("preflight"):
-        _check_pulls(run)
+    check_pulls(run, host)
 
 
 def _preflight_arguments(run: Run) -> dict[str, object]:
@@ -84,7 +83,8 @@ def _check_resumed_services(run: Run) -> None:
         )
 
 
-def _check_pulls(run: Run) -> None:
+def check_pulls(run: Run, _host: Host) -> None:
+    """Fail if an image that was to be pulled before the load could not be pulled."""
     hosts = collections.defaultdict(list)
     for name, watched in run.state.watched.items():
         for pull in (one for one in watched["pulls"] if "msg" in one and not one.get("unreachable")):
@@ -92,7 +92,8 @@ def _check_pulls(run: Run) -> None:
     if hosts:
         reasons = "".join(f"{', '.join(names)}: {reason} " for reason, names in sorted(hosts.items()))
         remedy = "Fix that, or let Warren pull the images (warren_load_image_pull=by-warren)."
-        raise StageError(f"{reasons}Nothing was created. {remedy}")
+        with run.phase("preflight"):
+            raise StageError(f"{reasons}Nothing was created. {remedy}")
 
 
 def identity_of(run: Run) -> Identity:
@@ -104,13 +105,15 @@ def _plan(run: Run) -> None:
     settings, preflight, identity = run.settings, run.state.preflight, identity_of(run)
     samplers = (one for watched in run.state.watched.values() for one in watched["samplers"])
     pulled = [one["image_at_hand"] for one in samplers if one.get("image_at_hand") is not None]
+    objectives = run.state.objectives = merged(run.objectives, run.objective_changes)
     known = {
-        "objectives": merge(run.objectives, run.objective_changes),
+        "objectives": objectives,
         "memory": preflight.get("memory") or {},
         "dialect": preflight.get("dialect", settings["dialect"]),
         "costs": run.costs,
         "fault": run.fault or {},
         "image_at_hand": all(pulled) if pulled else None,
+        "image": plain(settings["image"]),  # it may have credentials
         "kinds_shown": plain(settings["kinds_shown"]),
     }
     plan = Plan(
@@ -123,10 +126,11 @@ def _plan(run: Run) -> None:
         given_notes=[str(plain(note)) for note in _notes(run)],
     )
     plan = planning.with_earlier_runs(plan)
-    data, _lines = planning.announce(plan, identity, run.variables, check_mode=run.check_mode)
+    data, lines = planning.announce(plan, identity, run.variables, check_mode=run.check_mode)
     if not run.check_mode:
         planning.store(plan, data, identity, run.state.checked or {}, run.variables)
     run.state.plan, run.state.identity = data, identity
+    run.state.plan_lines = render(lines).splitlines()
 
 
 def _profiling(run: Run) -> Profiling:

@@ -64,8 +64,9 @@ class Run:
     @property
     def id(self) -> str:
         """The run's id. load_run_id replaces it, unless that variable is left from an earlier run."""
-        given = self.variables.get("load_run_id")
-        return str(given) if given and given not in self.state.all_ids else self.state.id
+        generator = next(iter(self.variables.group("generators")), self.host)
+        given = (self.variables.get("load_run_id"), self.variables.of_host(generator, "load_run_id"))
+        return next((str(one) for one in given if one and one not in self.state.all_ids), self.state.id)
 
     @property
     def has_libraries(self) -> bool:
@@ -84,15 +85,17 @@ class Run:
     def errors(self) -> list[Error]:
         """All errors in the order of their importance: the generator's own, then those of its companions."""
         companions = self.variables.group(COMPANIONS)
-        errors = sorted(self.state.errors.values(), key=lambda error: error["host"] in companions)
-        # A playbook can add its own through two released variables.
+        return sorted(self.state.errors.values(), key=lambda error: error["host"] in companions) + self.playbook_errors
+
+    @property
+    def playbook_errors(self) -> list[Error]:
+        """The errors that a user's task has set on this host, in load_broken and load_trouble."""
         given = {**self.variables.get("load_broken", {})}
         if (trouble := self.variables.get("load_trouble")) and trouble not in given.values():
             given[""] = trouble
-        ours = {error["message"] for error in self.state.all_errors.values()} if given else set()
-        return errors + [
-            Error(phase=name, message=text, host=self.host) for name, text in given.items() if text not in ours
-        ]
+        recorded = (*self.state.all_errors.values(), *self.state.errors.values()) if given else ()
+        known = {error["message"] for error in recorded}
+        return [Error(phase=name, message=text, host=self.host) for name, text in given.items() if text not in known]
 
     @property
     def first_error(self) -> str:
@@ -174,7 +177,7 @@ class Run:
             "shares_host_with": self.shares_host_with(self.settings["generator"]),
             "hollow_pid_file": self.hollow_pid_file,
             "memory": self.state.preflight.get("memory") or {},
-            "objectives": self.state.objectives or [],
+            "objectives": self.state.objectives,
             "image_at_hand": None,
             "earlier": [],
         }

@@ -46,6 +46,7 @@ OF_RUN: dict[str, Callable[[Run, Host], Result | None]] = {
     "inspect": watch.inspect,
     "ask_about_fault": faults.ask,
     "prepare": prepare.prepare,
+    "check_pulls": prepare.check_pulls,
     "share": generators.share,
     "inject_fault": faults.inject,
     "announce_fault": faults.announce,

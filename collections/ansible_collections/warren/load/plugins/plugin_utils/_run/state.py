@@ -148,7 +148,6 @@ class State:
     """The state of the playbook's current run. Every access reads or writes the files."""
 
     checked = Value[Checked | None](Lifetime.CHECK, None)
-    objectives = Value[list[Result] | None](Lifetime.CHECK, None)  # with the user's changes
 
     id = Value(Lifetime.RUN, "")
     resumed = Value[dict[str, Result]](Lifetime.RUN, {})  # the records of the steps that a killed run had finished
@@ -158,6 +157,8 @@ class State:
     started = Value(Lifetime.LOAD, "")  # ISO 8601
     preflight = Value[Result](Lifetime.LOAD, {})
     plan = Value[PlanData | None](Lifetime.LOAD, None)
+    plan_lines = Value[list[str]](Lifetime.LOAD, [])
+    objectives = Value[list[Result]](Lifetime.LOAD, [])  # with the user's changes
     identity = Value[Identity | None](Lifetime.LOAD, None)
     dropped = Value[list[str]](Lifetime.LOAD, [])  # the hosts that Ansible dropped during the steps
     cleanup = Value[Result](Lifetime.LOAD, {})
@@ -173,13 +174,13 @@ class State:
         self.all_ids = Folder[bool](self.folder / Lifetime.PLAYBOOK / "ids")
         self.phases = Folder[PhaseLog](self.folder / Lifetime.CHECK / "phases")
 
-        # By host
+        # By host. A playbook may inspect its hosts before the run begins.
+        self.inspected = Folder[Result](self.folder / Lifetime.PLAYBOOK / "inspected")
+        self.fault_support = Folder[dict[str, Result]](self.folder / Lifetime.PLAYBOOK / "fault-support")  # by target
         run = self.folder / Lifetime.RUN
         self.generators = Folder[str](run / "generators")  # the other generators, each with its error or ""
-        self.inspected = Folder[Result](run / "inspected")
         self.watched = Folder[Watch](run / "watched")
         self.collected = Folder[Collection](run / "collected")
-        self.fault_support = Folder[dict[str, Result]](run / "fault-support")  # by the name of a possible target
 
         # By the key of a step
         load = self.folder / Lifetime.LOAD

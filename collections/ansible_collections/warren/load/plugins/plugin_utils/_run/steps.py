@@ -136,6 +136,8 @@ def finish_task_file(run: Run, host: Host, step: Step) -> None:
     """Record what the step's task file returned in load_step_measurements."""
     if run.host in run.state.dropped:
         raise StageError(f"A task of {step['tasks']} could not reach a host, see above.")
+    for found in run.playbook_errors:  # other hosts cannot see this host's variables
+        run.state.errors.append(found | {"phase": found["phase"] or step["id"]})
     given = run.variables.get("load_step_measurements")
     if step["phase"] != TASKS:
         run.state.records.setdefault(step["key"], {"measurements": given})

@@ -3,4 +3,4 @@
   ansible.builtin.import_tasks: run/inspect.yml
 
 - name: Publish the released variables
-  ansible.builtin.import_tasks: released/variables.yml
+  ansible.builtin.import_tasks: released/host_variables.yml

@@ -1,10 +1,6 @@
 ---
-- name: Watch the processes
-  ansible.builtin.import_tasks: run/watch.yml
-  when: not load_watched_apart | default(false)
-
 - name: Prepare the load
-  ansible.builtin.import_tasks: run/prepare.yml
+  ansible.builtin.import_tasks: prepare.yml
 
 - name: Run the scenario
   ansible.builtin.import_tasks: run/lane.yml

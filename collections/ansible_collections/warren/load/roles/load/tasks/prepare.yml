@@ -1,10 +1,26 @@
 ---
-- name: Watch the processes
-  ansible.builtin.import_tasks: run/watch.yml
-  when: not load_watched_apart | default(false)
+- name: Forget the errors of an earlier load
+  ansible.builtin.set_fact: {load_trouble: "", load_broken: {}}
 
 - name: Prepare the load
-  ansible.builtin.import_tasks: run/prepare.yml
+  block:
+    - name: Check the cluster and plan the run
+      warren.load._run: {stage: prepare}
+
+    - name: Watch the processes, unless a play over all hosts has done that
+      when: not load_watched_apart | default(false) and lookup('warren.load._run', 'planned')
+      block:
+        - name: Watch the processes
+          ansible.builtin.import_tasks: run/watch.yml
+
+        - name: Check that the images were pulled
+          warren.load._run: {stage: check_pulls}
+
+    - name: Tell the profilers that the load begins
+      ansible.builtin.import_tasks: run/signal_profilers.yml
+  rescue:
+    - name: Record the error
+      ansible.builtin.import_tasks: run/record_error.yml
 
 - name: Publish the released variables
   ansible.builtin.import_tasks: released/variables.yml

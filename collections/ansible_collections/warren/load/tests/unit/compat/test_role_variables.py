@@ -39,9 +39,9 @@ def load_test(folder, **variables):
 
 
 def test_every_variable_has_a_value_before_and_after_a_run(tmp_path):
-    files = ("defaults/main/released.yml", "tasks/released/variables.yml")
+    files = ("defaults/main/released.yml", "tasks/released/variables.yml", "tasks/released/host_variables.yml")
     text = "".join(Path(COLLECTION, "roles/load", file).read_text(encoding="utf-8") for file in files)
-    names = re.findall(r"load_(\w+): \"\{\{ lookup\('warren.load._released', '\1'\)", text)
+    names = re.findall(r"load_(\w+): .*lookup\('warren.load._released', '\1'\)", text)
     assert len(names) == text.count("warren.load._released") > 80
     before = make_run(tmp_path, SCENARIO)
     assert [name for name in names if value(before, name) is None] == ["objective_changes"]
@@ -99,3 +99,38 @@ def test_the_variables_of_an_earlier_run_do_not_affect_the_next(tmp_path):
     second = load_test(tmp_path, **published).run()
     assert (published["load_trouble"], second.errors) == ("No leader.", [])
     assert second.id not in ("", published["load_run_id"])
+
+
+def test_hosts_can_be_inspected_before_the_run_begins(tmp_path):
+    tasks = Tasks(make_run(tmp_path, SCENARIO, {"load_host_names": ["localhost", "manager-1"]}))
+    tasks.host.answers["host_info"] = {"msg": "No Python."}
+    tasks("inspect", inventory_hostname="manager-1")
+    tasks.load_test()
+    assert [one["name"] for one in tasks.host.called("preflight")[0]["hosts"]] == ["localhost", "manager-1"]
+
+
+def test_a_search_has_its_objectives_without_the_entry_point_beforehand(tmp_path):
+    tasks = Tasks(make_run(tmp_path, "capacity"))
+    for stage in ("begin", "prepare", "start_step"):
+        tasks(stage, load_step={"key": "capacity"})
+    assert "api-latency-p99" in [row["id"] for row in tasks.host.called("capacity")[0]["objectives"]]
+
+
+def test_other_hosts_use_the_generators_run_id(tmp_path):
+    run = make_run(tmp_path, SCENARIO, {"load_run_id": "", "inventory_hostname": "manager-1"})
+    run.variables.raw("hostvars")["localhost"]["load_run_id"] = RUN_ID
+    assert run.id == RUN_ID
+
+
+def test_an_error_that_a_users_task_sets_reaches_the_generator(tmp_path):
+    tasks = Tasks(make_run(tmp_path, "steps: [{id: mine, tasks: mine-tasks.yml}]"))
+    step = tasks.run().schedule.step("mine")
+    tasks("start_step", load_step=step)
+    tasks(
+        "finish_task_file",
+        load_step=step,
+        load_step_measurements={},
+        load_trouble="Mine.",
+        inventory_hostname="step-mine",
+    )
+    assert tasks.run().broken == {"mine": "Mine."}

@@ -5,6 +5,7 @@
 
 - name: Publish the released variables
   ansible.builtin.import_tasks: released/variables.yml
+  vars: {load_begins: true}
 
 - name: Lock the first manager for this run
   ansible.builtin.import_role:

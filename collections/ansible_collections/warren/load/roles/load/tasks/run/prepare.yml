@@ -5,16 +5,7 @@
       warren.load._run: {stage: prepare}
 
     - name: Tell the profilers that the load begins
-      warren.load.profile:
-        state: load
-        dir: "{{ item.dir }}"
-      loop: "{{ lookup('warren.load._run', 'profilers_to_signal') }}"
-      loop_control: {label: "{{ item.host }}"}
-      delegate_to: "{{ item.host }}"
-      changed_when: false
-      # Missing profiles are reported when they are collected.
-      ignore_unreachable: true
-      failed_when: false
+      ansible.builtin.import_tasks: run/signal_profilers.yml
   rescue:
     - name: Record the error
       ansible.builtin.import_tasks: run/record_error.yml

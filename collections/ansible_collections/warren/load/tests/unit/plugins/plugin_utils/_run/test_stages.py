@@ -249,3 +249,10 @@ def test_containers_are_removed_from_hosts_only_after_their_services(run, servic
     }
     tasks("collect", "localhost")
     assert [one.get("check_mode") for one in tasks.host.called("containers")] == removals
+
+
+def test_the_plan_hides_credentials_in_the_image(run):
+    tasks = Tasks(run(MODULES, image="bob:Hunter22x@registry.example/app:1"))
+    tasks("prepare")
+    assert "registry.example/app:1" in json.dumps(tasks.run().state.plan)
+    assert "Hunter22x" not in json.dumps(tasks.run().state.plan)

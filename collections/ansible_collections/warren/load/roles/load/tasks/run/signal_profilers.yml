@@ -1,0 +1,12 @@
+---
+- name: Tell the profilers that the load begins
+  warren.load.profile:
+    state: load
+    dir: "{{ item.dir }}"
+  loop: "{{ lookup('warren.load._run', 'profilers_to_signal') }}"
+  loop_control: {label: "{{ item.host }}"}
+  delegate_to: "{{ item.host }}"
+  changed_when: false
+  # Missing profiles are reported when they are collected.
+  ignore_unreachable: true
+  failed_when: false
