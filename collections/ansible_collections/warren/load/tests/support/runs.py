@@ -118,7 +118,7 @@ class FakeHost:
 def _judge(arguments):
     defaults = {"changes": None, "measurements": None}
     try:
-        return judge._judged(defaults | arguments)
+        return judge._judge_or_validate(defaults | arguments)
     except judge.ObjectiveError as error:
         return {"failed": True, "msg": str(error)}
 

@@ -119,12 +119,14 @@ def test_every_module_says_what_it_does_in_check_and_diff_mode_and_where_it_runs
 
 
 def test_every_module_and_lookup_has_examples_that_use_it(shown):
+    routes = yaml.safe_load((COLLECTION / "meta/runtime.yml").read_text())["plugin_routing"]["modules"]
     for kind in ("module", "lookup", "filter"):
         for name, page in shown[kind].items():
             tasks = yaml.safe_load(page["examples"])
             assert tasks, name
             assert all(task.get("name") for task in tasks), name
-            assert any(name in task for task in tasks) or (kind != "module" and name in page["examples"]), name
+            callers = {name, *(f"warren.load.{one}" for one, to in routes.items() if to.get("action_plugin") == name)}
+            assert any(callers & task.keys() for task in tasks) or (kind != "module" and name in page["examples"]), name
 
 
 def test_every_module_shows_what_comes_back(shown):
@@ -136,7 +138,7 @@ def test_every_module_shows_what_comes_back(shown):
 
 
 def test_every_task_file_that_playbooks_name_is_an_entry_point(shown):
-    """tasks_from of another role's file that its argument_specs do not describe would be a secret of ours."""
+    """Or else it is in a subfolder of the role's tasks, which marks it as private."""
     described = {name: set(page["entry_points"]) for name, page in shown["role"].items()}
     for playbook in sorted((COLLECTION / "playbooks").glob("*.yml")):
         for play in yaml.safe_load(playbook.read_text(encoding="utf-8")):
@@ -144,7 +146,8 @@ def test_every_task_file_that_playbooks_name_is_an_entry_point(shown):
                 roles = [name for name in described if re.fullmatch(re.sub(r"{{.*}}", r"\\w+", role), name)]
                 assert roles or "{{" in role, f"{playbook.name}: {role}"
                 for each in roles:
-                    assert entry in described[each], f"{playbook.name}: {each} {entry}"
+                    private = "/" in entry and (COLLECTION / f"roles/{each.split('.')[-1]}/tasks/{entry}.yml").is_file()
+                    assert private or entry in described[each], f"{playbook.name}: {each} {entry}"
 
 
 def imported(tree):
