@@ -66,7 +66,7 @@ class ActionModule(ControllerAction):
             return {"changed": False}
 
         cluster = cluster_lookup.derive(task_vars, self._templar, self._loader)
-        running = [*cluster["running"], *t.cast("list[RunningNode]", options["running"])]
+        running = [*cluster["running"], *t.cast(list[RunningNode], options["running"])]
         request.check_cluster(kind, cluster, running)
         playbook, variables = request.load_test(text_at(options, "playbook"), cluster)
         identity |= inputs(kind, playbook, task_vars, self._templar, self._loader)

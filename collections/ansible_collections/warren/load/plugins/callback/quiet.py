@@ -88,7 +88,10 @@ SAYING = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 # These actions end with a progress line, so they need no "changed" line.
 STEPS = tuple(f"warren.load.{name}" for name in (*PHASE_OF_MODULE, "_run", "cleanup"))
 # These actions print progress lines, or run beside some that do, so they need no "still running" line.
-TALKING = (*STEPS, *(f"warren.load.{name}" for name in ("_series", "lima_vms", "fault", "fault_target")))
+TALKING = (
+    *STEPS,
+    *(f"warren.load.{name}" for name in ("_phase", "_share", "_series", "lima_vms", "fault", "fault_target")),
+)
 # The stages of action _run for which that is not true.
 SILENT_STAGES = ("check", "begin", "prepare_generator", "inspect", "watch", "prepare", "collect", "conclude", "finish")
 COLOURS = re.compile(r"\x1b\[[\d;]*m")

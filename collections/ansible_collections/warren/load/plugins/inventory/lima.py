@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader, InventoryData
-
 DOCUMENTATION = r"""
 name: lima
 short_description: List Lima VMs as inventory hosts
@@ -165,6 +163,7 @@ import typing as t
 from ansible.errors import AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable, Constructable
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader, InventoryData
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_records as records
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.limactl import (
     Limactl,

@@ -3,8 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader, InventoryData
-
 DOCUMENTATION = r"""
 name: netns
 short_description: List network namespace hosts as inventory hosts
@@ -59,6 +57,7 @@ import sys
 from ansible.plugins.inventory import BaseInventoryPlugin, Constructable
 
 from ansible_collections.warren.load.plugins.module_utils.node import netns_hosts
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader, InventoryData
 
 
 class InventoryModule(BaseInventoryPlugin, Constructable):

@@ -38,7 +38,15 @@ if t.TYPE_CHECKING:
     from ansible._internal._datatag._tags import Origin
 
 # Re-exported: classes for type annotations, the type of a !vault value, and the functions that read and split -e.
-__all__ = ["CallbackTaskResult", "DataLoader", "EncryptedString", "InventoryData", "load_extra_vars", "split_args"]
+__all__ = [
+    "CallbackTaskResult",
+    "DataLoader",
+    "EncryptedString",
+    "InventoryData",
+    "Play",
+    "load_extra_vars",
+    "split_args",
+]
 
 
 class QuotedAsyncPython(ActionBase):

@@ -28,7 +28,7 @@ POLL = 0.1  # seconds
 LEAST_STOP_TIMEOUT, LEAST_POLL = 5.0, 0.02  # with a faster clock
 
 
-class RolloutOptions(Options):
+class RolloutOptions(Options):  # pylint: disable=duplicate-bases
     """Rollout.apply() adds these to the settings of a step."""
 
     containers_before: int

@@ -62,7 +62,7 @@ class ObjectiveRow(t.TypedDict, total=False):
     disabled: bool
 
 
-class RunOptions(Settings):
+class RunOptions(Settings):  # pylint: disable=duplicate-bases
     """The settings of a run, and what else its phases need to know about it."""
 
     run_dir: str
@@ -77,7 +77,7 @@ class RunOptions(Settings):
     earlier: list[dict[str, float]]  # the containers and the phases' durations of earlier runs
 
 
-class Options(RunOptions):
+class Options(RunOptions):  # pylint: disable=duplicate-bases
     """The options of a run, with the settings of one step applied."""
 
     step: Step

@@ -28,3 +28,28 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
     whole,
     write,
 )
+
+__all__ = [
+    "LIMIT",
+    "METHOD",
+    "NOTHING_KNOWN",
+    "SAMPLES",
+    "SCHEMA",
+    "ResultsError",
+    "assemble",
+    "bounded",
+    "cleared",
+    "encode",
+    "find_run",
+    "load",
+    "moment",
+    "part_with_earlier",
+    "plain",
+    "point_latest",
+    "prepare",
+    "run_folder",
+    "run_id",
+    "runs_in",
+    "whole",
+    "write",
+]

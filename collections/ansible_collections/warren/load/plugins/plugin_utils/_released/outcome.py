@@ -26,7 +26,7 @@ def outcome(
 ) -> Outcome:
     """Return ``{measurements, audit, phases, problems}`` for the modules' results, given by phase. See outcome.yml."""
     steps = built_in_steps(scenario)
-    records = t.cast("dict[str, Record]", {name: dict(result) for name, result in results.items()})
+    records = t.cast(dict[str, Record], {name: dict(result) for name, result in results.items()})
     found = fold(
         steps,
         records,

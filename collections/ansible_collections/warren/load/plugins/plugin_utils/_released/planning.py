@@ -44,6 +44,42 @@ from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import (
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.schedule import Schedule
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import replaced
 
+__all__ = [
+    "AB_CALLS",
+    "AB_CONCURRENCY",
+    "CALL",
+    "CALLS_EACH",
+    "CLIENTS",
+    "COLD",
+    "CREATE",
+    "HEAVY_NODE",
+    "LIKE",
+    "MOST_KINDS",
+    "PROFILE",
+    "PURGE",
+    "SCAN",
+    "SCHEDULE",
+    "SHARING",
+    "SHARP_P99",
+    "STEADY",
+    "TOLERANCE",
+    "WARM",
+    "Options",
+    "calls_in_turn",
+    "durations",
+    "make_plan",
+    "notes",
+    "plan_facts",
+    "plan_of",
+    "plan_warnings",
+    "replaced",
+    "room",
+    "room_held",
+    "samples",
+    "schedule_of",
+    "span_text",
+]
+
 Options = Mapping[str, t.Any]
 
 
@@ -51,7 +87,7 @@ def schedule_of(options: Options) -> Schedule:
     defaults = {"containers": 0, "generators": [], "hold_profile_interval": 0.0}
     renamed = {"name": options.get("cluster", ""), "kinds": "", "kinds_shown": options.get("kinds") or []}
     given = {**defaults, **{name: value for name, value in options.items() if value is not None}, **renamed}
-    run = t.cast("RunOptions", placeholder_settings({"image_at_hand": None, **given}))
+    run = t.cast(RunOptions, placeholder_settings({"image_at_hand": None, **given}))
     return Schedule(options.get("steps") or built_in_steps(options["scenario"], run), run)
 
 

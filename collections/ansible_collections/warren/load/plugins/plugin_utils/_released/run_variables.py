@@ -45,7 +45,7 @@ OF_OUTCOME = {
 
 def _deadline(phase: str) -> Callable[[Run], float]:
     return lambda run: PHASES[phase].deadline(
-        t.cast("Options", {**run.settings, "step": {"rounds": run.settings["rounds"]}})
+        t.cast(Options, {**run.settings, "step": {"rounds": run.settings["rounds"]}})
     )
 
 

@@ -17,3 +17,5 @@ from ansible_collections.warren.load.plugins.plugin_utils._run.unfinished import
     outline,
     told,
 )
+
+__all__ = ["BEGUN", "SLOWEST", "STATUS", "Document", "begin", "end", "find", "options", "outline", "told"]

@@ -117,7 +117,7 @@ def _plan(run: Run) -> None:
         "kinds_shown": plain(settings["kinds_shown"]),
     }
     plan = Plan(
-        Schedule(run.scenario["steps"], t.cast("RunOptions", {**run.schedule.run, **known})),
+        Schedule(run.scenario["steps"], t.cast(RunOptions, {**run.schedule.run, **known})),
         judge_as=run.scenario["judge_as"],
         managers=len(preflight.get("voters", settings["managers"])),
         workers=len(preflight["workers_ready"]) if "workers_ready" in preflight else settings["hollow_workers"],

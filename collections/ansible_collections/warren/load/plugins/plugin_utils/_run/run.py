@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The Run: what a load test is asked to do, what it has done, and what went wrong."""
 
+# pylint takes the properties of `overridable` for functions.
+# pylint: disable=using-constant-test
 from __future__ import annotations
 
 import contextlib
@@ -59,7 +61,7 @@ class Run:
     @cached
     def settings(self) -> Settings:
         """The settings as this host sees them."""
-        return t.cast("Settings", dict(self.variables.get("load_cluster")))
+        return t.cast(Settings, dict(self.variables.get("load_cluster")))
 
     @property
     def id(self) -> str:
@@ -181,7 +183,7 @@ class Run:
             "image_at_hand": None,
             "earlier": [],
         }
-        return Schedule(self.scenario["steps"], t.cast("RunOptions", {**self.settings, **more}))
+        return Schedule(self.scenario["steps"], t.cast(RunOptions, {**self.settings, **more}))
 
     @overridable("load_fault")
     def fault(self) -> FaultPlan | None:
@@ -345,7 +347,7 @@ class Run:
 
 def merged(rows: list[Result], changes: object) -> list[Result]:
     """Apply changes to objectives. Raises ObjectiveError."""
-    return t.cast("list[Result]", merge(rows, changes))
+    return t.cast(list[Result], merge(rows, changes))
 
 
 _of_worker: dict[str, Run] = {}

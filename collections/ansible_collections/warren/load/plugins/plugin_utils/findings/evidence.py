@@ -22,9 +22,11 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     texts_at,
     tree_at,
     value_at,
-    value_of,  # noqa: F401 (released here)
+    value_of,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
+
+__all__ = ["MOST_DEATHS", "Evidence", "Finding", "listed", "lookup", "only_scheduler", "value_of"]
 
 MOST_DEATHS = 5  # the maximum number of hosts that are named in findings of one kind
 

@@ -28,9 +28,28 @@ from ansible_collections.warren.load.plugins.module_utils.units import number, q
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at, tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
-from .model import Case as Case  # noqa: PLC0414, released under this name
-from .model import Suite
+from .model import Case, Suite
 from .wording import audit_text
+
+__all__ = [
+    "ATTACHED",
+    "CALLBACK",
+    "RED",
+    "STATES",
+    "Case",
+    "StrictSuite",
+    "build",
+    "callback_writes",
+    "current_suite",
+    "document_cases",
+    "foreign_cases",
+    "objective_case",
+    "render",
+    "report_output",
+    "run_suite",
+    "suite_name",
+    "suite_properties",
+]
 
 try:
     from junit_xml import TestCase, TestSuite

@@ -8,10 +8,32 @@ from __future__ import annotations
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.module_utils.units import dimension, many, number, quantity, some
-from ansible_collections.warren.load.plugins.plugin_utils._common.wording import highest_rate_text, rate_text, shown  # noqa: F401, released under this name
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import highest_rate_text, rate_text, shown
 from ansible_collections.warren.load.plugins.plugin_utils._phases import standalone_phase
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Environment, Host, Results
+
+__all__ = [
+    "CLOSE",
+    "FINDING_SIGNS",
+    "MARK_SENTENCES",
+    "SIGNS",
+    "audit_text",
+    "calibration_text",
+    "decided_text",
+    "environment_facts",
+    "highest_rate_text",
+    "host_text",
+    "limit_text",
+    "program_text",
+    "rate_text",
+    "seconds_text",
+    "shown",
+    "touching",
+    "value_text",
+    "verdict_parts",
+    "worth_text",
+]
 
 MARK_SENTENCES = {
     "simulator": "The managers are simulated: latency and memory are not those of Warren.",

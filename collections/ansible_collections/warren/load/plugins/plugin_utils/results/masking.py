@@ -35,6 +35,8 @@ def plain(value: str, key: str = "", secrets: Secrets = NOTHING_KNOWN) -> str: .
 def plain(value: Mapping[str, object], key: str = "", secrets: Secrets = NOTHING_KNOWN) -> dict[str, object]: ...
 @t.overload
 def plain(value: object, key: str = "", secrets: Secrets = NOTHING_KNOWN) -> object: ...
+
+
 def plain(value: object, key: str = "", secrets: Secrets = NOTHING_KNOWN) -> object:
     """Return a JSON-safe copy without secrets. Ansible's tags are dropped, NaN becomes None, and long texts are cut.
 

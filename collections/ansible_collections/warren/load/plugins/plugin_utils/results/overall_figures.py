@@ -59,7 +59,7 @@ def _times(rate: Measurements, factor: int) -> Measurements:
 
 
 def _await(waited: Measurements, probed: list[Measurements]) -> Measurements:
-    own = t.cast("dict[str, Number]", copy.deepcopy(waited["scheduling_latency"]))
+    own = t.cast(dict[str, Number], copy.deepcopy(waited["scheduling_latency"]))
     period = max(filter(None, (value_at(one, "scheduler_period") for one in probed)), default=None)
     # A probe's longest wait is about one period, so it sets the interval's width if the period is unknown.
     longest = max(value_at(one, "scheduling_latency.max") or 0.0 for one in probed)

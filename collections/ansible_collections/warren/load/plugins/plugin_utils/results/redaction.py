@@ -20,8 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common import ansible
 from .measurement import tree_at
 
 if t.TYPE_CHECKING:
-    from ansible.executor.task_result import CallbackTaskResult
-    from ansible.playbook.play import Play
+    from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import CallbackTaskResult, Play
 
 __all__ = ["REMOVED", "Gathered", "Secrets", "is_secret", "known_to", "masked_verdict", "values_in"]
 

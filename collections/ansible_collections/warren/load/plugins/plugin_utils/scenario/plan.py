@@ -109,7 +109,7 @@ class Plan:
                 spans[step["id"]] = (before[0] + low, before[1] + high)
         if not self._run["keep"]:
             spans["cleanup"] = timing.cleanup(self._run, self.schedule.demand.records)
-        return spans | {"total": (sum(low for low, _ in spans.values()), sum(high for _, high in spans.values()))}
+        return spans | {"total": (sum(span[0] for span in spans.values()), sum(span[1] for span in spans.values()))}
 
     @functools.cached_property
     def samples(self) -> list[SampleCount]:

@@ -18,8 +18,9 @@ from .request import Program
 if t.TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from ansible.parsing.dataloader import DataLoader
     from ansible.template import Templar
+
+    from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader
 
 _MAY_DIFFER = ("resume", "confirm", "wipe", "results_dir", "binary", "binary_sha256")  # programs are compared by hash
 

@@ -45,7 +45,7 @@ def derive(public: Public, around: Surroundings) -> Settings:
     """Return all settings that the roles and playbooks read. `errors` has one message per invalid setting."""
     cluster = Cluster(public, around)
     # The limit of port_base depends on the cluster, so Cluster has parsed it.
-    declared = t.cast("Declared", {name: public.get(name) for name in PLAIN if name != "port_base"})
+    declared = t.cast(Declared, {name: public.get(name) for name in PLAIN if name != "port_base"})
     settings: Settings = {
         **declared,
         **_nodes(cluster),
@@ -178,7 +178,7 @@ def _connection(cluster: Cluster) -> ApiSettings:
         "tls": cluster.tls,
         "port_base": cluster.port_base,
         "managers": managers,
-        "me": next((row for row in managers if row["name"] == cluster.around.host), t.cast("Manager", {})),
+        "me": next((row for row in managers if row["name"] == cluster.around.host), t.cast(Manager, {})),
         # Maps Raft to API addresses, so that hollow workers can follow a redirect to the leader.
         "raft_map": ",".join(f"{row['raft_address']}={row['api_address']}" for row in managers if row["raft_address"]),
         "connection": {
@@ -222,7 +222,7 @@ def _load(cluster: Cluster, samplers: list[Sampler]) -> LoadSettings:
         **load_plan.latency_plan(public, public.get("scale"), clock_factor if cluster.simulated else 1.0),
         "latency_methods": load_plan.methods(public),
         "clock_factor": clock_factor,
-        "fault": fault or t.cast("FaultPlan", {}),
+        "fault": fault or t.cast(FaultPlan, {}),
         "create_rate": rate,
         "create_concurrency": concurrency,
         "pull_before": public.get("image_pull") == "before",

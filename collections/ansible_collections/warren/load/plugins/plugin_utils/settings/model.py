@@ -259,6 +259,7 @@ class LoadSettings(WorkloadSettings, DeadlineSettings, HoldSettings, LatencySett
     remove_orphans: bool
 
 
+# pylint: disable-next=duplicate-bases
 class Settings(Declared, NodeSettings, HostSettings, PathSettings, ApiSettings, MonitoringSettings, LoadSettings):
     """The declared settings, and what follows from them and from the inventory."""
 

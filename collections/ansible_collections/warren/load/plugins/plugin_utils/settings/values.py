@@ -47,6 +47,7 @@ class Public:
     def get(self, name: TextName, default: str | None = None) -> str: ...
     @t.overload
     def get(self, name: ListName) -> list[str]: ...
+
     @t.overload
     def get(
         self, name: IntName, default: _Default | None = None, *, maximum: float | None = None
@@ -63,6 +64,7 @@ class Public:
     def get(self, name: OptionalFloatName, default: _Default) -> float | _Default: ...
     @t.overload
     def get(self, name: str, default: object = None) -> object: ...
+
     def get(self, name: str, default: object = None, *, maximum: float | None = None) -> object:
         """Return a setting's value in its declared type. ``default`` and ``maximum`` override the declared ones."""
         setting, value = SETTINGS[name], self.given(name)

@@ -9,7 +9,7 @@ import json
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils._run import conclude, steps
+from ansible_collections.warren.load.plugins.plugin_utils._run import conclude, steps, watch
 from ansible_collections.warren.load.tests.support.runs import RUN_ID, Tasks
 
 MODULES = "steps: [{phase: create}, {phase: await}, {phase: audit_writes}]"
@@ -256,3 +256,15 @@ def test_the_plan_hides_credentials_in_the_image(run):
     tasks("prepare")
     assert "registry.example/app:1" in json.dumps(tasks.run().state.plan)
     assert "Hunter22x" not in json.dumps(tasks.run().state.plan)
+
+
+@pytest.mark.parametrize(
+    ("workers", "told"),
+    # One host is told after the other.
+    [(2, ["worker-0", "worker-1", "manager-1"]), (10, ["manager-1"])],
+)
+def test_who_is_told_that_the_load_begins(run, workers, told):
+    hosts = [{"host": "manager-1", "managers": True}]
+    hosts += [{"host": f"worker-{number}", "managers": False} for number in range(workers)]
+    found = watch.profilers_to_signal(run("load", {"cluster": {"profilers": hosts}}, profile=True))
+    assert [each["host"] for each in found] == told

@@ -49,7 +49,7 @@ def mismatches(value, kind, path):
     if origin in (list, dict) and isinstance(value, origin):
         items = value.items() if origin is dict else enumerate(value)
         return [one for key, item in items for one in mismatches(item, arguments[-1], f"{path}[{key}]")]
-    return [] if kind is object or type(value) is kind or (kind, type(value)) == (float, int) else [path]
+    return [] if kind is object or (kind, type(value)) in ((kind, kind), (float, int)) else [path]
 
 
 @pytest.mark.parametrize("case", CASES)
