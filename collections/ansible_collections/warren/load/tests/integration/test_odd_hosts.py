@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import inspect
 import json
 import os
 import subprocess
@@ -102,7 +103,7 @@ def test_rootless_root_has_roots_folder_only_with_a_var_that_it_owns(own_var: bo
     """A rootless container has one. `unshare -r` and rootlesskit see the machine's."""
     said = subprocess.check_output(
         ["unshare", "-Urm", "sh", "-c", f"{'mount -t tmpfs none /var;' * own_var} {login_action.COMMAND}; {PYTHON} -"],
-        input=Path(state_folder.__file__).read_text(encoding="utf-8") + "print(os.geteuid(), is_root())",
+        input=f"import os\n{inspect.getsource(state_folder.is_root)}print(os.geteuid(), is_root())",
         user=65534,
         group=65534,
         cwd="/",

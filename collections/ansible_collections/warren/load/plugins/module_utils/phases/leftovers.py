@@ -55,6 +55,8 @@ class Leftovers:
                 self._orphaned.discard(one.id)
             elif before is None and self._deleted_at is None:
                 self._orphaned.add(one.id)
+            elif before is None:  # placed between the last poll and the delete, so it started out as running
+                before = True
             stopped = before and not _should_run(one) and one.actual_state != "failed"
             if stopped and one.id not in self._reported:
                 self._stopped.add(one.id)
