@@ -149,7 +149,9 @@ def test_a_refusal_of_the_role_is_reported(home, tmp_path):
 @pytest.mark.long
 def test_every_playbook_refuses_a_missing_inventory(home, tmp_path):
     for playbook in (REPOSITORY / "playbooks").glob("*.yml"):
-        assert "typo does not exist" in run(["ansible-playbook", "-i", "typo", playbook], tmp_path, home, rc=2)
+        binaries = ["-ebase_binary=/bin/true", "-enew_binary=/bin/false"] if playbook.name == "ab.yml" else []
+        argv = ["ansible-playbook", "-i", "typo", playbook, *binaries]
+        assert "typo does not exist" in run(argv, tmp_path, home, rc=2)
     assert "--limit matches nothing" in run([*LOAD, "-i", "typo", "--limit", "managers"], tmp_path, home, rc=4)
 
 

@@ -84,6 +84,7 @@ def test_a_load_test_without_proc_and_ip(sandbox: Sandbox, hidden: list[str]) ->
 
 @pytest.mark.long
 def test_vms_are_created_and_removed_without_proc_and_ip(tmp_path: Path, hidden: list[str]) -> None:
-    lima = Lima(tmp_path, hidden)
+    path = next(word for word in hidden if word.startswith("PATH="))
+    lima = Lima(tmp_path, [*hidden, "env", f"{path}{os.pathsep}{tmp_path / 'bin'}"])  # with the stub of limactl
     assert (lima.play("hosts-up", *TWO).returncode, lima.there()) == (0, VMS)
     assert (lima.play("hosts-down", "-econfirm=yes").returncode, lima.there()) == (0, [])

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import gzip
 import json
+import re
 from pathlib import Path
 from typing import Any
 
@@ -76,7 +77,9 @@ def test_a_load_is_held_and_replaced(sandbox: Sandbox, briefly: dict[str, Any]) 
 
     cleaned = sandbox.play("cleanup")
     assert cleaned.rc == 0
-    assert "10 of 10 services deleted, 20 of 20 records gone" in cleaned.stdout
+    # A probe service may also have left its record behind, depending on when it was deleted.
+    (gone,) = re.findall(r"10 of 10 services deleted, (\d+) of \1 records gone", cleaned.stdout)
+    assert 20 <= int(gone) <= 20 + results["measurements"]["latency"]["probes"]["created"]
     assert sandbox.play("cluster-down").rc == 0
     assert sandbox.processes() == {}
 
