@@ -27,8 +27,8 @@ NOT_FOR_LACK_OF_CPU = ("crash", "memory", "creates")
 CPU_WAIT_LIMIT = 20.0  # maximum percent of the time that a manager may wait for a CPU held by other programs
 FITTED = {"latency_p50": "ms", "scheduler_time": "s", "memory": "MB", "cpu": "%"}
 PREDICTED = ("memory", "cpu")
-# For each size that Warren's load testing guide has a target for: the search dimension that varies the size, and the
-# setting that fixes it in other searches.
+# Warren's load testing guide sets targets for the numbers of nodes, services and containers.
+# Each maps to a pair: the search dimension that varies this number, and the setting that holds it constant otherwise.
 TARGETS = {
     "nodes": ("nodes", "warren_load_workers"),
     "services": ("services", "warren_load_services"),
@@ -45,7 +45,10 @@ class Failure(t.TypedDict):
 
 
 def ranked(row: Mapping[str, t.Any]) -> list[Failure]:
-    """Return the failures at one size, the deciding failure first. A manager that was starved of CPU is not blamed."""
+    """Return the failures at one load size, with Warren's own failures first and causes before their symptoms.
+
+    If a manager was starved of CPU, the failures that this can explain are blamed on the shared CPU instead of Warren.
+    """
     failures: list[Failure] = sorted(row["failures"], key=lambda one: CAUSES.index(one["cause"]))
     # The CPU wait is summed over all threads, so divide it by the number of cores that the manager used.
     waited = (row.get("cpu_wait") or 0.0) / max(1.0, (row.get("cpu") or 0.0) / 100)
@@ -61,7 +64,10 @@ def ranked(row: Mapping[str, t.Any]) -> list[Failure]:
 
 
 def bracket(rows: Sequence[Data]) -> tuple[Data | None, Data | None]:
-    """Return the rows of the largest size that held and the smallest size that failed, ignoring recovery checks."""
+    """Return the result rows of the largest load size that passed and the smallest that failed.
+
+    Rows of recovery checks, which repeat a smaller size after a failure, are ignored.
+    """
     tried = [row for row in rows if not row["recovery"]]
     failed = min((row for row in tried if row["failures"]), key=lambda row: row["size"], default=None)
     held = [row for row in tried if not row["failures"] and (failed is None or row["size"] < failed["size"])]

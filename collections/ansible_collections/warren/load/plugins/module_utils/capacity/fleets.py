@@ -29,10 +29,10 @@ Snapshot = dict[str, dict[str, t.Any]]  # the statistics of each process, keyed 
 PER_PROCESS = 1000  # hollow workers per process, since a process uses at most one core
 STOP_TIMEOUT = 10.0
 STALE = 15.0  # seconds without a statistics update after which a process counts as dead
-FEWEST_FAILURES = 2  # a single failed call can be a fluke
+FEWEST_FAILURES = 2  # fewer failed calls than this are ignored, because a single one can be a fluke
 LATE_SHARE = 0.25  # fraction of calls that may be late; beyond it, hollow workers send less load than real ones
 FEWEST_LATE = 10
-BUSY = 90.0  # percent of a core
+BUSY = 90.0  # a process is overloaded if it uses this percentage of a core
 CALLS = {"heartbeats": "heartbeat", "polls": "container poll"}
 
 

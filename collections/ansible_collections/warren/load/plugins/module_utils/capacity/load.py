@@ -28,7 +28,8 @@ if t.TYPE_CHECKING:
     from .options import Options
 
 CREATES_AT_ONCE = 4
-REMOVAL_TIMEOUT = 300.0  # seconds; anything not removed by then shows up in the recovery check
+# Seconds to wait for deleted services and their records to go; any that remain show up in the recovery check.
+REMOVAL_TIMEOUT = 300.0
 
 
 @dataclasses.dataclass(frozen=True)
@@ -74,7 +75,8 @@ class Load:
             async with quiet(self._options.hollow_workers):
                 await self._cleanup(reporter).run()
         elif kept:
-            # Start purging the previous probes' records, so they do not pile up. Warren finishes in the background.
+            # Start purging the records of earlier probe services, so that they do not pile up.
+            # There is no need to wait, because Warren finishes in the background.
             await self._cleanup(reporter).step()
         self._replicas_per_service = shape.replicas
         await self.resize_fleets(shape.nodes)

@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.workload import
 
 from .search import DIMENSIONS
 
-SCENARIO = "capacity"  # the set of objectives that applies at each size
+SCENARIO = "capacity"  # the name of the set of objectives that each load size is judged by
 MAX_SIZES = {"services": 20_000, "replicas": 2000, "nodes": 5000, "rate": 50_000}
 FIRST_SIZES = {"nodes": 25, "rate": 200}
 
@@ -66,7 +66,7 @@ class Options:
         self.rows()
 
     def rows(self) -> list[Row]:
-        """Validate the objectives and return them as rows. Raise ValueError if any is invalid."""
+        """Validate the objectives and return them as Row objects. Raise ValueError if any is invalid."""
         try:
             return load_rows(self.objectives)
         except ObjectiveError as error:

@@ -14,18 +14,23 @@ if t.TYPE_CHECKING:
 
 # The unit of each search dimension.
 DIMENSIONS = {"services": "services", "replicas": "replicas", "nodes": "nodes", "rate": "calls/s"}
-GROWTH = math.sqrt(2)  # size ratio per step: a small overshoot recovers quickly, and two bisections reach PRECISION
-PRECISION = 1.1  # bisection stops when the failing size is within this factor of the size that held
+# Each step multiplies the load size by this factor.
+# It is small so that Warren recovers quickly from an overshoot, and so that two bisections reach PRECISION.
+GROWTH = math.sqrt(2)
+PRECISION = 1.1  # bisection stops when the size that failed is within this factor of the size that passed
 
 
 def next_size(
     holds: int, fails_at: int | None, least: int, most: int, landmarks: Iterable[int] = (), *, near: bool = False
 ) -> int | None:
-    """Return the next size to try, or None if the search is done. ``holds`` is 0 until a size has held.
+    """Return the next load size to try, or None if the search is done.
 
-    ``landmarks`` are the sizes that objectives use as limits. Any inside the final bracket are tried too, so that those
-    objectives can be judged. ``near`` means that the last size came close to a limit. The next step is then small
-    enough to need no bisection, because an overload can slow Warren down permanently.
+    ``holds`` is the largest size that passed, or 0 if none has, and ``fails_at`` is the smallest size that failed.
+    ``landmarks`` are the sizes that objectives use as limits. Any that lie between those two sizes when bisection ends
+    are tried too, so that their objectives can be judged.
+
+    ``near`` means that a measurement at the last size came close to its limit. The next step is then small enough to
+    need no bisection, because an overload can slow Warren down permanently.
     """
     if fails_at is None:
         larger = math.floor(holds * PRECISION) if near else _rounded(holds * GROWTH)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Try one size: apply it, wait until the cluster has converged, measure, and judge. PRIVATE to the collection."""
+"""Try one load size: apply it, wait for the cluster to converge, measure, and judge. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -35,13 +35,15 @@ if t.TYPE_CHECKING:
 
 Data = dict[str, t.Any]
 
-# Seconds without progress (on Warren's clock) before a size fails. HOPELESS applies while workers' calls are failing.
+# A load size fails after STANDSTILL seconds without progress, on Warren's clock.
+# While the workers' calls are failing, the shorter timeout HOPELESS applies.
 STANDSTILL, HOPELESS = NODE_DOWN_WITHIN, 4 * HEARTBEAT
-SHORTEST_WAIT = 4.0  # wall-clock seconds, because clock_factor does not speed up processes or the network
+# The minimum timeout in wall-clock seconds, because clock_factor does not speed up processes or the network.
+SHORTEST_WAIT = 4.0
 RECOVERY_FACTOR = 2  # multiplies the STANDSTILL timeout when checking for recovery after a failed size
 NEAR = 0.7  # a value above this fraction of its limit counts as close to the limit
 POLL_PAUSE = 10  # pause for this multiple of a poll's duration, so that polling adds little load
-# Maps the measurement key that an objective reads to the failure cause to report if it is missed.
+# Maps the measurement key that an objective reads to the failure cause to report if that objective is missed.
 READS = {"resources": "memory", "await": "scheduler", "latency": "calls"}
 FIGURES = {
     "latency_p50": ("response_time", "p50"),
@@ -82,7 +84,10 @@ class Trials:
         self._rows = [row for row in options.rows() if any(map(row.reads, READS))]
 
     async def run(self, shape: Shape, reporter: Reporter, *, recovery: bool) -> Data:
-        """Test one size, and return its measurements and ``failures``. Discard them if ``reporter`` was stopped."""
+        """Test one load size, and return its measurements and ``failures``.
+
+        The caller must discard the result if ``reporter`` was stopped during the test.
+        """
         began = time.time()
         try:
             async with self._vitals.watching():
@@ -173,7 +178,7 @@ class Trials:
         return failures
 
     async def _measure(self, shape: Shape, reporter: Reporter, step: str) -> tuple[Data, bool]:
-        """Measure one window of timed calls. Return its row, and whether its failures are certain without a rerun."""
+        """Time calls for one window. Return the result row, and whether a failure is certain without a rerun."""
         options = self._options
         seconds = min(options.seconds, MOST_PLANNED / shape.rate)
         calls = latency.Options(
@@ -182,7 +187,8 @@ class Trials:
             window=seconds,
             clock_factor=options.clock_factor,
             warm_up=seconds / 20,
-            outstanding=max(1000, round(2 * shape.rate)),  # high, so that queueing shows as latency first
+            # Allow many calls in flight, so that an overload shows as latency before any call is skipped.
+            outstanding=max(1000, round(2 * shape.rate)),
             calls=max(1, round(shape.rate * seconds)),
             rate=shape.rate,
             probes=default_count(seconds, options.clock_factor),

@@ -104,7 +104,8 @@ class Vitals:
         if len(inside) < 2 or inside[-1].time <= inside[0].time:
             return None
         spent = _Reading(*(last - first for first, last in zip(inside[0], inside[-1], strict=True)))
-        # Threads also wait for each other, so blame other programs for no more than the CPU time that they used.
+        # A process's threads also wait for each other.
+        # The wait that is blamed on other programs is therefore capped at the CPU time that those programs used.
         waited = max(0.0, min(spent.waited, spent.machine - spent.cpu)) + spent.stolen * min(
             1.0, spent.cpu / spent.time
         )

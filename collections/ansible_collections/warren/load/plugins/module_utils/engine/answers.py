@@ -15,16 +15,18 @@ if t.TYPE_CHECKING:
 
     from .calls import Recording
 
-# The maximum number of reply timestamps (marks) to keep. Marks are evenly spaced by reply count rather than by time, so
-# interpolation stays accurate even when a stalled server sends many replies at once.
+# The maximum number of reply timestamps to keep. A kept timestamp is called a mark.
+# Marks are evenly spaced by reply count rather than by time.
+# This keeps interpolation accurate even when a stalled server sends many replies at once.
 MARKS = 300
 
 
 def answers(recording: Recording) -> dict[str, t.Any] | None:
     """Return ``{start, end, count, gaps}`` for the period in which calls were sent, or None if there were no calls.
 
-    ``start`` and ``end`` are Unix times, and ``count`` is the number of calls answered in between. ``gaps`` holds the
-    milliseconds between consecutive marks as one string, which Ansible handles much faster than a list of numbers.
+    ``start`` and ``end`` are Unix times, and ``count`` is the number of calls answered in between. The times of up to
+    MARKS replies are kept, and ``gaps`` holds the milliseconds from each to the next. It is a single string, which
+    Ansible handles much faster than a list of numbers.
     """
     seconds = max(recording.sent, default=0.0)
     if seconds <= 0:
@@ -37,7 +39,7 @@ def answers(recording: Recording) -> dict[str, t.Any] | None:
 
 
 def _ranks(count: int, marks: int) -> list[int]:
-    """Return the cumulative number of replies at each of ``marks`` evenly spaced marks."""
+    """Return the ranks (from 1) of ``marks`` replies that are evenly spaced among ``count`` replies."""
     return [math.ceil(count * mark / marks) for mark in range(1, marks + 1)]
 
 

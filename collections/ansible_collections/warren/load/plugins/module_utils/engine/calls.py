@@ -36,8 +36,9 @@ if t.TYPE_CHECKING:
 LEAD = 0.02  # seconds between calling open_loop() and offset 0, so that the first call is not late
 WATCH_PERIOD = 0.25  # seconds between progress reports and checks for a stop
 AGAIN = 0.01  # seconds to pause after a failed call, so that instant connection failures do not cause a busy loop
-UNANSWERED = 1.0  # seconds without a reply after which hitting the limit on outstanding calls counts against the server
-BATCH = 512  # calls converted per batch; larger batches would allocate new memory each time
+# A call that is skipped because too many are in flight is blamed on the server after this many seconds without a reply.
+UNANSWERED = 1.0
+BATCH = 512  # calls that flush() converts at a time; larger batches would allocate new memory each time
 EDGE = 0.1  # seconds of unstalled time that the generator needs to send a request or read a whole reply
 CUT_OFF = "cut off: the phase ended before the reply came"
 
@@ -147,7 +148,7 @@ class Recording:
     def only(self, wanted: Callable[[int], bool]) -> Recording:
         """Return a new recording with the calls whose number passes ``wanted``.
 
-        Of the unsent calls, only ``unanswered`` is carried over.
+        Unsent calls are dropped, except those in ``unanswered``, which were skipped because the server was silent.
         """
         part = Recording()
         part.texts = self.texts
@@ -220,9 +221,10 @@ class Recording:
 
 
 def stalled_midway(stalled: Callable[[float, float], float], ready: float, done: float) -> float:
-    """Return the seconds of generator stalls that cannot have delayed a call, because it was waiting for the server.
+    """Return how many seconds the generator was stalled while a call was merely waiting for the server.
 
-    These are the stalls with at least EDGE seconds of unstalled time both before and after them.
+    Such stalls cannot have delayed the call. A stall counts if the generator ran for at least EDGE seconds both between
+    the call's start and the stall, and between the stall and the call's end.
     """
     start, end = ready, done
     while start < end and (missing := EDGE - (start - ready - stalled(ready, start))) > 0:

@@ -4,9 +4,10 @@
 
 """Checks whether the load generator was fit to measure, and how much delay it may have added to each call.
 
-``Stalls`` are precise enough to subtract from a call's latency, so a busy generator gives bounds on a value instead of
-invalidating it. The report says whether send lag, CPU wait and CPU pressure stayed within their limits. A counter that
-the host lacks (macOS has no /proc) is reported as unavailable and is not judged.
+``Stalls`` records the generator's pauses precisely enough to subtract them from a call's latency. A busy generator
+therefore turns a measured value into a range, instead of invalidating it. The audit's report says whether send lag, CPU
+wait and CPU pressure stayed within their limits. A counter that the host lacks (macOS has no /proc) is reported as
+unavailable and is not judged.
 """
 
 from __future__ import annotations
@@ -57,9 +58,10 @@ class Stalls:
         return self._before[-1]
 
     def within(self, begin: float, end: float) -> float:
-        """Return the seconds stalled between two times: the most that the generator added to a call in flight then.
+        """Return how many seconds the generator was stalled between two times.
 
-        A server on the same host may have been waiting for a CPU during the same stalls.
+        This is the most delay that the generator can have added to a call that was in flight then. It may have added
+        less, because a server on the same host may have been waiting for a CPU during the same stalls.
         """
         first, last = bisect.bisect_right(self._ends, begin), bisect.bisect_left(self._begins, end)
         if first >= last:

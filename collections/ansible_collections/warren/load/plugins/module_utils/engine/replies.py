@@ -19,13 +19,17 @@ if t.TYPE_CHECKING:
 MAX_BYTES = 16 << 20
 MAX_REPLIES = 4000  # maximum distinct replies to store, which bounds the time to decode them
 RECENT = 3  # a new reply is compared with this many stored replies of the same length
-NEW_LENGTH = 0.01  # rank multiplier that favours keeping a reply of an unseen length, such as an empty or short list
+# Scales down the rank of a reply with a new length, such as an empty or short list, so that it is likely to be kept.
+NEW_LENGTH = 0.01
 FRAME = 5  # size of the prefix before a gRPC message, in bytes
 
 
 @dataclasses.dataclass
 class Reply:
-    """One distinct reply to one request, and the calls that received it. A lower ``rank`` is evicted later."""
+    """One distinct reply to one request, and the calls that received it.
+
+    ``rank`` is a random number for sampling: when the store is full, replies with a low rank are kept first.
+    """
 
     method: str
     request: bytes

@@ -50,7 +50,10 @@ def part_file(place: int) -> str:
 
 
 def samples_file(step: str, place: int) -> str:
-    """Return the file name of one generator's samples. It avoids -samples.csv, or the calls would be counted twice."""
+    """Return the file name of one generator's samples.
+
+    The name must not end in -samples.csv: the merged samples already hold these calls, which would then count twice.
+    """
     return f"{step}-generator-{place + 1}.csv"
 
 

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Two files shared by a load engine and the controller: status.json reports progress, and the lease is a heartbeat."""
+"""Two files shared by a load engine and the controller.
+
+The engine reports its progress in status.json. The controller touches the lease file to show that it is still alive.
+"""
 
 from __future__ import annotations
 

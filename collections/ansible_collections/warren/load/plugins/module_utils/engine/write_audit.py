@@ -42,7 +42,10 @@ class Write:
     seconds: float = 0.0
 
     def may_be_resent(self, settles: float) -> bool:
-        """Return whether the create may have been retried after an unknown outcome, which takes ``settles`` seconds."""
+        """Return whether the create may have been sent again after an attempt whose outcome was unknown.
+
+        Such a retry is sent no sooner than ``settles`` seconds after the first attempt.
+        """
         # The number of attempts is unknown if the journal has no outcome for the create.
         return self.seconds >= settles and (self.attempts > 1 or self.said == AMBIGUOUS)
 

@@ -15,21 +15,24 @@ from typing import TypedDict
 
 
 class Plan(TypedDict, total=False):
-    """The data that a fault kind needs to apply and undo a fault. Each kind sets ``name`` and its own keys."""
+    """The data that a fault kind needs to apply and undo a fault.
+
+    Every kind sets ``name``. Each other key is set only by the kinds that its comment names.
+    """
 
     name: str
-    pid: int  # kill, pause
-    start_time: str  # kill, pause
-    ports: list[int]  # cut
+    pid: int  # kill, pause: the id of the target process
+    start_time: str  # kill, pause: the start time of that process, to detect a reused pid
+    ports: list[int]  # cut: the TCP ports whose packets are dropped
     preference: int  # cut: the priority of the routing rules
-    interface: str  # packet_loss
-    loss: float  # packet_loss, in percent
+    interface: str  # packet_loss: the network interface that drops packets
+    loss: float  # packet_loss: the percentage of packets to drop
     file: str  # slow_disk: the path of io.max
     during: str  # slow_disk: the line of io.max during the fault
     before: str  # slow_disk: the line that restores the old limits
-    offset: float  # clock_step, in seconds
+    offset: float  # clock_step: the seconds by which the clock is stepped
     difference: float  # clock_step: wall clock minus monotonic clock before the fault
-    memory: int  # memory_pressure, in MB
+    memory: int  # memory_pressure: the MB to allocate
 
 
 class FaultError(Exception):

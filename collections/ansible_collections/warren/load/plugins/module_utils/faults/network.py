@@ -104,7 +104,8 @@ class Cut(Kind):
     def undo(self, plan: Plan) -> str:
         gone = 0
         for family in FAMILIES:
-            # Each call deletes one rule. The limit covers our rules, plus a few left by an interrupted attempt.
+            # Each ip command deletes one rule, so repeat it until it fails.
+            # The loop's bound allows for this fault's rules, plus a few left by an interrupted attempt.
             for _turn in range(8 * len(plan["ports"]) + 8):
                 if _ip(family, "rule", "del", "pref", str(plan["preference"])) is not None:
                     break

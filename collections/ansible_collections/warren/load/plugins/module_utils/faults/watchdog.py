@@ -401,7 +401,7 @@ def _write_state(fault_dir: str, state: State) -> None:
             stream.flush()
             os.fsync(stream.fileno())
     except FileNotFoundError:
-        pass  # the fault's folder was removed; the fault is still undone
+        pass  # the fault's folder was removed, which must not keep the fault from being undone
 
 
 @contextmanager

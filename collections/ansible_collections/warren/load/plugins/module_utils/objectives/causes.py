@@ -10,7 +10,7 @@ import typing as t
 
 from .model import Judgement
 
-# The objective id prefixes of each family. Causes are listed before their symptoms.
+# Maps each family of related objectives to the prefixes of their ids. Causes are listed before their symptoms.
 FAMILIES = {
     "crash": ("process-stability",),
     "replies": ("wrong-replies",),

@@ -29,11 +29,11 @@ The generator's own delay can only make a value worse. A row's ``best`` is the v
 generator may have added. If ``best`` also misses the limit, the row fails, however busy the generator was. The row is
 ``invalid`` only if the delay could have changed the verdict, or if it passed under less load than planned.
 
-Other programs and steal time delay managers. A manager that waited for a CPU for a third of the time could have
-answered in two thirds of the time. If the corrected value would not fail, the row is ``invalid``. The correction uses
-the wait during the measurement (``starved``) if known, else the run's average. It never excuses a refused call or a
-wrong reply. A row about work that a phase left unfinished is ``invalid`` if managers or hollow workers were starved of
-CPU during that phase (``cpu_shortage``).
+Managers, too, can be delayed: by other programs on their host, and by CPU steal time. A manager that waited for a CPU
+for a third of the time could have answered in two thirds of the time. If the corrected value would not fail, the row is
+``invalid``. The correction uses the wait during the measurement (``starved``) if known, else the run's average. It
+never excuses a refused call or a wrong reply. A row about work that a phase left unfinished is ``invalid`` if managers
+or hollow workers were starved of CPU during that phase (``cpu_shortage``).
 
 A measurement can describe its ``coverage`` and be marked ``complete: false``, in which case it can fail but not pass. A
 row is also ``not judged`` if its value is missing or impossible, or if the measurement says why no limit applies
@@ -218,7 +218,7 @@ def _judge_row(
     judgement["failing"] = check.fails(measured.value)
     verdict, judgement["by"] = check.verdict(measured)
     if measured.capped and row.direction == "above" and (verdict, judgement["level"]) != ("pass", "target"):
-        judgement.pop("required", None)  # the user asked for this rate
+        judgement.pop("required", None)  # the user capped the rate, so the objective is not expected to be judged
         judgement |= {"level": None, "failing": False}
         judgement["note"] = f"Warren kept up with {quantity(measured.value, row.unit)}, as capped by {measured.capped}"
         return judgement
@@ -258,9 +258,9 @@ def _make_advisory(judgement: Judgement) -> None:
 
 
 def _judge_size(judgement: Judgement, others: list[Judgement]) -> None:
-    """Change a size objective to ``not judged`` unless it passed and the ``others`` held at that size.
+    """Change the verdict on a cluster-size objective to ``not judged``, unless it passed and the ``others`` were met.
 
-    A size that held is only a lower bound on capacity, so a size below the limit is not a failure.
+    A run shows only that the cluster can handle at least the tested size, so a size below the limit is not a failure.
     """
     if judgement["verdict"] not in ("pass", "fail") or judgement["value"] is None:
         return

@@ -25,9 +25,9 @@ DECIDING_LIMIT = {"acceptable": "target", "missed": "acceptable", "critical": "c
 
 
 def level_of(value: float, limits: t.Mapping[str, float], direction: str, *, inclusive: bool = False) -> str:
-    """Return the level of a value. ``limits`` has ``target``, ``acceptable`` and optionally ``critical``.
+    """Return the level (target, acceptable, missed or critical) of a value. A worse value never gets a better level.
 
-    A worse value never gets a better level.
+    ``limits`` has ``target``, ``acceptable`` and optionally ``critical``.
     """
     if direction == "equal":
         return "target" if value == limits["target"] else "missed"
@@ -59,7 +59,7 @@ def failing_level(limits: t.Mapping[str, float], fail_at: str) -> str:
 
 
 class LimitCheck:
-    """Compares values with a row's deciding limit."""
+    """Compares values with the limit that separates pass from fail, which ``fail_at`` selects among a row's limits."""
 
     def __init__(self, row: Row, limits: dict[str, float], fail_at: str) -> None:
         self._row = row
@@ -95,7 +95,7 @@ class LimitCheck:
 
 
 def deciding_limit_text(judgement: Judgement) -> str:
-    """Format the limit that decides a judgement."""
+    """Format the limit that separates pass from fail for a judgement."""
     if judgement["limit"] is None:
         return "?"
     return limit_text(judgement["limit"], judgement["unit"], judgement["direction"], inclusive=judgement["inclusive"])

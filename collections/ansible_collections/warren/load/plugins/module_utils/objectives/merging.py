@@ -111,7 +111,7 @@ def _apply_change(row: Tree, change: Tree) -> Tree:
     if "advisory" not in change:
         whole.pop("advisory", None)  # a row that the user changes is no longer advisory
     if "sentence" in change and "junit_name" not in change:
-        whole.pop("junit_name", None)  # name the JUnit test case after the user's sentence
+        whole.pop("junit_name", None)  # so that the JUnit test case is named after the user's ``sentence``
     for key in _MERGED_KEYS:
         if isinstance(row.get(key), dict) and isinstance(change.get(key), dict):
             whole[key] = as_tree(row[key]) | as_tree(change[key])

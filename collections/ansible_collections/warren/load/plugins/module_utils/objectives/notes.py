@@ -20,10 +20,10 @@ _LOG_SCALE = ("mean", "rate")  # statistics whose confidence interval is compute
 
 
 def samples_needed(statistic: str, direction: str = "below") -> int:
-    """Return how many samples a percentile needs for its 95 % confidence interval to have the deciding bound.
+    """Return how many samples a percentile needs before its 95 % confidence interval can show that a limit is met.
 
-    For ``below``, the upper bound decides, and p50, p95 and p99 need 6, 72 and 368 samples. For ``above``, the lower
-    bound decides.
+    An objective with direction ``below`` needs the interval's upper bound, which exists from 6 samples for p50, 72 for
+    p95 and 368 for p99. Direction ``above`` needs the lower bound. Return 1 if the statistic is not a percentile.
     """
     quantile = quantile_of(statistic)
     if quantile is None:

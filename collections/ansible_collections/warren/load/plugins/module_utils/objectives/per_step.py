@@ -43,7 +43,8 @@ def views(
     """Yield (row, measurements, audit) for judging, once for each step whose measurements the row reads.
 
     ``steps`` has a ``{key, id, stands_for}`` for each step in ``measurements.steps``. ``stands_for`` lists the
-    top-level measurement keys that the step writes, which keep only the result of the last step that wrote them.
+    top-level measurement keys that the step writes. If several steps write the same key, it holds only the last step's
+    result.
     """
     outlines = t.cast("Sequence[_Step]", steps)
     named = next((step["id"] for step in outlines if row.reads(f"steps.{step['id']}")), None)

@@ -26,12 +26,13 @@ The keys of a row (* marks the required ones)::
                 fails, however busy the generator was. Without best, a timed row cannot fail if the audit is invalid.
     timers      the part of a duration spent waiting for Warren's timers, which a busy host cannot lengthen (default 0)
     exact       the value is a full count and not a sample, so its interval is ignored (default no)
-    size        the value is a size that the run held: judged last, and only if nothing else was missed (default no)
+    size        the value is the tested cluster size: judged last, and only if nothing else was missed (default no)
     each        read | write: judge the row separately for each measured RPC of that kind; in the row's expressions,
                 ``latency`` covers only that RPC
     samples     what n counts: calls, containers, ... (default calls)
-    marks       the marks that affect the value, besides simulator: hollow, shared-host (default none)
-    not_judged_with   {mark: reason}: the value is meaningless in a run with that mark
+    marks       the caveats on a run that affect the value: hollow (workers run no containers), shared-host (the
+                generator shares a host with the cluster). The mark simulator always applies. (default none)
+    not_judged_with   {mark: reason}: the value is meaningless in a run that has this mark (see marks)
     if_missing  the reason to report if the path yields nothing
     scenarios   the scenarios in which the row is judged (default: all)
     required    the run is not green if the row cannot be judged (default no; yes for a row that the user adds)

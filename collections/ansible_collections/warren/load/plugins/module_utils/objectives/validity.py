@@ -17,12 +17,14 @@ from .measured import Measured, format_value, parse_measurement
 from .rows import Row, search
 from .trees import Tree, as_tree
 
-_TIMEOUT_EXCUSE_SHARE = 0.5  # a timeout is excused if a manager waited for a CPU for at least this fraction of it
+# A timed-out call is not blamed on Warren if a manager waited for a CPU for at least this fraction of the call.
+_TIMEOUT_EXCUSE_SHARE = 0.5
 
 # Maps a substring of a row's path to the phase whose ``cpu_shortage`` can explain a bad value.
 _CPU_SHORTAGE_PHASES = {
     "await.": "await",
-    "resources.manager_rss_max": "await",  # calls pile up in a manager that cannot keep up
+    # Memory grows when calls pile up in a manager that is short of CPU.
+    "resources.manager_rss_max": "await",
     "scale.unconverged": "scale",
     "rolling_update.unconverged": "rolling_update",
     "cleanup.containers_left": "cleanup",
@@ -57,7 +59,10 @@ def _collect_reasons(audit: object, flag: str, reasons: str, default: str) -> li
 def why_invalid(
     row: Row, measurements: Tree, audit: object, check: LimitCheck, measured: Measured, verdict: str
 ) -> str:
-    """Return why the verdict is invalid, or "" if neither the generator nor other programs could have changed it."""
+    """Return a message if the test setup, rather than Warren, may have caused ``verdict``, or "" if the verdict stands.
+
+    The possible causes are delay added by the generator, less load than planned, and a host that was short of CPU.
+    """
     if check.fails(measured.value) and (excuse := _busy_host_reason(row, measurements, audit, check, measured)):
         return excuse
     if not (row.timed or row.best):
@@ -96,7 +101,7 @@ def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitC
             starved is None or waited >= _TIMEOUT_EXCUSE_SHARE
         )
     else:
-        # Failed calls count as the timeout, which makes the value a lower bound.
+        # A failed call counts as the full timeout, but a CPU wait can excuse it only if it really timed out.
         errors = search(re.sub(r"response_time\.\w+", "errors", row.path), measurements)
         refused = measured.at_least and "response_time" in row.path and (errors is None or not _only_timeouts(errors))
         explained = (

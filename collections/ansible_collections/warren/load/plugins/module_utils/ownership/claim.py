@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A run's claim on a cluster, and when the claim expires. The controller imports this module, so it avoids gRPC."""
+"""A run's claim on (exclusive reservation of) a cluster, and when the claim expires.
+
+The controller imports this module, so it must not import gRPC.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +13,8 @@ import dataclasses
 import time
 
 RENEWAL = 20.0  # seconds between renewals of a claim while a phase runs
-SILENCE = 90.0  # seconds without a renewal before a run counts as dead; claims are not renewed between phases
+# Seconds without a renewal before a run counts as dead. This allows for the time between phases, which has no renewals.
+SILENCE = 90.0
 
 
 @dataclasses.dataclass(frozen=True)

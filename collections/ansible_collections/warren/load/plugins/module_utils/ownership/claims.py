@@ -85,11 +85,11 @@ def leaders_time(nodes: Iterable[NodeRecord]) -> float:
 
 @dataclasses.dataclass(frozen=True)
 class Claimant:
-    """A run that wants to claim the cluster for at most ``seconds``.
+    """A run that wants to claim (reserve) the cluster for at most ``seconds``.
 
     ``owner`` holds the Claim fields that identify the owner. ``ended`` lists the runs that the controller knows to have
-    ended. The generator does not decide that itself: it may share the leader's host, and so could not notice that the
-    leader's clock is wrong.
+    ended. The generator does not decide which runs have ended, because it may run on the leader's host, where it could
+    not notice that the leader's clock is wrong.
     """
 
     run_id: str
@@ -142,7 +142,7 @@ async def renewing(cluster: Cluster, run_id: str | None) -> AsyncIterator[None]:
 
     async def renew() -> None:
         while not stop.reason:
-            # Safe to ignore: without a leader, no other run can claim the cluster.
+            # A failed renewal is safe to ignore: without a leader, no other run can claim the cluster.
             with contextlib.suppress(WarrenError):
                 request = message("GetServiceRequest")(name=claim_name(run_id))
                 claim = (await cluster.read("GetService", request, timeout=RENEWAL_DEADLINE)).service

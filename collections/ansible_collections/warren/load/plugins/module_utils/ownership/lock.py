@@ -22,7 +22,8 @@ from typing import Any
 from ansible_collections.warren.load.plugins.module_utils.files import locked
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
 
-# Seconds without a lease renewal before a remote owner's lock is stale; cluster startup sends no renewals.
+# Seconds without a lease renewal before a remote owner's lock is stale.
+# This is long because the lease is not renewed while the cluster starts up.
 SILENCE = 600.0
 
 LOOK = 2.5  # seconds to watch a lease file; a live owner renews its lease within this time
@@ -235,7 +236,10 @@ def _is_renewed(path: str) -> bool:
 
 
 def _revoke_lease(path: str) -> None:
-    """Replace the lease with a dangling symlink, which leftover workers of a killed ansible-playbook cannot touch."""
+    """Replace the lease file with a dangling symlink, so that it cannot be renewed.
+
+    The worker processes of a killed ansible-playbook may live on, and would otherwise keep touching the file.
+    """
     temporary = f"{path}.{os.getpid()}"
     os.symlink(os.path.join(path + ".taken", "nowhere"), temporary)
     os.replace(temporary, path)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Remove the records of hollow nodes that a capacity search has added. PRIVATE to the collection."""
+"""Remove the records of the hollow (simulated) nodes that a capacity search has added. PRIVATE to the collection."""
 
 from __future__ import annotations
 

@@ -33,7 +33,7 @@ if t.TYPE_CHECKING:
 
     from .messages import ServiceRecord
 
-LEADER_PATIENCE = 30.0  # seconds
+LEADER_PATIENCE = 30.0  # maximum seconds to wait for a leader to acknowledge a write
 SETTLES = ENQUEUE_TIMEOUT + ENQUEUE_SLACK  # seconds until a pending write can no longer take effect and may be resent
 
 
@@ -60,7 +60,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     # Wait until the last unanswered create can no longer take effect.
     unsettled = max((write.time for write in journaled.values() if write.said == AMBIGUOUS), default=0.0)
     await reporter.pause(unsettled + SETTLES - time.time())
-    # A no-op write as a barrier: once it is acknowledged, the leader has applied all earlier writes.
+    # Send a no-op write as a barrier: once it is acknowledged, the leader has applied all earlier writes.
     barrier = message("DeleteServiceRequest")(id=f"barrier-audit-{options.run_id}")
     deadline = max(1.0, min(LEADER_PATIENCE, reporter.time_left()))
     retries = Retries(reporter)
@@ -78,7 +78,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     )
     measured = {"manager": answer.manager, "listed": len(listed), **measurements(found)}
     if damaged.rows():
-        # A damaged line may have acknowledged a create that is now lost.
+        # An unreadable journal line may hide the acknowledgement of a lost create, so the count is incomplete.
         broken = {"value": measured["broken"], "unit": "creations", "low": None, "high": None, "n": 1}
         measured["broken"] = broken | {"coverage": "unreadable records in the run's journal", "complete": False}
         measured["unreadable"] = damaged.rows()

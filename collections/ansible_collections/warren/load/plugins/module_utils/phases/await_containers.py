@@ -36,7 +36,7 @@ if t.TYPE_CHECKING:
 LOOK_SHARE = 20  # the poll interval is at least this multiple of a poll's duration, so polling adds little load
 DECODE = 7.4e-6  # manager CPU seconds per record returned by a poll (measured with Warren's own decoder)
 NODES_EVERY = 10.0  # seconds between polls of the node list
-HOPELESS = 60.0  # give up after this many seconds without a ready worker; Warren takes 40 s to mark one down
+HOPELESS = 60.0  # seconds without a ready worker before giving up; Warren takes 40 s to mark a worker down
 CLOCKS = 5.0  # seconds of clock skew that are tolerated
 ATTEMPTS = 3  # give up after this many failed attempts per container
 COLUMNS = (
@@ -115,11 +115,13 @@ class _ContainerTracker:
         self._options = options
         self.records: dict[str, ContainerRecord] = {}  # the latest record of each container
         self.running_at = early.running_at  # Unix time of the first poll that saw each container running
-        self.not_running_at = early.not_running_at  # Unix time of the poll before that in running_at, if any
+        # Unix time of the last poll before each container was seen running
+        self.not_running_at = early.not_running_at
         self.records_read = 0  # total over all polls, including other runs' records
         self.grew_at = time.monotonic()  # when a poll last returned a new record
-        # Service name and error of each ended container, even if the reconciler has since deleted it. Storing the
-        # record itself would keep its whole reply in memory.
+        # The service name and error of each container that has ended, by container id.
+        # An entry stays even after Warren's reconciler has deleted the container's record.
+        # Only these two fields are kept, because a protobuf record keeps the whole list reply in memory.
         self._ended: dict[str, tuple[str, str]] = {}
         self._known: set[str] = set()
         self._ran: set[str] = set()
@@ -152,7 +154,7 @@ class _ContainerTracker:
         return sum(is_running(one) for one in self.records.values())
 
     def complete(self, wanted: dict[str, _ExpectedService]) -> bool:
-        """Return whether every service runs all its replicas. A surplus in one service does not cover another."""
+        """Return whether every service runs all its replicas. Each service is counted separately."""
         running = Counter(one.service_name for one in self.records.values() if is_running(one))
         return all(running[name] >= service.replicas for name, service in wanted.items())
 
@@ -228,8 +230,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     started = time.monotonic()
     settled = False
     slowest = options.interval
-    # Write rows as containers start, in case the run is killed. A phase that finishes replaces them with the final
-    # state of every container.
+    # Write a sample row as each container starts, so that a killed run still leaves samples.
+    # If the phase finishes, it replaces these rows with the final state of every container.
     with reporter.table(COLUMNS) as table:
         while True:
             poll_started = time.monotonic()
@@ -313,13 +315,17 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
 
 
 def _clock_caveats(found: dict[str, t.Any], impossible: int) -> dict[str, t.Any]:
-    """Return overrides that keep the timings from passing if a clock adjustment made some of them impossible."""
+    """Return overrides for the measurements in ``found``, given the number of ``impossible`` durations.
+
+    A clock adjustment can make a duration negative or too long. If any is, the timings are flagged so that they cannot
+    pass.
+    """
     overrides: dict[str, t.Any] = {"impossible": impossible}
     if impossible:
         caveat = {"complete": False, "coverage": f"the times of {many(impossible, 'container')} are impossible"}
         for name in ("scheduling_latency", "create_to_running"):
             overrides[name] = {key: {**one, **caveat} for key, one in found[name].items()}
-        rate = {**found["scheduler"]["rate"], "unjudged": caveat["coverage"]}  # one bad timestamp can skew it
+        rate = {**found["scheduler"]["rate"], "unjudged": caveat["coverage"]}  # one bad timestamp can skew the rate
         overrides["scheduler"] = {**found["scheduler"], "rate": rate}
     return overrides
 
@@ -375,7 +381,10 @@ def _by_service(sightings: _ContainerTracker) -> dict[str, list[ContainerRecord]
 
 
 def _create_to_running(times: _Times) -> dict[str, Number]:
-    """Summarize create-to-running times. A long gap between polls lowers the bounds only for containers in that gap."""
+    """Summarize the create-to-running times, with lower bounds that allow for the time between polls.
+
+    An unusually long gap between two polls affects only the containers that started during that gap.
+    """
     spread = by_looks(censored(summary(times.to_running, "s"), times.not_running_for), times.resolution)
     for name, earliest in summary(times.earliest, "s").items():
         low = spread[name]["low"]
@@ -389,7 +398,8 @@ class _Times:
     scheduling: list[float] = dataclasses.field(default_factory=list)
     to_running: list[float] = dataclasses.field(default_factory=list)
     earliest: list[float] = dataclasses.field(default_factory=list)  # the lower bound of each to_running time
-    gaps: list[float] = dataclasses.field(default_factory=list)  # the poll gap in which each container started
+    # Seconds between the polls around each container's start.
+    gaps: list[float] = dataclasses.field(default_factory=list)
     unscheduled: int = 0
     not_running: int = 0
     unscheduled_for: float | None = None  # the shortest wait among containers that were never scheduled

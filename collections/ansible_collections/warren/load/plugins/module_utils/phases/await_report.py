@@ -120,11 +120,11 @@ def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[
 
 
 def by_ticks(spread: dict[str, Number], count: int, period: float | None = None) -> dict[str, Number]:
-    """Set the interval of the scheduling latency, whose effective sample size is ``count`` ticks, not containers.
+    """Set the confidence intervals of the scheduling latency, counting ``count`` scheduler ticks as the sample size.
 
-    Up to one tick of a container's latency depends only on when its create fell between two ticks. Another run could
-    therefore measure anything from ``value - period`` to ``value``. If the scheduler's ``period`` (in seconds) was not
-    measured, there is no interval.
+    A container waits for up to one tick ``period`` (in seconds), depending only on when its create fell between two
+    ticks. Each interval is therefore one period wide, and starts at ``value - period``, or at 0 if that is negative. If
+    the period was not measured, there is no interval.
     """
     for one in spread.values():
         if one["value"] is not None:

@@ -26,7 +26,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
-RATES = (200.0, 2000.0)  # min and max calls/s: in 2 s, fewer calls give no p99, and more add no information
+RATES = (200.0, 2000.0)  # min and max calls/s: a lower rate gives no p99 in 2 s, a higher one adds no information
 MOST_BYTES = 100_000  # maximum size of a null server reply
 DRAIN = 0.5  # seconds to wait for the last replies
 

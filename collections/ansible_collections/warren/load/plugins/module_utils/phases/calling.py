@@ -41,13 +41,15 @@ if t.TYPE_CHECKING:
 
     from .retries import Retries
 
-LEADER_PATIENCE = 15.0  # seconds
+LEADER_PATIENCE = 15.0  # seconds to wait for a leader to be found
 LATE = 1.0  # seconds by which sending may overrun the schedule (plus 5 %) before a shortfall is reported
-HOPELESS = 0.2  # once this fraction of the planned calls is unserved, p95 and p99 cannot recover
-TOLERANCE = 0.98  # fraction of the required window that is enough, since rates are rounded
+HOPELESS = 0.2  # once this fraction of the planned calls has failed or gone unanswered, p95 and p99 cannot pass
+TOLERANCE = 0.98  # measuring for this fraction of the required window is enough, because call rates are rounded
 COLUMNS = (*engine.COLUMNS, "method")
 _BREAKDOWN_KEYS = ("calls", "ok", "errors", "error_count", "service_time", "response_time", "server_time")
-TAIL, TAIL_SPANS = 0.02, 30  # fraction of slowest calls that covers a p99's lower bound; maximum time spans kept
+# slow_spans() uses the slowest TAIL fraction of the calls, which includes those that set the lower bound of p99.
+# It returns at most TAIL_SPANS periods.
+TAIL, TAIL_SPANS = 0.02, 30
 SLOWEST = 10  # number of slowest calls that are listed in the results
 GAVE_UP = "the verdict was already certain (to send all calls anyway, set warren_load_give_up=false)"
 TRIES = 3  # attempts for each setup call, such as warming up a connection
@@ -130,7 +132,8 @@ def describe(error: BaseException) -> str:
 async def encoded_requests(client: Client, run_id: str, mix: Mix) -> dict[str, list[bytes]]:
     """Encode the requests for the run's services. Raise ValueError if a method needs a service and there is none."""
     updates: list[list[bytes]] = []
-    # List again if needed: one wrong reply must not fail the phase or make UpdateService write a wrong replica count.
+    # Repeat the list call until its reply is usable.
+    # One wrong reply must not fail the phase, or make UpdateService write a wrong replica count.
     for _attempt in range(TRIES):
         services = (await client.call("ListServices")).services
         encoded = requests(run_id, [one for one in services if run_id_of(one.name) == run_id])
@@ -146,7 +149,7 @@ async def encoded_requests(client: Client, run_id: str, mix: Mix) -> dict[str, l
 
 
 async def _first_reply(call: Callable[[], Awaitable[t.Any]], retries: Retries) -> t.Any:
-    """Return the first successful reply in TRIES attempts, so that a server that refuses some calls is measured."""
+    """Return the first successful reply in TRIES attempts, so that a server that refuses some calls can be measured."""
     for _refused in range(TRIES - 1):
         try:
             return await retries(call)
@@ -245,7 +248,7 @@ class Calls:
         return [(*row, self.plan[index]) for row, index in zip(recording.rows(), recording.index, strict=True)]
 
     async def settle(self, reporter: Reporter, *recordings: Recording) -> None:
-        """If a write may have gone unanswered, wait until it can no longer take effect, so it cannot follow cleanup."""
+        """Wait until any unanswered write can no longer take effect, so that it is not applied after the cleanup."""
         if any(one.failed for one in recordings) and any(name in WRITES for name in self.mix):
             await reporter.pause(ENQUEUE_TIMEOUT + ENQUEUE_SLACK)
 
@@ -264,7 +267,8 @@ def of_plan(
     cycle = server_stalls.cycle(server_stalls.stalls(starts, ends), seconds, periods(options.clock_factor))
     regular = cycle.calls if cycle is not None and cycle.steady else ()
     found = totals(recording, calls, timeout=options.timeout, stalls=paused, regular=regular)
-    if recording.sending:  # the last call is sent before its time slot ends
+    # Divide by at least the planned duration, because the last call is sent before the schedule ends.
+    if recording.sending:
         found["rate_achieved"] = number(found["ok"] / max(recording.sending, seconds), "1/s", found["ok"])
     enough = seconds >= TOLERANCE * options.window
     coverage = f"over {seconds:.3g} s" + ("" if enough else f" of the {options.window:g} s required")
@@ -374,7 +378,7 @@ def totals(
 
 
 def hopeless(calls: int) -> Callable[[Recording], bool]:
-    """Return a predicate that is true once so many of ``calls`` are unserved that the verdict is certain."""
+    """Return a predicate that is true once so many calls have failed or gone unanswered that the verdict is certain."""
     return lambda recording: recording.unserved >= max(1.0, HOPELESS * calls)
 
 

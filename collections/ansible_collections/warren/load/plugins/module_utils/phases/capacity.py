@@ -44,7 +44,10 @@ READINGS = 20  # memory and CPU readings per measurement window
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
-    """Run the search and return the ``capacity`` module's measurements. Cleanup removes the last size's services."""
+    """Run the search and return the ``capacity`` module's measurements.
+
+    The services of the last load size that was tried are left for the cleanup phase to remove.
+    """
     started, observer, retries = time.monotonic(), Observer(cluster), Retries(reporter)
     nodes = len(ready_workers(await retries(observer.nodes)))
     others = [name for name in foreign(await retries(observer.services)) if not claiming_run(name)]
@@ -138,7 +141,7 @@ class _Search:
         return f"{text} ({', '.join(known)}): " if known else f"{text}: "
 
     def _landmarks(self) -> list[int]:
-        """Return the sizes that the objectives for this dimension use as limits."""
+        """Return the load sizes that objectives set as limits for the searched dimension, such as a number of nodes."""
         options = self._options
         each = options.services if options.dimension == "replicas" else 1
         paths = [

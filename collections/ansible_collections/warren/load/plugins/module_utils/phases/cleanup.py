@@ -53,10 +53,12 @@ if t.TYPE_CHECKING:
 WRITE_DEADLINE = 10.0  # seconds per write, including retries after a leader change
 HURRY = 0.1  # seconds between polls while workers keep resetting records to "running"
 LOOK_SHARE = 10  # the poll interval is at least this multiple of a poll's duration, so polling adds little load
-# Seconds between signals that keep hollow workers quiet. Their quiet mode expires after 60 s, in case this process is
-# killed.
+# Seconds between the signals that tell hollow workers to leave container states out of their heartbeats.
+# The workers obey each signal for only 60 s, so that they return to normal if this process is killed.
 ASK_AGAIN = 20.0
-REPORTED, STOPPING, GONE = {"failed": 1, "complete": 3}, 2, 4  # the numbered steps of a record's purge, for progress
+# The steps of purging a record, numbered in order to measure progress.
+# The record is reported as failed (1), marked for shutdown (2), reported as complete (3), and deleted (4).
+REPORTED, STOPPING, GONE = {"failed": 1, "complete": 3}, 2, 4
 QUIET = 1.0  # seconds after the last delete before an empty list is trusted: a scheduler tick may still be writing
 
 
@@ -65,9 +67,9 @@ class Options:
     """Select what to delete: the run ``run_id``, the runs listed in ``runs``, or ``all_runs``.
 
     ``all_runs`` includes runs that start during the cleanup. ``outstanding`` is the number of concurrent writes, and
-    ``interval`` the seconds between polls. ``claim_only`` releases the claim on the cluster and deletes nothing else.
-    ``losses_judged`` means that another phase judges vanished services. ``hollow_workers`` is the pid file of the
-    hollow workers, if any. ``tell_containers`` adds the run's containers to the result.
+    ``interval`` the seconds between polls. ``claim_only`` releases the run's exclusive claim on the cluster and deletes
+    nothing else. ``losses_judged`` means that another phase judges vanished services. ``hollow_workers`` is the pid
+    file of the hollow workers, if any. ``tell_containers`` adds the run's containers to the result.
     """
 
     run_id: str | None
@@ -101,7 +103,7 @@ class Options:
 
 
 class Known(t.NamedTuple):
-    """The retained fields of a container record. Storing the record itself would keep its whole reply in memory."""
+    """The fields of a container record that cleanup needs. A protobuf record would keep its whole reply in memory."""
 
     id: str
     service_id: str
@@ -122,7 +124,10 @@ class Owner(t.Protocol):
 
 @contextlib.asynccontextmanager
 async def quiet(pid_file: str | None) -> AsyncIterator[None]:
-    """Make the hollow workers omit container states from heartbeats during the block, or they would undo the purge."""
+    """Make the hollow workers leave container states out of their heartbeats during the block.
+
+    Otherwise each heartbeat would set the records back to "running", and so undo the purge.
+    """
     if pid_file is None:
         yield
         return
@@ -166,7 +171,7 @@ class Cleanup:
         self.services: dict[str, ServiceRecord] = {}  # every owned service seen so far, by id
         self.containers: dict[str, Known] = {}  # every owned container record seen so far, by id
         self.services_left: set[str] = set()
-        self.claims: set[str] = set()  # services that claim the cluster for a run
+        self.claims: set[str] = set()  # the services that only reserve the cluster for a run (see ownership/claims.py)
         self.containers_left: dict[str, ContainerRecord] = {}
         self.orphans = 0
         self.failed_once: set[str] = set()
@@ -274,7 +279,8 @@ class Cleanup:
         gone = len(self.containers) - len(self.containers_left)
         services = len(self.services) - len(self.services_left)
         text = f"{services} of {len(self.services)} services deleted, {gone} of {len(self.containers)} records gone"
-        if self.left and self._steps_taken:  # on a slow manager, minutes pass before the first record is gone
+        # Report progress in purge steps, because on a slow manager minutes pass before the first record is gone.
+        if self.left and self._steps_taken:
             steps = GONE * (len(self.services) + len(self.containers))
             self._reporter.progress(
                 self._steps_taken, steps, "steps", f"{text}, step {self._steps_taken} of {steps}", now=now
@@ -322,7 +328,10 @@ class Cleanup:
         self.last_delete = time.monotonic()
 
     async def push_containers(self) -> bool:
-        """Report the state that makes the reconciler advance each record's purge. Return whether any was reported."""
+        """Report each record as failed or complete, whichever makes Warren's reconciler take the next purge step.
+
+        Return whether there was anything to report.
+        """
         updates = []
         for one in self.leftovers.to_purge():
             if one.desired_state == "running" and one.actual_state != "failed":
@@ -389,8 +398,8 @@ class Cleanup:
     def _pause(self) -> float:
         """Return the seconds until the next poll: randomized, and short while workers keep resetting record states.
 
-        Without jitter, if the reconciler's period is a multiple of the heartbeat's, a record that is back to "running"
-        at one reconciler pass would be so at every pass.
+        The jitter keeps the polls from running in step with the heartbeats and the reconciler. Without it, a heartbeat
+        could reset the same record to "running" just before every reconciler pass.
         """
         interval = min(self._options.interval, HURRY) if self.forced else self._options.interval
         return max(interval * random.uniform(0.5, 1.5), LOOK_SHARE * self._observer.last_time)

@@ -23,10 +23,10 @@ MAX_READS = 4
 
 
 class ConfirmedList:
-    """Reads one kind of list repeatedly, and confirms the first result and any that lacks a previously seen item.
+    """Reads one kind of list from a manager, and rereads it whenever the result may be incomplete.
 
-    A ``polled`` list is large and will soon be read again anyway, so it is confirmed only if it lost items and gained
-    none.
+    By default, the first result is reread, and so is any result that lacks an item of the previous one. Set ``polled``
+    for a large list that will soon be read again anyway. It is then reread only if it lost items and gained none.
     """
 
     def __init__(self, *, polled: bool = False) -> None:

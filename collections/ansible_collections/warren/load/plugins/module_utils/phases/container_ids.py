@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Record the ids of a run's containers in the journal, because Warren forgets containers before their hosts do."""
+"""Record the ids of a run's containers in the journal, because a container can outlive Warren's record of it."""
 
 from __future__ import annotations
 
@@ -22,7 +22,8 @@ if t.TYPE_CHECKING:
 
 EVENT = "containers"
 RECORDS = "records"  # the journal event that record_watch.py writes
-CLEANUP = "cleanup"  # the cleanup playbook's folder; its journal has the containers that appeared after their run died
+# The folder of the cleanup playbook. Its journal lists the containers that appeared after their run was killed.
+CLEANUP = "cleanup"
 
 
 class ServiceRow(t.TypedDict, total=False):
@@ -42,7 +43,8 @@ class ServiceRow(t.TypedDict, total=False):
 class Roll:
     """Journals each of the run's containers the first time a poll returns its record.
 
-    A phase that has a separate journal passes the run's journal as ``into``.
+    Entries go to the phase's own journal by default. A phase whose journal is separate from the run's passes the run's
+    journal as ``into``.
     """
 
     def __init__(self, reporter: Reporter, into: journal.Journal | None = None) -> None:

@@ -3,9 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Track services as they converge to a new replica count or image. No I/O. PRIVATE to the collection.
 
-A replica is available while both the desired and the actual state of its record are running. Polls alone could miss
-a short gap, so availability has two bounds: the replicas that a poll saw, and those that consecutive polls both saw.
-The lower bound makes one exception: if polls are close, a replica that was already starting may take over from another.
+A replica is available while both the desired and the actual state of its record are "running". A short outage can fall
+between two polls, so availability is a range. The upper bound counts the replicas that a poll saw available, and the
+lower bound those that two consecutive polls both saw available. If the two polls are close together, the lower bound
+also assumes that a replica that was already starting took over from a stopped one without a gap.
 """
 
 from __future__ import annotations
@@ -24,9 +25,9 @@ if t.TYPE_CHECKING:
 
     from .messages import ContainerRecord
 
-Bounded = dict[str, t.Any]  # a Number without a sample count
-# A starting replica counts as taking over from another only if the polls are at most this many seconds apart. Workers
-# report a start up to 5 s late anyway.
+Bounded = dict[str, t.Any]  # a measured value with bounds: a Number without a sample count
+# If two polls are at most this many seconds apart, a starting replica counts as replacing a stopped one without a gap.
+# So short a gap could not be measured anyway, because workers report a start up to 5 s late.
 HANDOVER = 1.0
 
 

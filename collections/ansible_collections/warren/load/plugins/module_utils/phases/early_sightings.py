@@ -32,7 +32,8 @@ EVENT = "polled"
 INTERVAL = 1.0  # minimum seconds between polls
 SHARE = 20  # the poll interval is at least this multiple of the time that a poll keeps the manager busy
 RECORD_COST = 50e-6  # seconds of manager work per record; any further poll time is waiting, not load
-DEADLINE_MARGIN = 2.0  # lingering ends this many seconds before the phase's deadline
+# Poller.linger() stops polling this many seconds before the phase's deadline
+DEADLINE_MARGIN = 2.0
 SLICE = 200  # records to process before yielding to the timed calls
 
 

@@ -28,7 +28,7 @@ if t.TYPE_CHECKING:
     from .cluster_view import ClusterView
 
 ROLES = ("leader", "follower", "worker")
-LEADER_PATIENCE = 10.0  # seconds
+LEADER_PATIENCE = 10.0  # seconds to wait for a leader to be found
 LOAD_PATIENCE = 120.0  # seconds to wait for the first create to be sent
 LOOK = 0.1  # seconds between polls of the journal
 WORKERS_LEFT = 1
@@ -160,7 +160,7 @@ def _choose_workers(found: ClusterView, options: Options) -> Choice:
             f"{len(ranked)}{_besides(options)}: start more workers (-e workers=N), or lower warren_load_fault_count"
         )
     targets, refusals, notes = ranked[: options.count], [], []
-    # After an earlier fault, that target's containers may not have been rescheduled yet.
+    # After an earlier fault, an empty worker is accepted: the lost containers may not have been rescheduled yet.
     if not held[targets[0]] and not options.hit:
         raise ValueError("no worker holds a container, so there is nothing to replace: put load on the cluster first")
     left = len(held) - len(targets)

@@ -110,8 +110,10 @@ class _Hold:
         # A deleted service stays in ``live``, and so counts as missing, until its replacement is created.
         self.leaving: dict[str, float] = {}  # when the deletion of each outgoing service began
         self.gone: list[str] = []  # services that are confirmed deleted and not yet replaced
-        self.rest: set[str] = set()  # more services to delete: ambiguous creates, and those with leftover records
-        self.orphans: dict[str, float] = {}  # without purge: the deletion time of each leftover record's service
+        # Services to delete in the next cycle too: those whose create had an unknown outcome, or whose records remain.
+        self.rest: set[str] = set()
+        # If purging is off, this maps the id of each leftover record to the time at which its service was deleted.
+        self.orphans: dict[str, float] = {}
         self.removal = 0.0  # the longest time in seconds that Warren took to remove an orphaned record
         self.purge_time = 0.0  # duration of the last purge, in seconds
         self.looks = self.failed_looks = 0
@@ -207,7 +209,11 @@ class _Hold:
         self.say(f"{sum(running[name] for name in kept)} of {sum(live.values())} containers running")
 
     def _row(self, services: int, running: int, records: int) -> None:
-        """Add a poll to the current time slice's row, keeping the fewest services and running, and the most records."""
+        """Merge a poll into the timeline row of the current time slice.
+
+        A row keeps the worst values of its polls: the fewest services, the fewest running containers and the most
+        records.
+        """
         length = self._options.seconds / ROWS
         part = min(ROWS - 1, int(self.elapsed / length))
         if self.rows and self._slice_index == part:
@@ -251,7 +257,10 @@ class _Hold:
                 due = time.monotonic()
 
     def _purge_would_hide_starts(self) -> bool:
-        """Return whether a purge now would make new services look slow, as hollow workers report nothing during it."""
+        """Return whether purging now would make recently created services look slow to start.
+
+        Hollow workers report no container states during a purge, so a start is seen only after the purge ends.
+        """
         if not (self._options.hollow_workers and self._options.purge and self.young):
             return False
         return time.monotonic() - min(self.young.values()) + self.purge_time > YOUNG / 2
@@ -264,7 +273,8 @@ class _Hold:
         names = list(self.live)[:share]
         self._reporter.event("churn", services=names)
         purge = Cleanup(self._cluster, _Batch(frozenset(names) | self.rest), self._reporter, silent=True)
-        purge.leftovers.waiting = not self.left  # one churn is enough to learn that Warren leaves records
+        # Once Warren is known to leave records behind, purge at once instead of waiting to see if it removes them.
+        purge.leftovers.waiting = not self.left
         await self._delete(purge, names)
         await self._create_replacements()
 
@@ -288,7 +298,10 @@ class _Hold:
             self.rest.update(one.service_name for one in _orphans(purge))
 
     async def _purge(self, purge: Cleanup) -> None:
-        """Purge the deleted services' records. This must precede new creates, since it silences the hollow workers."""
+        """Purge the deleted services' records.
+
+        Call this before creating replacements, because hollow workers report no container starts during a purge.
+        """
         began = time.monotonic()
         names = [service.name for service in purge.services.values()]
         self.leaving.update(dict.fromkeys(names, began + PURGE_GRACE))
@@ -334,7 +347,8 @@ class _Hold:
     def churned(self) -> dict[str, t.Any] | None:
         if not self._options.churn:
             return None
-        # Warren may remove records late, so count an orphan only after twice the longest removal time seen.
+        # Warren may remove a deleted service's records late.
+        # A record therefore counts as left behind only after twice the longest removal time seen so far.
         left = self.left + sum(time.monotonic() - since >= 2 * self.removal for since in self.orphans.values())
         return {
             "percent": self._options.churn,

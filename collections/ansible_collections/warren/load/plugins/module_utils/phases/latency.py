@@ -62,7 +62,8 @@ class Options(CallOptions):
     concurrency: int = 0
     probes: int = 0
     probe_image: str = ""
-    generators: list[str] = dataclasses.field(default_factory=list)  # see sharing.py
+    # The generators that share the calls: see sharing.py.
+    generators: list[str] = dataclasses.field(default_factory=list)
     check_mode: bool = False
 
     def __post_init__(self) -> None:
@@ -110,14 +111,16 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                         recording = await _send(call, offsets, options, reporter, keep, sender)
             ended = time.time()
             warmed = await warm_up.recording()
-    probed = await probes.finish(audit.stalls)  # before checking replies, which would delay an in-flight create
+    # Finish the probes before checking the replies, because checking would delay a probe's in-flight create.
+    probed = await probes.finish(audit.stalls)
     checks = ReplyChecks(cluster, manager, reporter)
     failed = recording.failed
     if sender.shared:
         recording = await sender.merge(recording, audit, offsets, calls, checks)
     else:
         await checks.apply(recording)
-    if sender.shared or recording.failed > failed:  # add other generators' calls, and mark wrong replies
+    # Rewrite the samples, to add the other generators' calls and to mark wrong replies as failed.
+    if sender.shared or recording.failed > failed:
         with reporter.table(COLUMNS) as table:
             calls_into(table, calls.plan.__getitem__)(recording)
     text = f"{len(recording)} of {options.calls} calls{final_text(recording)}"

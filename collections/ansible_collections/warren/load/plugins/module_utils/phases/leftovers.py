@@ -18,12 +18,16 @@ if t.TYPE_CHECKING:
     from .messages import ContainerRecord
 
 
-CANARY_TIMEOUT = 60.0  # seconds to wait for the canary; a real worker may keep overwriting its state
+CANARY_TIMEOUT = 60.0  # seconds to wait for the canary record to change; a real worker may keep resetting its state
 SOON = 10.0  # a record that vanishes mid-purge within this many seconds of a delete counts as removed by Warren
 
 
 class Leftovers:
-    """Tracks the records of deleted services. Set ``waiting`` to False to skip the canary and purge immediately."""
+    """Tracks the records of deleted services, and decides when each may be purged.
+
+    At first only one record, the canary, is purged, to see what Warren's reconciler does with the others. Set
+    ``waiting`` to False to purge all records immediately.
+    """
 
     def __init__(self) -> None:
         self.waiting = True
@@ -33,7 +37,7 @@ class Leftovers:
         self._deleted_at: float | None = None
         self._present: dict[str, ContainerRecord] = {}
         self._seen: dict[str, bool] = {}  # whether each record's desired state was "running" when last seen
-        self._orphaned: set[str] = set()  # records that were already orphaned before the first delete
+        self._orphaned: set[str] = set()  # records whose service was already gone before the first delete
         self._reported: set[str] = set()
         self._stopped: set[str] = set()  # records that Warren stopped by itself
         self._vanished: set[str] = set()  # records that disappeared without being purged
@@ -55,7 +59,8 @@ class Leftovers:
                 self._orphaned.discard(one.id)
             elif before is None and self._deleted_at is None:
                 self._orphaned.add(one.id)
-            elif before is None:  # placed between the last poll and the delete, so it started out as running
+            elif before is None:
+                # The record appeared between the last poll and the delete, so its desired state was "running".
                 before = True
             stopped = before and not _should_run(one) and one.actual_state != "failed"
             if stopped and one.id not in self._reported:

@@ -119,7 +119,11 @@ class Observer:
         return await self._lists[field].read(fetch)
 
     async def reply(self, method: str) -> bytes:
-        """Return the raw reply to a list call, to be decoded later. Read again if it is shorter than the last reply."""
+        """Return the raw reply to a list call, to be decoded later.
+
+        A reply that is shorter than the previous one may be incomplete, so the call is repeated and the longer reply
+        kept.
+        """
         reply = await self._fetch(method)
         if len(reply) < self._lengths.get(method, 0):
             reply = max(await self._fetch(method), reply, key=len)

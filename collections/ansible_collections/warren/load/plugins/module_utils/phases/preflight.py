@@ -31,7 +31,7 @@ if t.TYPE_CHECKING:
 class Options(Wanted):
     """The run's requirements, and ``leader_timeout``, the seconds to wait for a leader.
 
-    With a ``run_id`` the cluster is claimed for that run: see Claimant.
+    With a ``run_id``, the cluster is reserved (claimed) for that run: see Claimant.
     """
 
     leader_timeout: float = 15.0
@@ -64,7 +64,7 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
     except Unreachable as error:
         if error.method:
             raise
-        # With only an endpoint, the inventory's hosts do not explain why it is unreachable.
+        # If the cluster was given only as an endpoint, the inventory's hosts say nothing about why it is unreachable.
         raise ValueError(nobody(error.details, options.hosts if options.listed else [])) from error
 
 
@@ -86,5 +86,5 @@ async def _check_and_claim(
         raise ValueError("\n".join(reasons))
     if claimant and not options.check_mode:
         await claimant.take(cluster, found["time"], retries)
-    del found["claims"]  # every remaining claim has ended
+    del found["claims"]  # any other claims on the cluster belong to runs that have ended
     return {**found, "memory": memory_needed(found, options), "findings": findings(found, options, options.run_id)}

@@ -27,7 +27,7 @@ if t.TYPE_CHECKING:
     from .cluster_view import ClusterView, ManagerRow
 
 NAMED = 5  # the most items that one message lists
-TARGET = 256  # MB, the guide's target for a manager
+TARGET = 256  # a manager's memory target in Warren's load testing guide, in MB
 CLOCKS = 1.0  # a clock offset above this many seconds is reported
 DISK = 100  # MB for a manager's Raft log and snapshots, at any load
 DISK_EACH = 0.01  # extra MB per container, whose record is rewritten on every heartbeat
@@ -47,9 +47,10 @@ class MemoryNeed(t.TypedDict, total=False):
 class Wanted:
     """The run's requirements for the cluster.
 
-    ``workers`` should be ready, but ``to_spare`` of them may be missing. ``worker_names`` are those in the inventory.
-    Hollow workers are named ``hollow_prefix`` plus a number. ``listed``: the managers come from an inventory, not from
-    an endpoint. ``container_memory``: MB per real container, or 0 if unknown. ``hold``: seconds of steady load.
+    ``workers`` is the number of workers that should be ready, of which ``to_spare`` may be missing. ``worker_names``
+    are the workers in the inventory. Hollow workers are named ``hollow_prefix`` plus a number. ``listed`` is true if
+    the managers come from an inventory, not from an endpoint. ``container_memory`` is the MB per real container, or 0
+    if unknown. ``hold`` is the duration of the steady load in seconds.
     """
 
     workers: int = 1
@@ -99,7 +100,8 @@ def findings(found: ClusterView, wanted: Wanted, run_id: str | None = None) -> l
 def memory_needed(found: ClusterView, wanted: Wanted) -> MemoryNeed:
     """Return ``{name, needed, available}`` in MB for the real worker that gets the containers, or {} if unknown.
 
-    Placement is not known before the load, so this assumes the worst: v1.6.0 puts all on the first ready node by name.
+    Placement is not known before the load, so this assumes the worst case: Warren v1.6.0 puts all containers on the
+    ready node whose name sorts first.
     """
     first = min(found["workers_ready"], default="")
     for answer in wanted.hosts:

@@ -198,7 +198,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         figures = LiveFigures()
 
         def progress(done: int) -> None:
-            # There is no total, because the concurrent step ends this phase. Followers are expected to refuse writes.
+            # The total number of probes is unknown (0), because the step that runs alongside decides when to stop.
+            # The text says "refused or failed" because followers refuse every write, which is not an error.
             text = f"{done} probes of {many(len(managers), 'manager')}{figures.percentiles()}"
             reporter.progress(done, 0, "probes", f"{text}, {figures.errors} refused or failed")
 
@@ -247,10 +248,10 @@ def _measurements(
     ]
 
     def summarize_outages(answers: list[float], streams_sent: list[list[float]]) -> dict[str, t.Any]:
-        """Summarize the outages, ignoring any that was mostly a generator stall, during which no probes were sent.
+        """Summarize the outages, ignoring any during which the generator was mostly stalled and sent no probes.
 
-        An outage that never ended counts if enough of it was probed. Otherwise a generator stall would look like a
-        recovery.
+        An outage that never ended is kept if it was probed for more than ``least_outage`` seconds. Dropping it would
+        make the cluster appear to have recovered.
         """
         known = [
             (one, max(blindness(sent, one, until) for sent in streams_sent))

@@ -41,7 +41,7 @@ class Probe:
     name: str
     sent: float
     done: float = 0.0
-    slots: int = 1  # its own time slot, plus any that were skipped while its create was in flight
+    slots: int = 1  # the probe's own time slot, plus any slots that were skipped while its create was in flight
     stalled: float = 0.0  # seconds that generator stalls may have added to the create
     id: str = ""  # empty if the create failed
     error: str = ""
@@ -80,7 +80,7 @@ def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
             placements.append((one.placed, waits[-1]))
     latency = censored(summary(waits, "s"), min(unplaced, default=None))
     if waits and not unplaced:
-        # The longest of n uniform waits is within this factor of the longest possible one in 97.5 % of runs.
+        # In 97.5 % of runs, the longest of n uniformly distributed waits is within this factor of the true maximum.
         factor = 0.025 ** (-1 / len(waits))
         value = latency["p99"]["value"] or 0.0
         latency["p99"] = number(value, "s", len(waits), value / factor, value * factor)
@@ -115,7 +115,10 @@ def with_ticks(calls: dict[str, t.Any]) -> dict[str, t.Any]:
 
 
 def _rate(probes: Sequence[Probe], times: Sequence[float]) -> Number:
-    """Return creates per second as if sent back to back. Each is weighted by its slots, so slow periods count fully."""
+    """Return the creates per second that the probes would have reached if sent back to back.
+
+    A slow create counts once for each time slot that it occupied, so that slow periods are not underrepresented.
+    """
     slots = [(one, time) for one, time in zip(probes, times, strict=True) for _slot in range(one.slots)]
     ends = itertools.accumulate(time for _one, time in slots)
     acknowledged = [end for (one, _time), end in zip(slots, ends, strict=True) if one.id]

@@ -39,10 +39,10 @@ MOST = 1000  # maximum value of the ``probes`` option
 CREATE_TIMEOUT = 30.0  # seconds, including retries after a change of leader
 PLACEMENT_TIMEOUT = 35.0  # seconds; longer than the guide's critical limit for scheduler latency
 POLL_INTERVAL = 1.0  # seconds between polls while calls are being timed, on Warren's clock
-# Seconds between polls after the timed calls. Faster polls only end the phase sooner, as the leader timestamps
-# placements.
+# Seconds between polls once the timed calls are over.
+# This affects only how soon the phase ends, because placement times come from the leader's timestamps.
 FINAL_POLL_INTERVAL = 0.2
-POLL_PAUSE = 20  # pause for this multiple of the time that the last polls took
+POLL_PAUSE = 20  # pause for this multiple of the last polls' duration, so that polling adds little load
 LONGEST_POLL_PAUSE = 5.0  # upper limit in seconds on the pause that POLL_PAUSE gives
 
 
@@ -87,7 +87,7 @@ class ProbeServices:
         self._kind = Kind(options.probe_image, 1)
         self._clock_factor = options.clock_factor
         self._probes: list[Probe] = []
-        self._pending: list[Probe] = []  # created, and not yet seen placed
+        self._pending: list[Probe] = []  # probes that were created, but not yet seen with a container
         self._failed_deletes = 0
         self._closing = asyncio.Event()
         self._tasks: list[asyncio.Task[None]] = []

@@ -40,7 +40,11 @@ SLICE = 50  # records to process before yielding to the timed calls
 
 
 class Changes:
-    """Journals the changes in container records between polls. ``into`` is the run's journal, if not the phase's."""
+    """Writes to a journal what changed in a run's container records from one poll to the next.
+
+    Entries go to the phase's own journal by default. A phase whose journal is separate from the run's passes the run's
+    journal as ``into``.
+    """
 
     def __init__(self, reporter: Reporter, into: journal.Journal | None = None) -> None:
         self._phase = reporter.phase
@@ -69,7 +73,11 @@ class Changes:
 
 
 def of_journal(events: Iterable[dict[str, t.Any]]) -> dict[str, dict[str, float]]:
-    """Return Unix times by container id: when each first appeared (``came``), ``ended``, and last ``ran``."""
+    """Return three maps of container id to Unix time, read from journal events.
+
+    ``came`` is when a container was first seen, ``ended`` when it was first seen ended or gone, and ``ran`` when an
+    ended container was last seen running.
+    """
     found: dict[str, dict[str, float]] = {"came": {}, "ended": {}, "ran": {}}
     for event in events:
         if event.get("event") == CAME:
@@ -110,7 +118,7 @@ async def watched(cluster: Cluster, run_id: str, reporter: Reporter) -> AsyncIte
 
     async def poll() -> None:
         while True:
-            with contextlib.suppress(WarrenError):  # the timed calls will report the error
+            with contextlib.suppress(WarrenError):  # if the manager is failing, the timed calls will report that
                 reply = await observer.reply("ListContainers")
                 await keep(time.time(), reply)
             await asyncio.sleep(max(HEARTBEAT, SHARE * observer.last_time))

@@ -40,7 +40,7 @@ if t.TYPE_CHECKING:
 WRONG = "wrong reply"  # the prefix of the error message for a call with a wrong reply
 CLOCK_SLACK = 0.05  # seconds by which journal times and call times may disagree
 FOLLOWER_LAG = 5.0  # seconds that a follower may be behind the leader
-LEADER_TIMEOUT = 1.0  # seconds
+LEADER_TIMEOUT = 1.0  # seconds to wait for a leader to be found
 MAX_EXAMPLES = 5
 LISTS = {
     "ListServices": "service",
@@ -110,7 +110,10 @@ class ReplyTally:
 
 
 class ReplyChecks(ReplyTally):
-    """Checks one manager's replies against the run's journal. ``led``: the manager was leader when calls began."""
+    """Checks one manager's replies against the run's journal.
+
+    ``led`` is true if that manager was the leader when the calls began.
+    """
 
     def __init__(self, cluster: Cluster, manager: str, reporter: Reporter, *, led: bool = False) -> None:
         super().__init__()
@@ -120,7 +123,10 @@ class ReplyChecks(ReplyTally):
         self._journal = reporter.journal.path
 
     async def apply(self, recording: Recording) -> None:
-        """Run check() with this manager's allowed lag. Decoding is slow, so do not call this while timing calls."""
+        """Run check(), allowing for how far this manager may lag behind the leader.
+
+        Decoding the replies is slow, so do not call this while calls are being timed.
+        """
         expected = Expected(journal.read(self._journal))
         # During a fault, a manager may be partitioned or replaying its log, so allow any lag.
         self.check(recording, expected, math.inf if expected.faults else await self._allowed_lag())
@@ -132,7 +138,7 @@ class ReplyChecks(ReplyTally):
             return FOLLOWER_LAG
         if leader == self._manager:
             return 0.0
-        # A leader that was replaced was stalled or partitioned, so it may be arbitrarily far behind.
+        # A manager that lost its leadership was stalled or partitioned, so it may be arbitrarily far behind.
         return math.inf if self._was_leader else FOLLOWER_LAG
 
 
@@ -154,7 +160,10 @@ class _CallTimes:
         return origin + recording.sent[row] - error, origin + recording.done[row] + error
 
     def span(self, reply: Reply) -> tuple[float, float]:
-        """Return the time range from the end of the first call with this reply to the start of the last, less slack."""
+        """Return when the first call with this reply finished and when the last was sent, as Unix times.
+
+        The first time is moved later by CLOCK_SLACK and the second earlier, to allow for clock error.
+        """
         recording, rows = self._recording, self.rows(reply)
         first, last = min(map(recording.done.__getitem__, rows)), max(map(recording.sent.__getitem__, rows))
         return recording.origin + first + CLOCK_SLACK, recording.origin + last - CLOCK_SLACK
@@ -200,7 +209,10 @@ def _defects(
 
 
 def _key(method: str, item: t.Any) -> str:
-    """Return a key that is never reused. For a node, add its creation time, since a node can re-register its id."""
+    """Return a key that identifies a listed item and is never reused.
+
+    A node's key includes its creation time, because a node can register again under the same id.
+    """
     if method == "ListNodes":
         return f"{item.id} {item.created_at.seconds}.{item.created_at.nanos}"
     return str(item.id)

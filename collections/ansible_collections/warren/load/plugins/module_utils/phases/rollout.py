@@ -117,7 +117,8 @@ class Rollout:
             try:
                 await self._cluster.write(method, request(target), REQUEST_TIMEOUT)
             except OutcomeUnknown as error:
-                # Do not retry: a second update would replace the new containers. Polling shows whether it arrived.
+                # Do not retry, because a second update would replace the new containers.
+                # Later polls show whether the request took effect.
                 self._reporter.problems.append(f"a request may not have arrived ({error})")
             except WarrenError as error:
                 self._refused[target.id] = error

@@ -50,7 +50,7 @@ if t.TYPE_CHECKING:
 
 Arguments = dict[str, dict[str, object]]
 
-RETRY_PAUSE = 1.0  # seconds, for connect_patiently()
+RETRY_PAUSE = 1.0  # seconds between the connection attempts of connect_patiently()
 CONNECTION: Arguments = {
     "managers": {
         "type": "list",
@@ -193,16 +193,19 @@ def run_phase(
     renews_claim: bool = True,
     patience: float = 0.0,
 ) -> None:
-    """Run a phase as the main function of its module.
+    """Run the coroutine function ``phase`` as the main function of an Ansible module, and exit the module.
 
-    ``kind``: the phase's options dataclass. If it has a field ``check_mode``, the phase handles check mode itself. If
-    it has a method ``journaled()``, that selects the options that are written to the journal.
-    ``changing``: the measurements that count changes; empty for a read-only phase. ``would_change``: the measurements
-    that count planned changes in check mode.
-    ``renews_claim``: False for a phase that renews and releases the claim itself.
-    ``patience`` is deprecated and ignored: every phase retries its connection.
+    ``kind`` is the dataclass of the phase's options. If the class has a ``check_mode`` field, the phase handles check
+    mode itself. If the class has a ``journaled()`` method, only the options that it returns are written to the journal.
 
-    Exits with ``measurements``, ``audit``, ``stopped`` (why it ended early, or null), ``problems`` and ``retries``.
+    The module reports ``changed`` if any measurement named in ``changing`` is nonzero, so a read-only phase names none.
+    In check mode, the measurements named in ``would_change`` count as well.
+
+    The run's exclusive claim on the cluster is renewed while the phase runs. Pass ``renews_claim=False`` if the phase
+    renews and releases that claim itself. ``patience`` is deprecated and ignored: every phase retries its connection.
+
+    The module returns ``measurements``, ``audit``, ``problems``, ``retries`` and ``stopped``, which is the reason why
+    the phase ended early, or null.
     """
     module = _module({**CONNECTION, **RUN, **arguments})
     params = {**module.params, "check_mode": module.check_mode}
@@ -254,7 +257,8 @@ def run_phase(
 def run_query(query: Query, kind: type[t.Any], arguments: Arguments, may_pin: bool = False) -> None:
     """Run a query as the main function of its module, and exit with the result of ``query(open_cluster, options)``.
 
-    ``may_pin``: allow trust on first use, for a query that runs before the load, so that the plan can show the pin.
+    ``may_pin`` allows trusting (pinning) on first use the certificate of a leader that is not among the listed
+    managers. Set it for a query that runs before the load, so that the run's plan can show the pinned certificate.
     """
     module = _module({**CONNECTION, **arguments})
     params = {**module.params, "check_mode": module.check_mode}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Delete a run's services without purging, wait for the cluster to settle, and count what is left of them."""
+"""Delete a run's services without purging their container records, wait, and count what Warren leaves behind."""
 
 from __future__ import annotations
 
@@ -49,7 +49,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     started, began = time.monotonic(), time.time()
     cleanup = Cleanup(cluster, options, reporter, silent=True)
     await cleanup.first_look()
-    # Journal the state now, so that containers that end later count as deleted.
+    # Journal which containers are still alive before any service is deleted.
+    # Only containers that end after this point are then attributed to the deletes.
     Changes(reporter).take(cleanup.containers_left.values(), time.time())
     async with cleanup.deletes.measuring():
         while cleanup.services_left and not (reporter.stopped() or cleanup.retries.gone()):

@@ -1,17 +1,18 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Send one schedule of calls from several generators. PRIVATE to the collection.
+"""Split one schedule of calls among several load generators. PRIVATE to the collection.
 
-The load engines never talk to each other. Each engine publishes in its status what it is waiting for, and the action
-plugin that polls it answers with a file in the engine's folder (see plugin_utils/actions/relay.py):
+The generators never talk to each other; the Ansible controller relays between them. A generator writes to its status
+file what it is waiting for, and the controller answers with a file in that generator's folder (see
+plugin_utils/actions/relay.py). The steps are:
 
-    first generator                     every other generator (module _share)
-    READY, with the plan  ───────────▶  starts, connects, READY
-    START: the same moment for all, each on its own clock
-    sends its share                     sends its share, writes PART
-    SENT  ◀───────────────────────────  PART of each, then OUTCOME
-    checks all replies, and merges
+1. The first generator reports READY, with the plan: the manager to call, the rate and the number of calls.
+2. The controller starts the other generators (module _share), which connect and report READY too.
+3. The controller gives each generator a START file with the common start time, converted to that generator's clock.
+4. Each generator sends its share of the calls. The first then reports SENT, and the others write a result file.
+5. The controller copies those files to the first generator, followed by an OUTCOME file with each generator's status.
+6. The first generator checks all replies and merges the results.
 """
 
 from __future__ import annotations
@@ -64,7 +65,10 @@ QUIET = 0.25  # seconds between the warm-up and the start, reserved for garbage 
 
 
 class Sender:
-    """Coordinates one generator's share of a schedule. A single generator sends all calls and never waits."""
+    """Coordinates one generator's share of a schedule of calls with the other generators.
+
+    If there is only one generator, it sends all calls and never waits for the controller.
+    """
 
     def __init__(self, generators: Sequence[str], place: int, options: CallOptions, reporter: Reporter) -> None:
         self._generators, self._options, self._reporter = generators, options, reporter

@@ -72,7 +72,9 @@ WIDER = 4  # factor by which each further closed loop raises the concurrency
 STEPS = 2  # maximum number of further closed loops with higher concurrency
 GROWTH = 1.1  # a rate counts as higher only if it exceeds the previous best by this factor
 BUSY = 90.0  # the generator is saturated if it uses or waits for a CPU for this percentage of the time
-WAITED = 20.0  # a generator CPU wait of this percentage means that its host is busy, which also delays a server there
+# If the generator waits for a CPU for this percentage of the time, its host is busy.
+# A server on the same host is then delayed too.
+WAITED = 20.0
 
 
 @dataclasses.dataclass(frozen=True)
@@ -92,7 +94,8 @@ class Options(CallOptions):
     planned_calls: int | None = None
     probes: int = 0
     probe_image: str = ""
-    generators: list[str] = dataclasses.field(default_factory=list)  # see sharing.py
+    # The generators that share the calls: see sharing.py.
+    generators: list[str] = dataclasses.field(default_factory=list)
     check_mode: bool = False
 
     def __post_init__(self) -> None:
@@ -240,7 +243,7 @@ class _ThroughputTest:
         self._done = self._reported = 0  # calls in the finished parts; calls shown in the progress line
         self._total = options.calls + options.clients * options.calls_each
         self._figures = LiveFigures()  # live statistics of the current part
-        self._checked = table.tell()  # the table position up to which replies have been checked
+        self._checked = table.tell()  # the position in the samples file up to which replies have been checked
         self.left_out = 0
         self.sender = Sender(options.generators, 0, options, reporter)
         self.warmed: dict[str, t.Any] | None = None
@@ -349,7 +352,8 @@ class _ThroughputTest:
                             describe=describe,
                         )
             warmed = await warm_up.recording()
-        probed = await probes.finish(audit.stalls)  # before checking replies, which would delay an in-flight create
+        # Finish the probes before checking the replies, because checking would delay a probe's in-flight create.
+        probed = await probes.finish(audit.stalls)
         if sender.shared:
             recording = await sender.merge(recording, audit, offsets, calls, self._checks)
             self._rewrite(recording, calls.plan.__getitem__, "planned")
@@ -423,7 +427,7 @@ class _ThroughputTest:
         )
 
     def _count_part(self, recording: Recording, *, whole: bool = True) -> None:
-        """Add a finished part to the progress counts. If it was cut short (not ``whole``), correct the total too."""
+        """Add a finished part of the test to the progress counts. If it was cut short, correct the total too."""
         self._done += len(recording)
         if whole:
             self.left_out += recording.left_out

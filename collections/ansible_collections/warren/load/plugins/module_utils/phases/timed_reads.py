@@ -38,12 +38,14 @@ if t.TYPE_CHECKING:
 
 METHOD = "ListServices"
 TIMEOUT = 10.0  # seconds for one read
-RECORDS_PER_SECOND = 5000  # service records that the reads make a manager decode: about 4 % of a core
+# The most service records per second that reads should make a manager decode (about 4 % of a core).
+RECORDS_PER_SECOND = 5000
 MIN_RATE, MAX_RATE = 2.0, 25.0  # reads per second
 CONNECT_ATTEMPTS = 3
-STOP_POLL = 0.1  # seconds
-# Fast writes finish after a few reads, so a single stall of the host could set the median. After a read slower than
-# SLOW, reading therefore continues up to MIN_SECONDS and MIN_READS. A server that is slow throughout still fails.
+STOP_POLL = 0.1  # seconds between checks for a stop while waiting for the last reads
+# If the writes are fast, only a few reads are timed, so a single stall of the host could determine the median.
+# After a read slower than SLOW, reading therefore continues until both MIN_SECONDS and MIN_READS are reached.
+# A server that is slow throughout still misses its target.
 SLOW = 0.05  # seconds: the target for median latency in Warren's load testing guide
 MIN_SECONDS, MIN_READS = 1.0, 10
 
