@@ -32,7 +32,8 @@ _ERROR = r" \([A-Za-z_]+\)$"
 # Warren RPCs whose names contain "Secret" or "Token". The text after `DeleteSecret:` is an error, not a secret.
 CALLS = ("CreateSecret", "DeleteSecret", "ListSecrets", "GetSecretByName", "GenerateJoinToken")
 _NO_CALL = "(?-i:" + "".join(rf"(?<!\b{start})" for start in ("Create", "Delete", "List", "GenerateJoin")) + ")"
-# The name of a secret, with at most one suffix from this list. `token_file` does not match: its value is a path.
+# Matches the name of a secret, with an optional suffix such as `_value`.
+# `token_file` does not match, because its value is a path.
 _NAME = rf"(?:{_WORDS})s?(?:[_-]?(?:data|value|text|string|hash|base64|b64|id|key|\d{{1,3}}))?"
 # Ordinary prose after a secret's name, which must not be masked: `there are no credentials: set AWS_PROFILE`.
 _PROSE = r"(?:and|cannot|has|is|must|not|secret|set|was)[ \t]+[a-z-]"
@@ -48,7 +49,8 @@ _ASSIGNMENT = (
     r"""(?:[ \t]*\([^()\n]{0,80}\)|[ \t]+for[ \t]+[\w-]{1,40})?["'\\]{0,9}[ \t]*(?:=>|:=|[:=]|%3[AD])"""
     rf"{_BLANKS}"
 )
-# A value with upper case, lower case and a digit. Without `=` or `:`, other text after `password` is usually prose.
+# Matches a value that has an upper-case letter, a lower-case letter and a digit.
+# If no `=` or `:` follows a name such as `password`, any other kind of text after the name is usually prose.
 _MIXED = (
     r"""(?-i:(?=[^\s"',;]{0,400}?[a-z])(?=[^\s"',;]{0,400}?[A-Z])(?=[^\s"',;]{0,400}?\d)"""
     r"""(?:[^\s"',;\\]|\\(?!\\{0,16}["'])){8,400})"""
@@ -59,7 +61,7 @@ _MIXED = (
 _NAME_HINTS = ("passw", "pswd", "passp", "passc", "secret", "token", "credential", "key")
 _KEY = r"PRIVATE KEY(?: BLOCK)?-----"
 _MULTILINE_PATTERNS = (
-    # Private keys: complete, missing the end, and missing the beginning
+    # Private keys, whether complete or cut off at the end or at the beginning
     (("private key",), rf"(?s:-----BEGIN [A-Z ]{{0,40}}{_KEY}(?:(?!-----BEGIN ).)*?-----END [A-Z ]{{0,40}}{_KEY})"),
     (("private key",), rf"-----BEGIN [A-Z ]{{0,40}}{_KEY}[^\n]*(?:\n[ \t]*[^\s]*(?=[ \t\r]*(?:\n|\Z)))*"),
     (("private key",), rf"(?m:(?:^[ \t]*[\w+/=]{{16,}}[ \t\r]*\n){{0,80}}^[^\n]*-----END [A-Z ]{{0,40}}{_KEY})"),

@@ -121,7 +121,10 @@ def varint(data: bytes, at: int) -> tuple[int, int]:
 
 
 def profile_limit(packed: int) -> int:
-    """Return the uncompressed size limit for a gzipped profile of ``packed`` bytes. Real profiles compress 10:1."""
+    """Return the uncompressed size limit for a gzipped profile of ``packed`` bytes.
+
+    The limit allows a compression ratio of 100:1, whereas real profiles reach about 10:1.
+    """
     return min(PROFILE, MEGABYTE + 100 * packed)
 
 

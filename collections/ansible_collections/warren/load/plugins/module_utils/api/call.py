@@ -51,7 +51,8 @@ class Call:
         self.error: BaseException | None = None
         self.over = False
         self.then: Callable[[], None] | None = None  # callback, run as soon as the call ends
-        # When the request was fully sent, in event loop time. None if it was sent immediately; infinity while it waits.
+        # The event loop time at which the request was fully sent.
+        # It is None if the request was sent immediately, and infinity while the request waits to be sent.
         self.sent_at: float | None = None
 
     @property

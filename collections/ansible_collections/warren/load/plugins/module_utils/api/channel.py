@@ -77,7 +77,7 @@ class Resolved:
     how: str
     server_name: str = "localhost"
     root_pem: bytes | None = None
-    client_pem: tuple[bytes, bytes] | None = None  # key, certificate
+    client_pem: tuple[bytes, bytes] | None = None  # the client's private key and certificate, in PEM format
     pin: str | None = None
     pinned_now: bool = False
 
@@ -158,8 +158,8 @@ def _fetch_certificate(address: str, name: str, timeout: float) -> tuple[bytes, 
 def _speaks_http2(address: str, timeout: float) -> bool:
     """Return whether a plaintext port answers the HTTP/2 preface with a SETTINGS frame (type 4), as gRPC servers do.
 
-    Raises Unreachable if the port is silent, or answers with a TLS alert although the TLS handshake has just failed. An
-    overloaded server behaves that way.
+    Raises Unreachable if the port is silent, or if it answers with a TLS alert although our TLS handshake has just
+    failed. An overloaded server can cause either.
     """
     with _connect(address, timeout) as plain:
         try:

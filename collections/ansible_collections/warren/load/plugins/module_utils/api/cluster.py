@@ -32,7 +32,8 @@ if t.TYPE_CHECKING:
 
 RETRY_PAUSE = 0.1  # seconds between attempts while there is no leader
 ENQUEUE_TIMEOUT = 5.0  # seconds for which Warren may queue a write before proposing it to Raft
-ENQUEUE_SLACK = 0.5  # seconds allowed for a request to reach the server, where ENQUEUE_TIMEOUT starts
+# Seconds added to ENQUEUE_TIMEOUT, because that timeout starts only when the request reaches the server.
+ENQUEUE_SLACK = 0.5
 
 
 @dataclasses.dataclass(frozen=True)
@@ -246,8 +247,8 @@ class Cluster:
                 redirects += 1
                 last: WarrenError = error
                 named = self._by_raft_address(error.raft_address)
-                # Follow only every other redirect: managers with stale leader information could bounce us back and
-                # forth.
+                # Managers with stale leader information could redirect us to each other forever.
+                # So after every second redirect, look up the leader again instead of following the redirect.
                 self._leader = named if redirects % 2 else None
             except (NoLeader, Unreachable, DeadlineExceeded, OutcomeUnknown) as error:
                 last = error

@@ -105,7 +105,7 @@ def _require(condition: object, violation: str) -> None:
 class _ReplyTemplate(t.NamedTuple):
     """The byte layout of a typical three-frame reply (HEADERS, DATA, trailers).
 
-    ``layout`` splits a reply into the ``fixed`` parts, three stream ids and the message.
+    ``layout`` unpacks a reply into the stream id of each frame, the message, and the bytes that must equal ``fixed``.
     """
 
     layout: struct.Struct
@@ -140,7 +140,10 @@ class Owner(t.Protocol):
         """Send queued calls, because the connection may have free streams again."""
 
     def again(self, call: Call, why: str, *, refused: bool) -> None:
-        """Retry a call that the server did not process: it ``refused`` the call, or sent GOAWAY before reaching it."""
+        """Retry a call that the server refused, or did not reach before it sent GOAWAY.
+
+        ``refused`` is true if the server refused the call's stream, or sent GOAWAY without processing any call.
+        """
 
     def closing(self, connection: Connection) -> None:
         """Stop using ``connection`` for new calls."""
@@ -392,7 +395,7 @@ class Connection(asyncio.Protocol):
         if call.deadline <= self.loop.time():
             call.expire()
         elif status == "0":
-            # the reply is exactly one complete message
+            # Check that the reply is exactly one complete message: its length must match its prefix.
             if call.reply[:5] == MESSAGE.pack(0, max(0, len(call.reply) - 5)):
                 self._reply_template = _reply_template(self._last_headers, len(call.reply), block)
                 call.reply = call.reply[5:]

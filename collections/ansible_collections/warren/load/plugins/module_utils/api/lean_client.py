@@ -33,11 +33,11 @@ if t.TYPE_CHECKING:
 LOOK_PERIOD = 0.1  # maximum seconds between checks for cancelled and timed-out calls
 SWEEP_PERIOD = LOOK_PERIOD  # deprecated alias
 FINEST = 0.001  # resolution of deadline checks, in seconds
-TIMEOUT_MAX = 99_999_999  # ms; the grpc-timeout header allows at most eight digits
+TIMEOUT_MAX = 99_999_999  # maximum call timeout in ms; the grpc-timeout header allows at most eight digits
 REFUSALS = 4  # maximum retries of a call that the server refuses; the first retry is immediate
 REQUESTS_KEPT = 1024  # encoded requests cached per method, because a load plan repeats its requests
-RECONNECT_PAUSE = 0.1  # seconds
-CONNECT_TIMEOUT = 5.0  # seconds
+RECONNECT_PAUSE = 0.1  # seconds to wait after a failed attempt to reconnect
+CONNECT_TIMEOUT = 5.0  # timeout in seconds for one connection attempt
 # HPACK static table encodings of whole header fields and of header names (RFC 7541, appendix A).
 STATIC: dict[object, bytes] = {
     (":method", "POST"): b"\x83",

@@ -35,12 +35,12 @@ def service_name(run_id: str, index: int) -> str:
 
 
 def claim_name(run_id: str) -> str:
-    """The name of the service by which a run claims a cluster: ``wl-20261123-120102-4f1a-claim``."""
+    """The name of the service that marks a cluster as in use by a run: ``wl-20261123-120102-4f1a-claim``."""
     return f"{PREFIX}{run_id}-claim"
 
 
 def claiming_run(name: str) -> str | None:
-    """Return the run id in the name of a claim service, or None for any other service."""
+    """Return the run id from a name built by claim_name(), or None for any other service name."""
     match = _CLAIM.fullmatch(name)
     return match.group(1) if match else None
 
@@ -57,7 +57,10 @@ def probing_run(name: str) -> str | None:
 
 
 def node_prefix(run_id: str) -> str:
-    """Return the id prefix for hollow nodes that a run adds. It sorts late, because Warren prefers the smallest id."""
+    """Return the prefix of the node ids of the hollow nodes that a run adds.
+
+    The prefix starts with "x" so that these nodes sort after others, because Warren prefers the smallest node id.
+    """
     return f"x{PREFIX}{run_id}-"
 
 
@@ -73,7 +76,7 @@ def owning_run(name: str) -> str | None:
 
 
 def run_id_of(name: str) -> str | None:
-    """Return the run id in the name of a load service, or None for a probe, a claim or a foreign service."""
+    """Return the run id from a name built by service_name(), or None for any other service name."""
     match = _SERVICE.fullmatch(name)
     return match.group(1) if match else None
 

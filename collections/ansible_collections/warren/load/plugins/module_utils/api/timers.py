@@ -22,9 +22,10 @@ HEALTH_CHECK = 30.0  # default interval of container health checks
 MINUTE = 60.0  # not a Warren timer; other software on the hosts often runs once a minute
 NODE_DOWN_WITHIN = NODE_DOWN_AFTER + RECONCILER_TICK + HEARTBEAT  # worst case until a silent node is marked down
 CYCLES = 4  # a latency measurement must cover this many cycles of the longest timer
-WINDOWS = {"small": CYCLES * METRICS_TICK}  # seconds, by scale; metrics are a small cluster's slowest timer
-WINDOW = CYCLES * HEALTH_CHECK  # the latency window for all scales except small, in seconds
-# possible periods of stalls
+# The minimum seconds of a latency measurement, by scale. In a small cluster, the metrics timer is the slowest.
+WINDOWS = {"small": CYCLES * METRICS_TICK}
+WINDOW = CYCLES * HEALTH_CHECK  # the minimum seconds of a latency measurement at every scale not in WINDOWS
+# The intervals, in seconds, of the periodic work that could cause recurring stalls.
 PERIODS = (WORKER_POLL, SCHEDULER_TICK, RECONCILER_TICK, METRICS_TICK, HEALTH_CHECK, MINUTE)
 SEEN = (("scheduler tick", SCHEDULER_TICK), ("reconciler cycle", RECONCILER_TICK), ("metrics cycle", METRICS_TICK))
 
@@ -35,7 +36,10 @@ def window(scale: str, clock_factor: float = 1.0) -> float:
 
 
 def periods(clock_factor: float = 1.0) -> list[float]:
-    """Return the candidate periods of recurring stalls, in seconds. ``clock_factor`` scales all but MINUTE."""
+    """Return the seconds between runs of each periodic task that could cause recurring stalls.
+
+    Warren's timers are divided by ``clock_factor``, the speed-up of the simulator's timers. MINUTE is not.
+    """
     return [*(period / clock_factor for period in PERIODS if period != MINUTE), MINUTE]
 
 

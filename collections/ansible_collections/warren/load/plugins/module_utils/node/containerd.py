@@ -180,13 +180,16 @@ def left_of(address: str, ids: Iterable[str], patience: float) -> dict[str, str]
 
 
 def _await_pulls(address: str, wanted: set[str]) -> None:
-    """Wait for image pulls to finish, because a worker then starts the container even if Warren has deleted it."""
+    """Wait for the image pulls in progress to finish.
+
+    When a pull finishes, the worker starts its container even if Warren has deleted that container in the meantime.
+    """
     end = time.monotonic() + PULL
     before: list[str] = []
     last_progress = 0.0
     while time.monotonic() < end and wanted - look(address, ENDING).keys():
         pulls = _active_pulls(address)
-        # The key of a snapshot that is being unpacked consists of two words.
+        # The key of a snapshot that is being unpacked contains a space, so take the first two words of the line.
         keys = [" ".join(pull.split()[:2]) for pull in pulls if pull.startswith(UNPACKED)]
         seen = pulls + (ask(address, "snapshots", "usage", *keys, lenient=True).splitlines() if keys else [])
         now = time.monotonic()
@@ -238,7 +241,7 @@ def _delete_in_batches(address: str, wanted: list[str]) -> None:
 
 def _delete_batch(address: str, ids: list[str]) -> None:
     """Kill and delete one batch of containers, sequentially."""
-    # One extra second for each container that is being deleted concurrently.
+    # Extend the timeout by one second for each container in all the batches that can run concurrently.
     patience = ENDING + SIDE_BY_SIDE * len(ids)
     # If one container fails, ctr continues with the rest but exits non-zero, hence lenient=True.
     ask(address, "tasks", "delete", "--force", *ids, patience=patience, lenient=True)

@@ -26,10 +26,10 @@ from . import containerd
 # containerd applies this event filter itself, so unwanted events cost the sampler nothing.
 EVENTS = 'namespace==warren,topic~="^/tasks/(start|exit|oom)$"'
 RETRY = 2.0  # seconds before retrying after containerd did not respond
-SETTLED = 2.0  # seconds to let ctr subscribe to events, before listing the containers whose events it missed
+SETTLED = 2.0  # seconds to wait for `ctr events` to subscribe, before listing the containers that already exist
 PULSE = 5.0  # seconds between checks for a hung containerd
 MOST = 200_000  # maximum lines that a Watch writes, so that a crash loop cannot fill the disk
-EVENT = re.compile(r"(.+?) (\S+) (/\S+) (.*)")  # time, namespace, topic, JSON
+EVENT = re.compile(r"(.+?) (\S+) (/\S+) (.*)")  # a line of `ctr events`: time, namespace, topic, JSON
 TIME = re.compile(r"(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(\.\d+)?(?:Z| ?([-+])(\d\d):?(\d\d)(?: \S+)?)")
 # Matches ctr's own log messages, such as deprecation warnings, but not "cannot unmarshal", which means a lost event.
 REMARK = re.compile(r"(?:ctr: |time=\S+ level=)(?!.*cannot (?:un)?marshal)")
@@ -58,7 +58,7 @@ class Lives(TypedDict):
 class Watch(threading.Thread):
     """A thread that calls ``write`` with a CSV line for each container event in Warren's namespace, until close().
 
-    Lines have the COLUMNS. The event types are ``start``, ``exit`` (with the exit code), ``oom``, ``seen`` (found in
+    COLUMNS names the fields. The event types are ``start``, ``exit`` (with the exit code), ``oom``, ``seen`` (found in
     the initial listing, with its state), ``answers`` and ``silent`` (containerd is up, or down with a reason),
     ``unreadable`` (with the ctr command and its unparsable line), and ``full`` (MOST lines were written).
     """
@@ -213,7 +213,7 @@ def lives(lines: Iterable[str], unreadable: Callable[[str, str], None] | None = 
             elif what == "oom":
                 life[4] = True
             elif what == "seen" and value == containerd.STOPPED and life[2] is None and when > (life[1] or 0.0):
-                life[2] = when  # an upper bound: the container stopped before it was listed
+                life[2] = when  # the exit time is unknown, so use the time of the listing as an upper bound
     return {"since": since, "until": until, "silent": silent, "lives": list(found.values())}
 
 

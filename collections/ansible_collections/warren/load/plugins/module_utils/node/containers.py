@@ -63,7 +63,7 @@ def shims(ids: set[str]) -> dict[str, int]:
 
 
 def started_by(address: str) -> dict[str, bool]:
-    """Return ``{container id: whether it has a process}`` for the shims of the containerd at ``address``."""
+    """Return ``{container id: whether its shim has a child process}`` for the containerd at socket ``address``."""
     processes = process_table.table()
     children = process_table.children(processes)
     return {

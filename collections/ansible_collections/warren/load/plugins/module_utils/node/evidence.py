@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 LOOK = 0.5  # seconds over which CPU use is measured
 PATIENCE = 3.0  # timeout in seconds for fetching a process's metrics or pprof page
 LARGEST_LOG = 8 << 20  # maximum bytes that are read from the end of each log
-# Warren's fixed ports and their purposes. Only the other two, 8080 and 7946, are configurable.
+# Warren's fixed ports and their purposes. Warren's other two ports, 8080 and 7946, are configurable.
 PORTS = {"9090": "metrics and profiles", "8000": "the ingress", "6060": "a worker's profiles"}
 STAMP = re.compile(rb"(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d:\d\d:\d\d)(?:\.\d+)?(Z|[-+]\d\d:?\d\d)?")
 STARTED = re.compile(rb"(?:Manager|Worker) is running\.")
@@ -60,7 +60,10 @@ class Symptom(TypedDict):
 
 
 class ProcessState(TypedDict, total=False):
-    """The current state of one process. ``why`` explains a missing pid, and ``page`` a failed request."""
+    """The current state of one process.
+
+    ``why`` is the reason that no pid was found. ``page`` is the error from fetching its metrics or pprof page.
+    """
 
     name: str
     kind: str
@@ -204,7 +207,7 @@ def _find_symptoms(path: str, pid: int | None) -> dict[str, Symptom]:
 
 
 def _recent_lines(path: str, pid: int | None) -> list[tuple[bytes, float | None]]:
-    """Return a log's lines with their ages, newest first. For a running process, stop at the time it started.
+    """Return a log's lines with their ages, newest first. For a running process, omit lines from before its start.
 
     A line without a timestamp gets the age of the following line or, if it is last, of the file's last change.
     """

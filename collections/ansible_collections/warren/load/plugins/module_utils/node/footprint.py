@@ -25,8 +25,9 @@ if TYPE_CHECKING:
 
 
 PATIENCE = 15.0  # timeout in seconds for a pprof page; the heap page waits for a garbage collection
-LARGEST = 128 << 20  # maximum bytes of a pprof page; a finely sampled heap is large, and its totals come last
-COLLECTIONS = 3  # garbage collections before the heap is measured; Go frees pooled objects only in the second
+LARGEST = 128 << 20  # maximum bytes of a pprof page; a detailed heap profile is large, and ends with its totals
+# Number of garbage collections to force before measuring the heap. Go needs two to free pooled objects.
+COLLECTIONS = 3
 # Source names in the report of unparsable records.
 PROFILES = {"heap": "the heap profile", "goroutines": "the goroutine profile"}
 STATE = "warren.db"
@@ -35,11 +36,11 @@ HEAP = re.compile(r"^# HeapAlloc = (\d+)\r?\n", re.MULTILINE)
 OBJECTS = re.compile(r"^# HeapObjects = (\d+)\r?\n", re.MULTILINE)
 # A bbolt file has two meta pages, each a 16-byte header and then this struct. The one with the higher txid is current.
 META = struct.Struct("<IIIIQQQQQ")  # magic, version, page size, flags, root (page, sequence), free list, pages, txid
-PAGE = struct.Struct("<QHHI")  # id, flags, count, overflow
+PAGE = struct.Struct("<QHHI")  # the header of a bbolt page: id, flags, element count, overflow
 MAGIC = 0xED0CDAED
 FREELIST = 0x10
 NO_FREELIST = (1 << 64) - 1
-MANY = 0xFFFF  # a page count with this value means that the real length is in the free list's first entry
+MANY = 0xFFFF  # if a free list's header has this element count, the real count is in the list's first entry
 
 
 class Row(TypedDict):

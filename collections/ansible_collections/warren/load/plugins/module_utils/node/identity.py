@@ -73,10 +73,10 @@ def mark(pid_file: str, argv: Sequence[str]) -> dict[str, str]:
 
 
 def lost_record(pid_file: str, addresses: Sequence[str] = ()) -> Record | None:
-    """Find a running process of a program whose pid file is missing or does not cover it; None if there is none.
+    """Find a program's running process when the pid file is missing or does not name it; None if there is none.
 
-    A process matches if it has the mark() for this pid file, or if it listens on one of ``addresses`` (``host:port``)
-    and its command line contains the pid file's folder.
+    A process matches if its MARK environment variable names this pid file. It also matches if it listens on one of
+    ``addresses`` (``host:port``) and its command line contains the pid file's folder.
     """
     folder = os.path.dirname(os.path.realpath(pid_file))
     found = {pid for pid in process_table.pids() if _marked_pid_file(pid) == os.path.realpath(pid_file)}
@@ -93,14 +93,17 @@ def lost_record(pid_file: str, addresses: Sequence[str] = ()) -> Record | None:
 
 
 def marked_nodes(folder: str) -> list[str]:
-    """Return the names of the subfolders of ``folder`` whose marked programs still run, even if they were deleted."""
+    """Return the names of the subfolders of ``folder`` that belong to a program that we started and that still runs.
+
+    Each program's MARK environment variable names its pid file, so even a deleted subfolder is found.
+    """
     pid_files = filter(None, map(_marked_pid_file, process_table.pids()))
     folders = {os.path.dirname(pid_file) for pid_file in pid_files}
     return sorted(os.path.basename(one) for one in folders if os.path.dirname(one) == os.path.realpath(folder))
 
 
 def _marked_pid_file(pid: int) -> str:
-    """Return the pid file named in a process's mark(), or "" if the mark is missing, malformed or only inherited."""
+    """Return the pid file named in a process's MARK variable; "" if that is missing, malformed or only inherited."""
     for variable in process_table.environment(pid):
         if variable.startswith(f"{MARK}=".encode()):
             fields = _MARK_VALUE.fullmatch(variable.decode("utf-8", "replace").partition("=")[2])

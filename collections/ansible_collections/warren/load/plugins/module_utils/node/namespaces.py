@@ -39,7 +39,8 @@ def hold(hostname: str, binds: Iterable[tuple[str, str]], mark: str) -> int:
     """Create namespaces and a holder process that keeps them alive. Return the holder's pid in our namespace.
 
     ``binds`` are the (source, target) pairs to bind-mount inside. On return, all mounts are in place, but `lo` and the
-    network are not set up yet. The holder gets ``mark`` in its environment only once its setup is complete.
+    network are not set up yet. ``mark`` is the label by which holders() finds the holder. It appears in the holder's
+    MARK environment variable only once the setup is complete.
     """
     read_fd, write_fd = os.pipe()
     child = os.fork()
@@ -55,7 +56,7 @@ def hold(hostname: str, binds: Iterable[tuple[str, str]], mark: str) -> int:
 
 
 def holders(prefix: str) -> dict[str, int]:
-    """Return ``{mark: pid}`` for each of our namespace holder processes whose mark starts with ``prefix``."""
+    """Return ``{label: pid}`` for our holder processes whose label (the MARK variable) starts with ``prefix``."""
     found = {}
     wanted = f"{MARK}={prefix}".encode()
     for pid in process_table.pids():

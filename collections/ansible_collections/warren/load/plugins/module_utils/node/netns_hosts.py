@@ -5,8 +5,9 @@
 
 The bridge lives in separate namespaces, called the switch, so that the machine's firewall and network manager cannot
 interfere. The machine sees only one interface, through which the generator reaches the hosts. A network is recorded in
-``<directory>/<name>/network.json`` before any part of it is created, and existing namespaces are found by the marks of
-their holder processes. So after a crash at any point, `up` can repair the network and `down` can remove it.
+``<directory>/<name>/network.json`` before any part of it is created, and existing namespaces are found by an
+environment variable of the processes that keep them alive. So after a crash at any point, `up` can repair the network
+and `down` can remove it.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer. Linux, root.
 """
@@ -80,8 +81,9 @@ def down(directory: str, name: str, owner: str, only_look: bool = False) -> Outc
 def _locked(directory: str) -> Iterator[None]:
     """Hold an exclusive lock on the directory.
 
-    Child processes inherit the lock, so it stays held until they exit even if the module is killed. A namespace holder
-    releases the lock when its setup is complete; from then on, it can be found by its mark.
+    Child processes inherit the lock, so it stays held until they exit even if the module is killed. The process that
+    keeps a host's namespaces alive releases the lock when its setup is complete. From then on, namespaces.holders() can
+    find that process.
     """
     handle = _lock(directory)
     try:

@@ -117,7 +117,10 @@ def may_run(pid: int, start: str) -> bool:
 
 
 def owner_alive(where: str, pid: int, start: str) -> bool | None:
-    """Return whether the owner of a lock, claim, lease or run is alive; None if it has no pid or is not local."""
+    """Return whether the process that owns something, such as a lock or a run, may still be running.
+
+    ``where`` is the owner's machine() id. Returns None if no pid is given, or if ``where`` is not our machine() id.
+    """
     return may_run(pid, start) if pid and where == machine() else None
 
 

@@ -21,10 +21,12 @@ ANY = "any"  # a script, or a format that does not name its platform
 MACHINES = {3: "386", 40: "arm", 62: "amd64", 183: "arm64", 243: "riscv64"}  # ELF machine number to GOARCH
 NAMES = {"x86_64": "amd64", "amd64": "amd64", "aarch64": "arm64", "arm64": "arm64", "riscv64": "riscv64"}
 SYSTEMS = {"linux": "Linux", "darwin": "macOS", "windows": "Windows", "freebsd": "FreeBSD"}  # keyed by GOOS
-MACH_O = (b"\xcf\xfa\xed\xfe", b"\xce\xfa\xed\xfe", b"\xca\xfe\xba\xbe", b"\xca\xfe\xba\xbf")  # thin, universal
+# The magic numbers of macOS executables: two for single-architecture files, then two for universal files.
+MACH_O = (b"\xcf\xfa\xed\xfe", b"\xce\xfa\xed\xfe", b"\xca\xfe\xba\xbe", b"\xca\xfe\xba\xbf")
 ELF_FREEBSD = b"\x09"
 PATIENCE = 20.0  # timeout in seconds for the program's --help and --version
-SOCKET = "/var/run/warren.sock"  # v1.4 and later exit if they cannot create it; no flag changes the path
+# Warren v1.4 and later exits if it cannot create this socket, and no flag changes the path.
+SOCKET = "/var/run/warren.sock"
 FLAGS = ("--manager-only", "--external-containerd")
 LIST_RPCS = {"containers": b"WarrenAPI/ListContainers", "tasks": b"WarrenAPI/ListTasks"}
 

@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 MARKER = ".warren-load"
 MARKER_TEXT = "warren.load made this folder, and removes it with all that is in it.\n"
 OF_ROOT = "/var/lib/warren-load"
-# The private state folder of a namespace host, which shares the rest of OF_ROOT with the machine.
+# The state folder of a namespace host. Each host has a private copy, but shares the rest of OF_ROOT with the machine.
 OF_NAMESPACES = f"{OF_ROOT}/host"
 NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.:-]{0,99}")
 NAME_RULE = "use at most 100 letters, digits, dots, colons, dashes and underscores, and do not start with a dot or dash"
@@ -89,7 +89,8 @@ def make(path: str, marked: bool = True) -> None:
     With ``marked``, also write the marker file, unless the folder contains files that we did not create.
     """
     if marked and os.path.isabs(path):
-        _migrate(path)  # migrate first, because the new folder could make the old layout unrecognisable
+        # Give an old state folder its marker file first, because a new subfolder could make it unrecognisable.
+        _migrate(path)
     os.close(_open_folder(path, make=True))
     if marked and not _is_marked(path) and _holds_only_ours(path):
         write(os.path.join(path, MARKER), MARKER_TEXT)
@@ -103,7 +104,7 @@ def foreign(path: str) -> str:
 def made_here(path: str) -> bool:
     """Return whether this collection created the folder or one of its parents, after resolving symlinks."""
     real = os.path.realpath(path)
-    # Check for markers again at the end: a concurrent task may have migrated and changed the folder in between.
+    # Look for marker files twice, because a concurrent task may mark and change an old folder between the checks.
     if _in_marked(real) or _unmarked_state_folder(real) or _in_marked(real):
         return True
     return _holds_only_ours(real) and bool(os.listdir(real))
@@ -123,7 +124,7 @@ def remove(path: str) -> None:
     """Remove a file, a link, or a folder that we created, if it exists. Raises StateFolderError or OSError."""
     check_removal(path)
     if os.path.lexists(path):
-        # Migrate first, because this path may be the only proof that its folder is ours.
+        # Give an old state folder its marker file first, because this path may be the only proof that it is ours.
         _migrate(os.path.dirname(path))
     if os.path.isdir(path) and not os.path.islink(path):
         shutil.rmtree(path, ignore_errors=True)
@@ -285,7 +286,10 @@ def _in_marked(path: str) -> bool:
 
 
 def _unmarked_state_folder(path: str) -> str:
-    """Return the state folder from before marker files existed that is or contains ``path``; "" if there is none."""
+    """Return the old state folder that is or contains ``path``; "" if there is none.
+
+    An old state folder is one that was created before this collection wrote marker files.
+    """
     return next((place for place in _path_and_parents(path) if unmarked_state.recognised(place, _is_ours)), "")
 
 

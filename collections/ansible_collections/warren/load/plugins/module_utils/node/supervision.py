@@ -36,7 +36,7 @@ __all__ = ["Program", "Record", "SupervisionError", "read_record", "running_reco
 POLL = 0.05
 MOST = 10  # the most processes of one program that stop() terminates, one after another
 COMPUTING = 0.1  # a starting program that uses at least this share of a core is making progress
-MOST_WAITS = 10  # a program that makes progress gets up to this many times ready_timeout
+MOST_WAITS = 10  # a starting program that keeps using CPU gets up to this multiple of ready_timeout to become ready
 KEPT_LOGS = 9  # the number of rotated logs kept from earlier starts
 TAIL_LINES = 20
 USAGE = re.compile(r"^Usage:\n(?:(?: .*|(?:Global )?Flags:|)\n)*", re.MULTILINE)  # Warren prints it after any error
@@ -138,8 +138,9 @@ def start(program: Program) -> tuple[Record, float]:
 def stop(pid_file: str, timeout: float, wipe: Sequence[str] = (), addresses: Sequence[str] = ()) -> tuple[bool, bool]:
     """Send SIGTERM to the process in the pid file, and SIGKILL to its process group after `timeout` seconds.
 
-    Returns (stopped, killed), and removes ``wipe`` and the pid file. Processes of the program that the pid file does
-    not name are found by identity.lost_record(). Processes that are not provably ours are left alone.
+    Returns whether a process was stopped, and whether SIGKILL was needed. Removes the paths in ``wipe`` and the pid
+    file. Also stops the program's processes that the pid file does not name, as found by identity.lost_record().
+    Processes that are not provably ours are left alone.
     Raises SupervisionError, and keeps the pid file, if a process survives SIGKILL.
     """
     record = running_record(pid_file) or lost_record(pid_file, addresses)
@@ -174,9 +175,10 @@ def send(pid_file: str, name: str) -> None:
 
 
 def check_wipe(pid_file: str, paths: Sequence[str], later: Sequence[str] = ()) -> None:
-    """Refuse to wipe paths that we did not create in the pid file's directory, so that a wrong variable is harmless.
+    """Raise an error unless all ``paths`` are in the pid file's directory and are safe for us to remove.
 
-    ``later``: paths that are removed only if the program creates them.
+    This keeps a wrongly set variable from deleting other files. ``later`` lists paths that are removed only if the
+    program creates them, so only their location is checked.
     """
     home = os.path.realpath(os.path.dirname(pid_file))
     for path in [*paths, *later]:
@@ -201,7 +203,10 @@ def check_ready(program: Program) -> None:
 
 
 def check_rights(program: Program) -> None:
-    """Refuse a start that needs permissions we lack. The program itself would at best log the error."""
+    """Raise SupervisionError if we lack a permission that the program needs.
+
+    The program itself would at best log the error.
+    """
     refused = next((f"write to {path}" for path in program.writes if not _writable(path)), "")
     addresses = [*program.ready_ports, *program.free_ports]
     refused = refused or next((f"listen on {port}" for port in addresses if ports.forbidden(port)), "")
@@ -269,7 +274,7 @@ class _Child:
                     cwd=program.chdir,
                     env=environment,
                     start_new_session=True,
-                    umask=0o022,  # as under systemd; the caller's umask may make new files world-writable
+                    umask=0o022,  # systemd's default; the caller's umask may make new files world-writable
                 )
         except OSError as error:
             what = error.filename or program.argv[0]
@@ -328,7 +333,7 @@ class _Unit:
 
 
 def _keep_old_logs(program: Program) -> None:
-    """Rotate the log. A run may restart a process, and counts the errors in all of its logs."""
+    """Rotate the log instead of overwriting it, because a run also counts the errors logged before a restart."""
     for number in reversed(range(KEPT_LOGS)):
         older = f"{program.log_file}.{number}" if number else program.log_file
         if os.path.exists(older):
@@ -366,7 +371,8 @@ def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
         if matched and all(_accepts(port) for port in program.ready_ports):
             return
         if time.monotonic() - began > waits * program.ready_timeout:
-            # Warren creates an RSA key of 4096 bits. That takes a random time, and minutes on a slow host.
+            # Keep waiting while the program uses CPU: at startup, Warren generates a 4096-bit RSA key.
+            # The time for that varies randomly, and can be minutes on a slow host.
             usage = process_table.usage(child.pid)
             before, cpu = cpu, (usage.cpu if usage else None) or 0.0
             computing = cpu - before >= COMPUTING * program.ready_timeout

@@ -22,9 +22,9 @@ import warnings
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
-    # tests the characters before and after a position; each is "" at the text's edge
+    # A Test checks the characters before and after a position in the text. Each is "" at the text's edge.
     Test = Callable[[str, str], object]
-    # compiles a subexpression: adds its NFA steps ahead of a given step, and returns the index of its first step
+    # A Part compiles a subexpression into NFA steps that lead to a given step, and returns the first step's index.
     Part = Callable[["_Search", int], int]
 
 LARGEST = 10_000  # maximum NFA steps in a compiled expression

@@ -37,7 +37,8 @@ BUSY = 0.02  # minimum CPU use, as a fraction of a core, for a process to be rep
 FINE = 4096  # a heap sampling rate (bytes per sample) fine enough to detect a 100 kB leak
 MAINLY = 0.6  # a callee is named if it accounts for this fraction of its caller's CPU samples
 MOST = 5  # maximum sentences of each kind
-MOVED = 0.5  # growth may be moved memory if another function shrank by this fraction of the growth
+# If another function's memory shrank by this fraction of a function's growth, the memory may only have moved.
+MOVED = 0.5
 NAMED = 3  # maximum processes to list by name; more are only counted
 Known = t.Sequence[tuple[str, str]]
 
@@ -63,7 +64,7 @@ def place(stack: Sequence[Frame], ours: str = "") -> str:
 
 
 def places(ours: str = "") -> Callable[[Sample], Iterable[str]]:
-    """Return a ``places`` callback for the sampling module, which attributes each sample with place()."""
+    """Return a callback that maps a sample to the function chosen by place(), for use as ``places`` in sampling.py."""
 
     def of(sample: Sample) -> Iterable[str]:
         return (place(frames(sample), ours),)
@@ -186,8 +187,9 @@ def of_growth(
 ) -> Iterator[Remark]:
     """Yield remarks on significant heap growth, or on the smallest detectable leak if nothing grew.
 
-    ``captures`` were taken at the same load, and ``services`` were churned between the first and the last. Without
-    churn, growth is given per hour if the elapsed ``hours`` are known.
+    ``captures`` are heap profiles taken at the same load. ``services`` is the number of services created and deleted
+    between the first capture and the last. Growth is given per service or, if there were none, per hour if the elapsed
+    ``hours`` are known.
     """
     kind = captures[-1].types[captures[-1].column("inuse_space")]
     found = leaks(captures, places=places(ours))
@@ -261,7 +263,11 @@ class Stack(t.NamedTuple):
         return slope(places, self.counts)
 
     def leaks(self, services: int) -> bool:
-        """Return whether the count grew by one per churned service, or grew in every one of three or more rounds."""
+        """Return whether the goroutine count indicates a leak, after ``services`` services were created and deleted.
+
+        It does if it grew by at least one per service, or grew from each capture to the next over four or more
+        captures.
+        """
         steady = all(old < new for old, new in zip(self.counts, self.counts[1:]))
         return services > 0 and (self.more >= services or (steady and len(self.counts) > 3))
 

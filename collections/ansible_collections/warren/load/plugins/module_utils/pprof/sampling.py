@@ -10,9 +10,11 @@ profile. A figure's precision therefore depends on the number of sampled objects
 ``noted``. These counts are recovered from the values and from the object size in the label ``bytes``
 (runtime/pprof/protomem.go: scaleHeapSample).
 
-Single figures: the count is binomial. The interval is that of Fay and Feuer (1997) for weighted Poisson sums, with the
-variance multiplied by 1 - p. It equals Garwood's exact interval if all objects are small, and is never below the bytes
-of the sampled objects. If no object was sampled, the upper bound is 3.7 periods.
+A "place" is whatever the samples are grouped by, such as a function or a source line.
+
+Single figures: the count of sampled objects is binomial. The interval is that of Fay and Feuer (1997) for weighted
+Poisson sums, with the variance multiplied by 1 - p. It equals Garwood's exact interval if all objects are small, and is
+never below the bytes of the sampled objects. If no object was sampled, the upper bound is 3.7 periods.
 
 Differences: an object that is live in both captures was sampled in both or in neither, so an untouched cache adds no
 error. Only objects allocated (born) or freed (died) in between count. The sampled deaths are bounded by the number of
@@ -27,7 +29,7 @@ correction (1990) limits the probability of any false alarm in a constant heap t
 few objects changed to ever reach significance.
 
 Sensitivity: to detect a leak of small objects in an otherwise quiet place, at least log2(places / ALARM) objects must
-be sampled. At 512 KiB, a 100 kB leak is undetectable, because only 0.2 of its objects are sampled on average. Detection
+be sampled. At 512 KiB, a 100 kB leak is undetectable, because it yields only 0.2 sampled objects on average. Detection
 in 95 of 100 runs needs a leak of about 10 MB or, for 100 kB, a period of 4 KiB (GODEBUG=memprofilerate=4096 in the
 program's environment). See smallest().
 
@@ -150,9 +152,10 @@ def changes(before: Profile, after: Profile, sample_type: str = "inuse_space") -
 
 
 def estimate(value: float, count: float, confidence: float = 0.95, step: float = 0.0, seen: float = 0.0) -> Estimate:
-    """Return the confidence interval of a figure based on ``count`` sampled objects (an effective count is allowed).
+    """Return the confidence interval of a figure that is based on ``count`` sampled objects.
 
-    ``step`` is the weight of one more sampled object, by default value / count. ``seen`` is a certain lower bound.
+    ``count`` may be an effective sample size, and so need not be whole. ``step`` is the amount that one more sampled
+    object would add, by default value / count. ``seen`` is the amount known to exist; the lower bound is at least that.
     """
     tail = (1 - confidence) / 2
     step = step or (value / count if count else 0.0)
@@ -241,8 +244,9 @@ def leaks(
 def smallest(period: float, places: int = 20, alarm: float = ALARM, power: float = 0.95) -> float:
     """Return the smallest leak of small objects, in bytes, that leaks() detects with probability ``power``.
 
-    ``places`` is the number of places where enough objects change to be tested (about 20 in a busy manager). The result
-    assumes that the leaking place has no other turnover. With 4 MB of turnover, the detection rate is at most a third.
+    ``places`` is the number of places (usually functions) where enough objects change to be tested: about 20 in a busy
+    manager. The result assumes that the leaking place allocates and frees nothing else. If it also allocates and frees
+    4 MB, the leak is detected at most a third of the time.
     """
     return period * _samples_needed(places, alarm, power)
 
@@ -300,7 +304,7 @@ def _growth(place: t.Any, value: int, classes: list[_SizeClass], period: int, sa
 
 
 def _estimate_sum(value: float, classes: list[_SizeClass], period: int, sample_type: str) -> Estimate:
-    """Return the Estimate for ``value``, a sum over the ``born`` objects of several size classes."""
+    """Return the Estimate for ``value``, which is a sum over the sampled allocations (``born``) in ``classes``."""
     counts = sum(one.born for one in classes)
     variance = sum(one.weight**2 * one.born * (1 - one.probability) for one in classes)
     seen = min(value, sum(one.seen * one.born for one in classes))
@@ -354,7 +358,10 @@ def _argmin(function: Callable[[float], float], places: list[float]) -> float:
 
 
 def _most_pairs(one: _SizeClass) -> float:
-    """Return an upper bound on the allocate/free pairs behind the sampled counts, wrong with probability RARE."""
+    """Return an upper bound on the number of allocate/free pairs in a size class, including unsampled ones.
+
+    The true number exceeds the bound with probability RARE.
+    """
     noted = one.born + one.died
     mean = noted * (1 - one.probability) / one.probability**2
     missed = math.ceil(mean + 5 * math.sqrt(mean) + 5)

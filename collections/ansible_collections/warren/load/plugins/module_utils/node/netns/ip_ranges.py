@@ -19,7 +19,8 @@ if TYPE_CHECKING:
     from .iproute import Interface, Route
 
 
-AUTO = "auto"  # in place of a range: that of the existing hosts, or else the first free one of DEFAULT_RANGES
+# The setting that selects the existing hosts' address range, or else the first free range in DEFAULT_RANGES.
+AUTO = "auto"
 DEFAULT_RANGES = tuple(f"10.{number}.0.0/16" for number in range(213, 229))
 
 
@@ -61,5 +62,5 @@ def overlap(wanted: str, interfaces: Sequence[Interface], routes: Sequence[Route
 
 
 def free_range(interfaces: Sequence[Interface], routes: Sequence[Route], own: str) -> str:
-    """Return the first default range that has no overlap(), or the first one if they all have."""
+    """Return the first of DEFAULT_RANGES that is not in use. If all are in use, return the first one."""
     return next((one for one in DEFAULT_RANGES if not overlap(one, interfaces, routes, own)), DEFAULT_RANGES[0])

@@ -45,7 +45,8 @@ class Host:
             return False
         if self.boot:
             return self.boot == process_table.boot_id()
-        # Release 2c78807 recorded no boot id, so look for the holder's mark, which only our own processes reveal.
+        # Release 2c78807 recorded no boot id, so identify the holder process by its MARK environment variable.
+        # Another user's process cannot match, because environment() reads only the current user's processes.
         words = map(os.fsdecode, process_table.environment(self.pid))
         return any(word.startswith(f"{namespaces.MARK}=") and word.endswith(f"/{self.name}") for word in words)
 

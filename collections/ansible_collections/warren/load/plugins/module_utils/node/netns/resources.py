@@ -224,7 +224,10 @@ class NetworkResources:
             )
 
     def _connected(self, switch: int, network: Network) -> bool:
-        """Return whether the machine's link to the switch is complete. The machine's end is brought up last."""
+        """Return whether the veth link from this machine to the switch is fully set up.
+
+        Setup brings this machine's end up last, so an interrupted setup leaves the link down.
+        """
         if CONTROLLER not in self._complete_links(switch):
             return False
         for each in iproute.ip_json("address", "show", "dev", self.interface, may_fail=True):
@@ -254,7 +257,10 @@ class NetworkResources:
         iproute.ip("link", "set", self.interface, "up")
 
     def _complete_links(self, switch: int) -> set[str]:
-        """Return the names of the bridge's complete veth links. A link's far end is brought up last."""
+        """Return the names of the veth links on the bridge that are fully set up.
+
+        Setup brings the end outside the switch up last, so an interrupted setup leaves the link down.
+        """
         return {
             each["ifname"]
             for each in iproute.ip_json("link", "show", "type", "veth", inside=switch)

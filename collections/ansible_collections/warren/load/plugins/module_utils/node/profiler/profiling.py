@@ -41,7 +41,8 @@ PAGE_PATIENCE = 1.0  # timeout in seconds for the metrics page that gives the se
 IDLE = 0.25  # seconds for which a process's background CPU use is measured before a capture
 LOOK = 0.2  # seconds between checks for a capture that is due
 SOON = 2.0  # seconds from the start of the load to the first memory profiles; early enough for short loads
-# Seconds until the first periodic capture; doubles for each of the first EARLY captures, up to the interval.
+# Seconds until the first periodic capture.
+# The delay doubles from one capture to the next for the first EARLY captures, but stays within the interval setting.
 FIRST = 4.0
 EARLY = 3
 SERVED = {
@@ -53,7 +54,7 @@ SERVED = {
     "block": "block",
 }
 MEMORY = ("goroutine", "heap", "allocs")
-# The profiles to capture at each moment. No garbage collection is forced during a load, to avoid disturbing it.
+# The profiles to capture at each "moment": a named point in a run, such as before, during or after the load.
 MOMENTS: dict[str, tuple[str, ...]] = {
     "baseline": MEMORY,
     "load": ("cpu", *MEMORY),
@@ -63,6 +64,7 @@ MOMENTS: dict[str, tuple[str, ...]] = {
     "now": (*MEMORY, "cpu", "mutex", "block"),
 }
 # Moments at which a garbage collection is forced first, so that the heap profile shows only live memory.
+# None is forced during a load, because that would disturb the measurement.
 COLLECTED = ("baseline", "settled", "after", "now")
 PORTS = {"manager": 9090, "worker": 6060}
 
@@ -237,14 +239,14 @@ class Taker:
             url += f"?seconds={max(1, round(seconds))}"
         elif profile == "heap" and moment in COLLECTED:
             url += "?gc=1"
-        load = load_of(target)  # read the counts first, because they change during a CPU profile
+        load = load_of(target)  # read the service and container counts now; they change during a CPU profile
         before, used = (process_table.usage(pid), cpu_of(pid)) if pid else (None, None)
         began, clock = time.time(), time.monotonic()
         row: ProfileRow = {"url": url, "began": round(began, 3), "error": "", "file": ""}
         content = b""
         try:
             if url.endswith("?gc=1"):
-                download.get(url, download.PATIENCE)  # Go frees pooled buffers only in the second garbage collection
+                download.get(url, download.PATIENCE)  # force an extra GC, because Go needs two to free pooled buffers
             content = download.get(url, download.PATIENCE + seconds)
         except download.Stuck as error:
             where = f"{urlsplit(url).netloc} on {platform.node()}"
@@ -274,7 +276,7 @@ class Taker:
                 "rss_before": before.rss if before else None,
                 "rss_after": after.rss if after else None,
                 "cpu": None if cpu is None else round(cpu, 6),
-                # The overhead of a CPU profile cannot be separated from the load that it measures.
+                # A CPU profile gets no cost, because its overhead cannot be separated from the load that it measures.
                 "cost": None if cpu is None or seconds else round(max(0.0, cpu - idle * spent), 6),
                 "load": load,
             }

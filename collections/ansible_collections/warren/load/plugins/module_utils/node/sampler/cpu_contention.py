@@ -30,7 +30,7 @@ def add_disturbance(
     ``disturbed`` is the wait caused by other programs on the host, and ``stolen`` the wait caused by the hypervisor.
     ``cpu_wait`` is their sum over time: space-separated ``Unix time:cumulative ms`` pairs, then ``@Unix time`` for each
     sample at which the manager was idle. It is one string, which Ansible handles much faster than a list of numbers.
-    The row of hollow workers gets only ``cpu_wait``.
+    The row of a process that runs hollow workers gets only ``cpu_wait``.
     """
     stolen = read_metric(path, sampling.STOLEN).get(sampling.OWN, {})
     waited, busy = read_metric(path, sampling.WAITED), read_metric(path, sampling.BUSY).get(sampling.OWN, {})
@@ -59,8 +59,9 @@ def cpu_wait(
 ) -> list[tuple[float, float]]:
     """Estimate how long other programs and the hypervisor delayed a manager, as ``(Unix time, cumulative seconds)``.
 
-    The arguments are as for disturbance() and steal(). A stolen CPU stalls whatever runs on it, so between two samples
-    the manager may have lost all of the steal time, capped at the stolen fraction of the demanded CPU time.
+    The arguments are as for disturbance() and steal(). A stolen CPU stalls whatever runs on it, so the manager is
+    charged all of the steal time between two samples. That charge is capped at the time between the samples, multiplied
+    by the machine's stolen / (stolen + used) CPU time.
     """
     used_by_warren = [dict(zip(each.times, each.cpu)) for each in own]
     times = sorted(busy)
@@ -112,8 +113,8 @@ def steal(
     """Return the ms per second that a manager waited because the hypervisor withheld the CPU; None if unknown.
 
     The kernel counts steal time only for the whole machine, and only while something is runnable. So the manager is
-    charged in proportion to its share of the CPU time. However many cores it uses, the result is capped at the stolen
-    fraction of the demanded CPU time.
+    charged in proportion to its share of the CPU time. However many cores the manager uses, its wait as a fraction of
+    the elapsed time is capped at the machine's stolen / (stolen + used) CPU time.
     """
     times = _shared_times(stolen, busy, window)
     if len(times) < 2 or not manager.times:

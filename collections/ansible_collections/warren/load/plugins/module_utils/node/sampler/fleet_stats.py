@@ -24,7 +24,10 @@ def read(path: str) -> dict[str, object]:
 
 
 def since(before: dict[str, object], now: dict[str, object]) -> dict[str, object]:
-    """Return the stats ``now`` minus ``before`` if both are from one process, which can serve many runs."""
+    """Return the stats ``now``, with the counters in ``before`` subtracted if both come from the same process.
+
+    One process can serve many runs, so its counters may include earlier runs.
+    """
     if before.get("pid") != now.get("pid"):
         return now
     found = {**now, **{name: _subtract(now[name], before.get(name)) for name in COUNTERS if name in now}}

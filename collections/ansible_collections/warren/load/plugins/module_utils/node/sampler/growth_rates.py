@@ -23,17 +23,19 @@ if TYPE_CHECKING:
 
 SHORTEST = 300.0  # minimum seconds for a memory trend: 2.5 times Go's longest gap between garbage collections
 SHORTEST_COUNT = 90.0  # minimum seconds for a trend in open files or goroutines, which GC does not affect
-CONFIDENCE = 0.99  # confidence level of each process's trend; high, because the worst of several processes counts
+# The confidence level of each process's trend. It is high because a run is judged by the worst of several processes.
+CONFIDENCE = 0.99
 # Memory growth limits in MB/min for short and for sustained loads (roles/load/files/objectives.yml).
 LIMITS = (4.0, 1.0)
-RESOLUTION = LIMITS[0]  # MB/min; a confidence interval that includes both 0 and this rate is too wide to report
+# A growth rate is not reported if its confidence interval includes both 0 and this rate, in MB/min.
+RESOLUTION = LIMITS[0]
 
 
 def growth(series: Series, window: tuple[float | None, float | None], shortest: float = SHORTEST) -> Growth:
     """Return the growth rate of a process's anonymous memory under steady load, or ``why`` the rate is unknown.
 
     ``rate`` is in MB/min, and comes from the half of the window with the slower growth (see stats/trends.py). If the
-    window was too short, ``needs`` is the number of seconds that would be enough to judge every limit.
+    window was too short, ``needs`` is the number of seconds required to detect growth at every rate in LIMITS.
     """
     result: Growth = {"rate": None, "window": None, "needs": None, "why": ""}
     begin, end = window

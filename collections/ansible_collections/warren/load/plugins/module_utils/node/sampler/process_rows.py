@@ -36,7 +36,10 @@ def row_of(
     alive: dict[float, float | None] | None = None,
     shortest: float = SHORTEST,
 ) -> ProcessRow:
-    """Summarise a process's samples as a result row. ``alive`` maps the time of each change to its goroutine count."""
+    """Summarise a process's samples as a result row.
+
+    ``alive`` holds the process's goroutine counts, keyed by the time at which the count changed.
+    """
     cpu, peak, peak_at = cpu_use(series)
     span = series.times[-1] - series.times[0]
     count = len(series.times)

@@ -115,8 +115,8 @@ def collect(
     """Stop the sampler, and return a summary of its data.
 
     The result has ``rows``, ``containerd``, ``sampler``, ``unavailable``, ``files`` (gzipped) and ``unreadable``, which
-    lists the records that could not be parsed; ``containerd`` has a separate such list. The size of the result is
-    bounded by the number of processes.
+    lists the records that could not be parsed; ``containerd`` has its own ``unreadable`` list. The size of the
+    result is bounded by the number of processes.
 
     ``window`` is the period of steady load, in Unix seconds. No trend is reported for less than ``shortest`` seconds.
     """
@@ -206,7 +206,7 @@ def images_at_hand(images: Sequence[str]) -> bool | None:
 
 
 def _log_location(target: sampling.Target) -> str | None:
-    """Return where the target logs, or None. For a transient target, only an explicit log file is used."""
+    """Return where the target logs, or None. For a short-lived (``transient``) target, use only its ``log_file``."""
     pid = None if target.transient else sampling.find(target)[0]
     return log_lines.place(target.log_file, pid, "other" if target.transient else target.kind)
 

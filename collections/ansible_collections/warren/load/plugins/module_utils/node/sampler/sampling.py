@@ -51,21 +51,22 @@ UNREADABLE_FILE = "unreadable.csv"
 UNREADABLE_COLUMNS = "source,name,count,example"
 PAGE, PROCESS_TABLE = "the metrics page", "the process table"  # source names in the report of unparsable records
 GOROUTINES = "go_goroutines"
-# Objectives depend on these metrics, so a page that stops giving one is reported.
+# Objectives depend on these metrics, so it is reported if one of them disappears from a metrics page.
 JUDGED = (GOROUTINES, "process_resident_memory_bytes")
 ASLEEP = "cpu_asleep"  # metric written at each sample at which none of a manager's threads is runnable
 WAITED = "cpu_waited_s"  # metric: total time that the threads of a manager or of hollow workers have waited for a CPU
 USED = "cpu_used_s"  # metric: a manager's total CPU time, more precise than the value in resources.csv
 ALLOCATED = "go_memstats_alloc_bytes_total"
 PAGE_CPU = "process_cpu_seconds_total"
-# These metrics are correlated with API calls, so they are written at every scrape, with the time of the response.
+# The analysis matches these counters to API calls, so they are written at every scrape, with the response's time.
 COUNTERS = (ALLOCATED, PAGE_CPU)
 BUSY = "cpu_busy_s"  # metric: total CPU time used by all programs on the machine
 STOLEN = "cpu_stolen_s"  # metric: total CPU time that the hypervisor has withheld from the machine
 # Worker metrics that the sampler measures itself, and records like scraped metrics.
 CONTAINERS = ("containers", "containers_bytes", "shims_bytes")
 SEARCH = 5.0  # minimum seconds between scans of the whole process table for a missing process
-LOOKING = 0.005  # fraction of a core that measuring containers may use; slower scans run less often
+# The fraction of a core that scanning the containers may use. The more CPU time a scan takes, the less often it runs.
+LOOKING = 0.005
 LOOK = 10.0  # seconds between checks that the sampler's folder still exists
 PAGE_TIMEOUT = 1.0  # timeout in seconds for a scrape; short, so that a hung page does not stall other sampling
 PAGE_RETRY = 60.0  # maximum backoff in seconds before a failed scrape is retried
@@ -96,11 +97,11 @@ class Settings(TypedDict, total=False):
     run_id: str
     interval: float
     seconds: float
-    scrape: float  # sampler
-    images: list[str]  # sampler
-    image_at_hand: bool | None  # sampler
-    stats: dict[str, dict[str, object]]  # sampler: the stats of hollow workers at the start
-    cpu_seconds: float  # profiler
+    scrape: float  # sampler only: the time between scrapes of the metrics pages
+    images: list[str]  # sampler only: the run's container images
+    image_at_hand: bool | None  # sampler only: whether those images were already pulled
+    stats: dict[str, dict[str, object]]  # sampler only: the stats of hollow workers at the start
+    cpu_seconds: float  # profiler only: the duration of a CPU profile
 
 
 @dataclass(frozen=True)
@@ -185,7 +186,7 @@ class Sampler:
         self.rounds = 0
         self.scrapes = 0
         self.scrape_seconds = 0.0
-        self.scrapes_failed = 0  # counts only pages that were scraped successfully before
+        self.scrapes_failed = 0  # a failure counts only if an earlier scrape of the same page succeeded
         self._next_container_scan = 0.0
         self._containerd: containerd_events.Watch | None = None
         self._resources = open(os.path.join(folder, "resources.csv"), "w", encoding="utf-8")  # noqa: SIM115
@@ -337,7 +338,7 @@ class Sampler:
             else:
                 found = {GOROUTINES: float(metrics_page.goroutines(text))}
         except ValueError:
-            if watch.answered:  # a page that never worked is reported as unavailable
+            if watch.answered:  # a page that never worked is reported as unavailable, not as unreadable
                 self._record_unreadable(PAGE, watch, [text or "an empty page"])
             raise
         watch.expected |= found.keys() & JUDGED
